@@ -90,8 +90,7 @@ ExecutionReported AccountingBroker::report_on(const Order& order, ExecutionType 
   return report;
 }
 
-// Applies an event from the account: an order, a cancel, a state query, or a deposit or withdrawal.
-void AccountingBroker::take_effect(const Message& event) {
+void AccountingBroker::on_account_event(const Message& event) {
   if (const auto* command = std::get_if<OrderCommanded>(&event)) {
     const auto [placed, is_new] = orders_.try_emplace(command->order, Order{*command});
     if (!is_new) violate("no order is sent twice", command->order);
@@ -170,7 +169,7 @@ std::optional<Message> AccountingBroker::next_report() {
   if (!reports_.empty()) {
     report = std::move(reports_.front());
     reports_.pop_front();
-  } else if (is_queried()) {
+  } else if (has_pending_query()) {
     report = state_for(queries_.front());
     queries_.pop_front();
   }

@@ -43,7 +43,7 @@ class AccountingBroker {
   Money equity() const;
 
   // Applies an event from the account: an order, a cancel, a state query, or a deposit or withdrawal.
-  void take_effect(const Message& event);
+  void on_account_event(const Message& event);
   std::vector<ClientOrderId> open_orders() const;
   const Order& order(const ClientOrderId& id) const { return orders_.at(id); }
   void fill(const ClientOrderId& id, Quantity quantity, Random& random);
@@ -55,7 +55,7 @@ class AccountingBroker {
   // Books a change in the product's currency, or in the account's if `product` is empty.
   void book(ProductId product, Quantity quantity, Money cash);
 
-  bool is_queried() const { return !queries_.empty() && !holds_queries_; }
+  bool has_pending_query() const { return !queries_.empty() && !holds_queries_; }
   void hold_queries(bool holds) { holds_queries_ = holds; }
   // The oldest report that was not delivered. A response to a query comes after all others, so it is always current.
   std::optional<Message> next_report();

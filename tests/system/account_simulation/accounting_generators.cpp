@@ -11,17 +11,17 @@ namespace accounting_steps {
 namespace {
 
 const SignalSourceId rotation("rotation");
-const std::array rotated{acme, beta_share, euro_share, fee_coin};
+const std::array rotation_products{acme, beta_share, euro_share, fee_coin};
 
 OperatorId some_operator(Random& random) { return OperatorId(random.chance(50) ? "ada" : "max"); }
 
 // Returns a random element, or null if the map is empty.
 template <class Map>
-const typename Map::value_type* some_entry_of(const Map& map, Random& random) {
+const typename Map::value_type* random_element_of(const Map& map, Random& random) {
   return map.empty() ? nullptr : &*std::next(map.begin(), random.below(static_cast<std::int64_t>(map.size())));
 }
 
-Money part_of(Money whole, Random& random) { return multiple_of(fraction_of(whole, 5 + random.below(40), 100), one_cent); }
+Money random_part_of(Money whole, Random& random) { return multiple_of(fraction_of(whole, 5 + random.below(40), 100), one_cent); }
 
 Money free_cash_of(AccountingWorld& world, InvestorId investor) {
   const auto found = world.oracle().investors().find(investor);
@@ -44,27 +44,27 @@ void deposit(AccountingWorld& world, Random& random) {
 void withdraw(AccountingWorld& world, Random& random) {
   const InvestorId investor = random.chance(8) ? FeeChecks::recipient() : random.one_of(universe().investors);
   const Money equity = world.oracle().equity(investor);
-  const Money amount = random.chance(12) ? multiple_of(equity, one_cent) : part_of(equity, random);
-  world.show_all_prices();
+  const Money amount = random.chance(12) ? multiple_of(equity, one_cent) : random_part_of(equity, random);
+  world.publish_all_prices();
   WithdrawFunds command{world.next_key(), investor, amount, random.chance(60), one_cent, some_operator(random)};
-  const bool is_own = amount.units() % 3 == 0;
-  if (is_own) command.by = OperatorId(investor.symbol());
-  const auto tracks_it = [&](const auto& transfer) { return transfer.second.key == command.key; };
-  if (world.command(command) && is_own && std::ranges::none_of(world.transfers(), tracks_it))
+  const bool requested_by_investor = amount.units() % 3 == 0;
+  if (requested_by_investor) command.by = OperatorId(investor.symbol());
+  const auto is_for_withdrawal = [&](const auto& transfer) { return transfer.second.key == command.key; };
+  if (world.command(command) && requested_by_investor && std::ranges::none_of(world.transfers(), is_for_withdrawal))
     violate("an investor's own withdrawal reaches an operator", investor, "has no transfer for", amount);
 }
 
 // Each history concentrates on a few products, so that longs and shorts meet in them.
 void add_subscription(AccountingWorld& world, Random& random) {
   const std::array products{acme, acme, acme, euro_share, euro_share, beta_call, beta_put, future, perpetual, newco, fee_coin};
-  const auto* other = some_entry_of(world.oracle().subscriptions(), random);
+  const auto* other = random_element_of(world.oracle().subscriptions(), random);
   AddSubscription add;
   add.key = world.next_key();
   add.subscription = SubscriptionId("s" + word(add.key));
   add.investor = random.one_of(universe().investors);
   add.source = random.one_of(universe().sources);
   add.product = other && random.chance(45) ? other->second.product : random.one_of(products);
-  add.capital = part_of(free_cash_of(world, add.investor), random);
+  add.capital = random_part_of(free_cash_of(world, add.investor), random);
   add.terms = some_terms(random);
   add.auto_convert = add.product == euro_share && random.chance(50);
   if (random.chance(15)) add.loss_limit = multiple_of(fraction_of(add.capital, 93, 100), one_cent);
@@ -72,13 +72,14 @@ void add_subscription(AccountingWorld& world, Random& random) {
 }
 
 void move_capital(AccountingWorld& world, Random& random) {
-  const auto* subscription = some_entry_of(world.oracle().subscriptions(), random);
+  const auto* subscription = random_element_of(world.oracle().subscriptions(), random);
   if (!subscription) return;
   const auto& [id, holding] = *subscription;
   if (random.chance(50))
-    world.command(AllotCapital{world.next_key(), holding.investor, id, part_of(free_cash_of(world, holding.investor), random)});
+    world.command(
+        AllotCapital{world.next_key(), holding.investor, id, random_part_of(free_cash_of(world, holding.investor), random)});
   else
-    world.command(ReleaseCapital{world.next_key(), holding.investor, id, part_of(world.oracle().equity(holding), random)});
+    world.command(ReleaseCapital{world.next_key(), holding.investor, id, random_part_of(world.oracle().equity(holding), random)});
 }
 
 void convert_cash(AccountingWorld& world, Random& random) {
@@ -86,7 +87,7 @@ void convert_cash(AccountingWorld& world, Random& random) {
     if (holding.product != euro_share || random.chance(40)) continue;
     ConvertCash convert{world.next_key(), holding.investor, id};
     if (random.chance(60)) convert.amount = Money::whole(random.below(4'000) - 1'000);
-    world.show_all_prices();
+    world.publish_all_prices();
     world.command(convert);
   }
 }
@@ -94,10 +95,10 @@ void convert_cash(AccountingWorld& world, Random& random) {
 // ---- trading
 
 void send_signals(AccountingWorld& world, Random& random) {
-  const auto* subscription = some_entry_of(world.oracle().subscriptions(), random);
+  const auto* subscription = random_element_of(world.oracle().subscriptions(), random);
   if (!subscription) return;
   const ProductId product = subscription->second.product;
-  world.show_all_prices();
+  world.publish_all_prices();
   for (const SignalSourceId source : universe().sources) {
     const Direction direction{std::array<std::int8_t, 6>{1, 1, 1, -1, -1, 0}[static_cast<std::size_t>(random.below(6))]};
     if (random.chance(80)) world.command(SendSignal{world.next_key(), source, product, direction, Ratio::parse("0.1")});
@@ -118,7 +119,7 @@ void fill_in_part(AccountingWorld& world, Random& random) {
 
 void flatten(AccountingWorld& world, Random& random) {
   const TradingScope scope{ScopeKind::investor, random.one_of(universe().investors).symbol()};
-  world.show_all_prices();
+  world.publish_all_prices();
   world.command(FlattenPositions{world.next_key(), universe().operator_name, "drill", scope});
 }
 
@@ -128,7 +129,7 @@ void move_prices(AccountingWorld& world, Random& random) {
   for (const ProductDefined& definition : accounting_universe().products) {
     if (world.oracle().has_ended(definition.product) || random.chance(30)) continue;
     const Price moved = fraction_of(world.broker().price(definition.product), 970 + random.below(63), 1'000);
-    world.show_price(definition.product, multiple_of(moved, definition.tick));
+    world.publish_price(definition.product, multiple_of(moved, definition.tick));
   }
 }
 
@@ -155,13 +156,13 @@ void set_fees(AccountingWorld& world, Random& random) {
   const OperatorId by = some_operator(random);
   if (random.chance(50)) terms[1].hurdle = fraction_of(Ratio::whole(1), random.below(5), 20);
   world.deliver_reports();
-  world.show_all_prices();
+  world.publish_all_prices();
   world.command(SetFeeTerms{world.next_key(), by, terms});
 }
 
 void charge_fees(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
-  world.show_all_prices();
+  world.publish_all_prices();
   if (!world.command(ChargeFees{world.next_key(), some_operator(random)}) || !world.fees().has_terms()) return;
   if (world.charge_was_deferred()) violate("fees are charged while all prices are fresh", "the charge was deferred");
   world.fees().check_charges();
@@ -177,8 +178,9 @@ void set_transfer_policy(AccountingWorld& world, Random& random) {
   world.command(SetTransferPolicy{world.next_key(), some_operator(random), policy});
 }
 
-// The broker queues orders, so the exits cancel their stops although the markets are closed.
-void exit_past_stops(AccountingWorld& world, SignalSourceId source) {
+// Sends exit signals in closed markets for the products with resting stops. This broker queues orders until the open, so the
+// exits still cancel those stops.
+void exit_with_stops_in_closed_market(AccountingWorld& world, SignalSourceId source) {
   std::set<ProductId> products;
   for (const ClientOrderId& id : world.broker().open_orders())
     if (const BatchId& batch = world.broker().order(id).command.batch; batch.kind == BatchKind::stop)
@@ -193,15 +195,16 @@ void exit_past_stops(AccountingWorld& world, SignalSourceId source) {
   }
 }
 
-// This broker fills every open order, so the stops fill at once. Under a transfer policy, their removal could need an approval.
-void stop_positions(AccountingWorld& world, Random& random) {
+// Enables protective stops and then disables them. This broker fills every open order, so the stops fill at once. The step is
+// skipped under a transfer policy, because disabling stops could then need an approval.
+void toggle_protective_stops(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
   if (std::ranges::any_of(world.commands(), is_policy)) return;
   const SignalSourceId source = random.one_of(universe().sources);
   for (const Ratio multiple : {Ratio::whole(1), Ratio{}}) {
     world.command(SetInstructions{world.next_key(), universe().operator_name, {{source, multiple}, {rotation, multiple}}});
     world.deliver_reports();
-    if (multiple != Ratio{} && random.chance(30)) exit_past_stops(world, source);
+    if (multiple != Ratio{} && random.chance(30)) exit_with_stops_in_closed_market(world, source);
     world.fill_and_deliver();
   }
   for (const ClientOrderId& id : world.broker().open_orders())
@@ -230,7 +233,7 @@ void advance_transfers(AccountingWorld& world, Random& random) {
     if (transfer.kind == TransferKind::withdrawal && step.action == TransferAction::approve) step.amount = transfer.amount;
     step.prices_for = transfer.investor;
     step.note = "checked";
-    world.show_all_prices();
+    world.publish_all_prices();
     world.command(step);
   }
 }
@@ -243,8 +246,8 @@ void add_group(AccountingWorld& world, Random& random) {
   add.group = GroupId("g" + word(add.key));
   add.investor = random.one_of(universe().investors);
   add.source = rotation;
-  add.products.assign(rotated.begin(), rotated.end() - 1);
-  add.capital = part_of(free_cash_of(world, add.investor), random);
+  add.products.assign(rotation_products.begin(), rotation_products.end() - 1);
+  add.capital = random_part_of(free_cash_of(world, add.investor), random);
   add.slots = 1 + random.below(2);
   add.terms = some_terms(random);
   add.auto_convert = random.chance(50);
@@ -254,18 +257,18 @@ void add_group(AccountingWorld& world, Random& random) {
 }
 
 void change_group(AccountingWorld& world, Random& random) {
-  const auto* group = some_entry_of(world.groups(), random);
+  const auto* group = random_element_of(world.groups(), random);
   if (!group) return;
   ChangeGroup change{world.next_key(), group->first, group->second.investor, Money::whole(random.below(4'000) - 2'000)};
   if (random.chance(30)) change.slots = random.below(4);
-  if (random.chance(30)) change.products = {rotated.back()};
+  if (random.chance(30)) change.products = {rotation_products.back()};
   world.command(change);
 }
 
 void rotate(AccountingWorld& world, Random& random) {
   if (world.groups().empty()) return;
-  world.show_all_prices();
-  for (const ProductId product : rotated) {
+  world.publish_all_prices();
+  for (const ProductId product : rotation_products) {
     const Direction direction{static_cast<std::int8_t>(random.chance(55) ? 1 : 0)};
     world.command(SendSignal{world.next_key(), rotation, product, direction, Ratio::parse("0.1")});
   }
@@ -273,11 +276,11 @@ void rotate(AccountingWorld& world, Random& random) {
 
 // A market is closed for up to an hour, so the entries in its product are pending.
 void signal_while_closed(AccountingWorld& world, Random& random) {
-  const auto* subscription = some_entry_of(world.oracle().subscriptions(), random);
+  const auto* subscription = random_element_of(world.oracle().subscriptions(), random);
   if (!subscription) return;
   const ProductDefined& product = accounting_universe().definition(subscription->second.product);
   InstrumentReported market{product.product, universe().account, product.lot, product.tick, {}, {}, {}, false, "", world.now()};
-  world.show_all_prices();
+  world.publish_all_prices();
   world.command(market);
   const EntryWindow window{world.now(), world.now() + 2'400 * ns_per_s};
   for (const SignalSourceId source : {random.one_of(universe().sources), rotation})
@@ -289,8 +292,9 @@ void signal_while_closed(AccountingWorld& world, Random& random) {
 
 // ---- others
 
-// None of these may move money. A period that the command line did not prepare is denied.
-void keep_records(AccountingWorld& world, Random& random) {
+// Sends record-keeping commands, which must not move money. The ClosePeriod lacks the figures from prepare_close(), so it must be
+// denied.
+void send_record_keeping_commands(AccountingWorld& world, Random& random) {
   const Money before = world.oracle().total_equity();
   world.command(NameInvestor{world.next_key(), some_operator(random), random.one_of(universe().investors), "A. Name"});
   world.command(AlertAcknowledged{world.next_key(), some_operator(random)});
@@ -309,7 +313,8 @@ void close_january(AccountingWorld& world, Random& random) {
   world.command(close);
 }
 
-// The broker does not repeat its part, so a command that took effect twice would cause a drift.
+// Resends an earlier command. The broker's balances do not change again, so a command that took effect twice would cause a
+// reconciliation break.
 void repeat_command(AccountingWorld& world, Random& random) {
   const Message command = random.one_of(world.commands());
   if (std::holds_alternative<BookFact>(command) || std::holds_alternative<ReverseFact>(command) ||
@@ -340,10 +345,10 @@ std::vector<AccountingGenerator> all() {
       {"advance transfers", 7, {"AdvanceTransfer", "CancelTransfer"}, advance_transfers},
       {"add a group", 2, {"AddGroup"}, add_group},
       {"change a group", 2, {"ChangeGroup"}, change_group},
-      {"protective stops", 2, {"SetInstructions", "StopOrderPlanned", "StopTriggered"}, stop_positions},
+      {"protective stops", 2, {"SetInstructions", "StopOrderPlanned", "StopTriggered"}, toggle_protective_stops},
       {"rotate", 5, {}, rotate},
       {"signal while the market is closed", 2, {}, signal_while_closed},
-      {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, keep_records},
+      {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, send_record_keeping_commands},
       {"close a period", 2, {"ClosePeriod"}, close_january},
       {"repeat a command", 3, {}, repeat_command},
       {"reconcile", 4, {}, [](AccountingWorld& world, Random&) { world.reconcile(); }},

@@ -8,8 +8,8 @@
 namespace tally::account_simulation {
 namespace {
 
-constexpr long double exact_within = 1e-8L;
-constexpr long double rounded_within = 0.0101L;  // a holder may bear all of the broker's rounding
+constexpr long double exact_tolerance = 1e-8L;
+constexpr long double rounding_tolerance_per_holder = 0.0101L;  // a holder may bear all of the broker's rounding
 
 std::string kind_name(FactKind kind) { return boost::describe::enum_to_string(kind, "?"); }
 
@@ -54,8 +54,7 @@ Money AccountingOracle::total_equity() const {
 
 // ---- events
 
-// Applies one journal event to the ledger.
-void AccountingOracle::take(const Message& event, Time at) {
+void AccountingOracle::on_event(const Message& event, Time at) {
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event))
     investors_.try_emplace(transfer->investor, Holding{transfer->investor}).first->second.cash += transfer->amount;
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
@@ -66,20 +65,20 @@ void AccountingOracle::take(const Message& event, Time at) {
   if (const auto* out = std::get_if<CapitalReleased>(&event)) move_capital(out->investor, out->subscription, -out->amount);
   if (const auto* adjusted = std::get_if<BufferAdjusted>(&event))
     for (const BufferShare& share : adjusted->shares) move_capital(adjusted->investor, share.subscription, share.amount);
-  if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
+  if (const auto* split = std::get_if<FillSplit>(&event)) on_fill(*split);
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
-    for (const SplitRow& row : cross->rows) take_trade(row, cross->batch.product, cross->mid, at);
+    for (const SplitRow& row : cross->rows) on_trade(row, cross->batch.product, cross->mid, at);
   if (const auto* command = std::get_if<CorrectFill>(&event)) corrected_price_ = command->price.value_or(Price{});
   if (const auto* corrected = std::get_if<FillCorrected>(&event))
     for (const CorrectedRow& row : corrected->rows) {
       const Price change = corrected_price_ - broker_.trade(corrected->execution)->last_price;
-      move(row.intent.subscription, corrected->product, {}, -traded_value(corrected->product, change, row.quantity), at);
+      book_change(row.intent.subscription, corrected->product, {}, -traded_value(corrected->product, change, row.quantity), at);
     }
   if (const auto* recorded = std::get_if<FactRecorded>(&event))
-    numbers_.try_emplace(recorded->number, recorded->fact->product, recorded->fact->effective_at);
-  if (const auto* attributed = std::get_if<CashAttributed>(&event)) take_cash(*attributed);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) take_conversion(*converted, at);
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) take_settlement(*settled);
+    fact_keys_by_number_.try_emplace(recorded->number, recorded->fact->product, recorded->fact->effective_at);
+  if (const auto* attributed = std::get_if<CashAttributed>(&event)) on_cash(*attributed);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) on_conversion(*converted, at);
+  if (const auto* settled = std::get_if<PositionsSettled>(&event)) on_settlement(*settled);
 }
 
 void AccountingOracle::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {
@@ -90,34 +89,34 @@ void AccountingOracle::move_capital(InvestorId investor, SubscriptionId subscrip
   investors_.at(investor).cash -= amount;
 }
 
-// `cash` is in the product's currency.
-void AccountingOracle::move(SubscriptionId subscription, ProductId product, Quantity quantity, Money cash, Time at) {
+// Changes a subscription's position and cash. `cash` is in the product's currency.
+void AccountingOracle::book_change(SubscriptionId subscription, ProductId product, Quantity quantity, Money cash, Time at) {
   Holding& holding = subscriptions_.at(subscription);
   (product == euro_share ? holding.euros : holding.cash) += cash;
   if (product == euro_pair) return void(holding.euros += Money::parse(quantity.text()));
   if (holding.product != product) violate("a subscription holds only its own product", subscription, "gets", product);
   holding.position += quantity;
-  history_.push_back({at, subscription, product, quantity});
+  position_history_.push_back({at, subscription, product, quantity});
 }
 
-void AccountingOracle::take_trade(const SplitRow& row, ProductId product, Price price, Time at) {
+void AccountingOracle::on_trade(const SplitRow& row, ProductId product, Price price, Time at) {
   if (has_ended(product)) violate("no product is traded after its end", row.intent.subscription, "trades", product);
-  move(row.intent.subscription, product, row.quantity, -traded_value(product, price, row.quantity) - row.fee, at);
+  book_change(row.intent.subscription, product, row.quantity, -traded_value(product, price, row.quantity) - row.fee, at);
 }
 
-void AccountingOracle::take_fill(const FillSplit& split) {
+void AccountingOracle::on_fill(const FillSplit& split) {
   const ExecutionReported& trade = *broker_.trade(split.execution);
   Quantity quantity;
   Money fee;
   for (const SplitRow& row : split.rows) {
-    take_trade(row, trade.product, trade.last_price, trade.at);
+    on_trade(row, trade.product, trade.last_price, trade.at);
     OrderShare& share = orders_[trade.order][row.intent.subscription];
     share.value += abs(traded_value(trade.product, trade.last_price, row.quantity));
     share.fee += row.fee;
     quantity += row.quantity;
     fee += row.fee;
-    coin_fees_[row.investor] += approximately(traded_value(fee_coin, marks_.at(fee_coin).first, split.fee_quantity)) *
-                                approximately(abs(row.quantity)) / approximately(trade.last_quantity);
+    uncharged_coin_fees_[row.investor] += as_long_double(traded_value(fee_coin, marks_.at(fee_coin).first, split.fee_quantity)) *
+                                          as_long_double(abs(row.quantity)) / as_long_double(trade.last_quantity);
   }
   if (abs(quantity) != trade.last_quantity || fee != trade.fee)
     violate("a fill is allocated as the broker traded it", split.execution, "has rows of", quantity, "and fees of", fee);
@@ -128,19 +127,19 @@ void AccountingOracle::check_commissions() const {
     OrderShare all;
     for (const auto& [subscription, share] : shares) all = {all.value + share.value, all.fee + share.fee};
     for (const auto& [subscription, share] : shares)
-      if (std::abs(approximately(share.fee) - approximately(all.fee) * approximately(share.value) / approximately(all.value)) >
-          exact_within)
+      if (std::abs(as_long_double(share.fee) -
+                   as_long_double(all.fee) * as_long_double(share.value) / as_long_double(all.value)) > exact_tolerance)
         violate("an order's commission is shared by notional", subscription, "pays", share.fee, "of", all.fee, "for", order);
   }
-  for (const auto& [investor, owed] : coin_fees_)
-    if (std::abs(owed) > exact_within)
+  for (const auto& [investor, owed] : uncharged_coin_fees_)
+    if (std::abs(owed) > exact_tolerance)
       violate("a fee in a third asset goes to the owners of its fill", investor, "still owes", std::to_string(owed));
 }
 
-void AccountingOracle::take_cash(const CashAttributed& attributed) {
+void AccountingOracle::on_cash(const CashAttributed& attributed) {
   constexpr std::string_view invariant = "the rows of a fact add up to the broker's amount";
   const bool in_euros = !attributed.currency.empty();
-  const auto number = numbers_.find(attributed.fact);
+  const auto number = fact_keys_by_number_.find(attributed.fact);
   Money paid;
   Money earned;
   for (const CashRow& row : attributed.rows) {
@@ -155,8 +154,8 @@ void AccountingOracle::take_cash(const CashAttributed& attributed) {
     if (receivable < Money{}) violate("a receivable is never negative", row.investor, "has", receivable);
     paid += row.cash + row.residual;
     earned += amount;
-    if (attributed.kind == FactKind::broker_fee) coin_fees_[row.investor] += approximately(amount);
-    if (number != numbers_.end()) facts_[number->second].booked[{row.investor, row.subscription}] += amount;
+    if (attributed.kind == FactKind::broker_fee) uncharged_coin_fees_[row.investor] += as_long_double(amount);
+    if (number != fact_keys_by_number_.end()) facts_[number->second].booked[{row.investor, row.subscription}] += amount;
   }
   if (paid != attributed.broker_cash) violate(invariant, kind_name(attributed.kind), "pays", paid, "of", attributed.broker_cash);
   if (is_fee_of_manager(attributed.kind) && (earned != Money{} || paid != Money{}))
@@ -173,58 +172,59 @@ const AccountFact& AccountingOracle::fact_of(ProductId product, Time effective_a
 
 Quantity AccountingOracle::position_before(SubscriptionId subscription, Time at) const {
   Quantity position;
-  for (const PositionChange& change : history_)
+  for (const PositionChange& change : position_history_)
     if (change.subscription == subscription && change.at < at) position += change.quantity;
   return position;
 }
 
-// A fraction of a share is paid at the converted price, and an exercise at the strike.
+// Checks one holder's new quantity and cash after a corporate action or an option exercise. A fraction of a share is paid at the
+// converted price, and an exercise at the strike.
 void AccountingOracle::check_conversion(const AccountFact& fact, const ConvertedRow& row) const {
   const Quantity held = position_before(row.subscription, fact.effective_at);  // trades since then are in new shares
-  const long double before = approximately(held), after = approximately(held + row.after - row.before);
-  const long double delivered = approximately(row.delivered);
+  const long double before = as_long_double(held), after = as_long_double(held + row.after - row.before);
+  const long double delivered = as_long_double(row.delivered);
   long double cash = 0;
   bool quantities_match = true;
   if (fact.kind == FactKind::cash_offer || (fact.kind == FactKind::share_exchange && fact.per_unit)) {
-    const long double surrendered = before - after, price = approximately(*fact.price);
+    const long double surrendered = before - after, price = as_long_double(*fact.price);
     const long double ratio =
         static_cast<long double>(fact.new_shares) / static_cast<long double>(std::max<std::int64_t>(fact.old_shares, 1));
-    cash = surrendered * price - (fact.per_unit ? delivered * (price - approximately(*fact.per_unit)) / ratio : 0);
+    cash = surrendered * price - (fact.per_unit ? delivered * (price - as_long_double(*fact.per_unit)) / ratio : 0);
     quantities_match = std::abs(surrendered * ratio - delivered) < 1 &&
                        (fact.quantity ? surrendered >= 0 && surrendered <= std::max(before, 0.0L) : after == 0);
   } else if (fact.new_shares > 0) {
     const long double ratio = static_cast<long double>(fact.new_shares) / static_cast<long double>(fact.old_shares);
     const long double fraction = before * ratio - (fact.kind == FactKind::split ? after : delivered);
     const bool is_spin_off = fact.kind == FactKind::spin_off;
-    cash = fraction * approximately(*fact.price) / (is_spin_off ? 1 : ratio);
+    cash = fraction * as_long_double(*fact.price) / (is_spin_off ? 1 : ratio);
     quantities_match = std::abs(fraction) < 1 && before * after >= 0 && before * delivered >= 0 &&
                        (fact.kind == FactKind::split || after == (is_spin_off ? before : 0));
   } else {
     const ProductDefined& option = accounting_universe().definition(fact.product);
     const auto shares =
         static_cast<long double>(option.contract->kind == ContractKind::call ? option.multiplier : -option.multiplier);
-    cash = -delivered * approximately(option.contract->strike);
+    cash = -delivered * as_long_double(option.contract->strike);
     quantities_match = delivered == (before - after) * shares &&
                        (fact.quantity ? before <= after && after <= std::max(before, 0.0L) : after == 0);
   }
-  if (!quantities_match || std::abs(approximately(row.cash + row.residual) - cash) > rounded_within)
+  if (!quantities_match || std::abs(as_long_double(row.cash + row.residual) - cash) > rounding_tolerance_per_holder)
     violate("each holder is converted as if alone at the broker", kind_name(fact.kind), "takes", row.subscription, "from",
             row.before, "to", row.after, "and", row.delivered, "for", row.cash + row.residual, "instead of",
             std::to_string(cash));
 }
 
-void AccountingOracle::take_conversion(const PositionsConverted& converted, Time at) {
+void AccountingOracle::on_conversion(const PositionsConverted& converted, Time at) {
   constexpr std::string_view invariant = "a conversion reaches every holder";
   if (converted.kind == FactKind::opening_balance) {  // lifecycle_generators.cpp compares it with the table
     const ConvertedRow& row = converted.rows.at(0);
-    return move(row.subscription, converted.product, row.after - row.before, row.cash, at);
+    return book_change(row.subscription, converted.product, row.after - row.before, row.cash, at);
   }
   if (converted.kind == FactKind::cash_in_lieu) {
     for (const ConvertedRow& row : converted.rows) {
       const Money cash = traded_value(converted.product, converted.price, row.before - row.after);
       if (abs(row.before) >= accounting_universe().definition(converted.product).lot || cash != row.cash + row.residual)
         violate("only fractions of a lot are pooled, at one price", row.subscription, "gets", row.cash, "for", row.before);
-      move(row.subscription, converted.product, row.after - row.before, cash, at);
+      book_change(row.subscription, converted.product, row.after - row.before, cash, at);
     }
     return;
   }
@@ -244,19 +244,20 @@ void AccountingOracle::take_conversion(const PositionsConverted& converted, Time
       check_conversion(fact, row);
     else if (row.after < Quantity{} || cash != traded_value(fee_coin, mark, row.before - row.after))
       violate("a fee in a third asset is bought from its holders at the mark", row.subscription, "gets", cash);
-    move(row.subscription, converted.product, row.after - row.before, row.receiver.empty() ? cash : Money{}, fact.effective_at);
+    book_change(row.subscription, converted.product, row.after - row.before, row.receiver.empty() ? cash : Money{},
+                fact.effective_at);
     if (row.receiver.empty()) continue;
     const Holding receiver{row.investor, converted.into, SignalSourceId("delivered")};
     if (subscriptions_.try_emplace(row.receiver, receiver).first->second.investor != row.investor)
       violate("shares are delivered to their own investor", row.receiver, "is not of", row.investor);
-    move(row.receiver, converted.into, row.delivered, cash, fact.effective_at);
+    book_change(row.receiver, converted.into, row.delivered, cash, fact.effective_at);
   }
   if (fact.kind == FactKind::split && marked_at <= fact.effective_at)
     mark = Price::from_units((2 * mark.units() * fact.old_shares + fact.new_shares) / (2 * fact.new_shares));
-  if (converted.ended) ended_.insert(converted.product);
+  if (converted.ended) ended_products_.insert(converted.product);
 }
 
-void AccountingOracle::take_settlement(const PositionsSettled& settled) {
+void AccountingOracle::on_settlement(const PositionsSettled& settled) {
   constexpr std::string_view invariant = "a settlement closes every position at one price";
   const AccountFact& fact = fact_of(settled.product, settled.effective_at);
   for (const SettledRow& row : settled.rows) {
@@ -265,36 +266,36 @@ void AccountingOracle::take_settlement(const PositionsSettled& settled) {
     const Money cash = -traded_value(settled.product, fact.price.value_or(Price{}), row.quantity);
     if (abs(row.cash + row.residual - cash) > one_cent)
       violate(invariant, row.subscription, "gets", row.cash + row.residual, "instead of", cash);
-    move(row.subscription, settled.product, row.quantity, row.cash + row.residual, fact.effective_at);
+    book_change(row.subscription, settled.product, row.quantity, row.cash + row.residual, fact.effective_at);
   }
   for (const auto& [id, holding] : subscriptions_)
     if (holding.product == settled.product && holding.position != Quantity{}) violate(invariant, id, "still holds it");
-  ended_.insert(settled.product);
+  ended_products_.insert(settled.product);
 }
 
 // ---- cash facts
 
-// Each holder gets what it would get alone. The side that the account holds shares the rest of the broker's amount, and the longs
-// share the tax.
-std::map<AccountingOracle::Holder, long double> AccountingOracle::shares_of(const AccountFact& fact) const {
+// Computes each holder's expected part of a payment: its position times the amount per unit. Any difference from the broker's
+// total is shared by the holders on the side of the account's net position. The long holders share the tax.
+std::map<AccountingOracle::Holder, long double> AccountingOracle::expected_amounts_of(const AccountFact& fact) const {
   std::map<Holder, long double> held;
-  for (const PositionChange& change : history_)
+  for (const PositionChange& change : position_history_)
     if (change.product == fact.product && change.at < fact.effective_at)
-      held[{subscriptions_.at(change.subscription).investor, change.subscription}] += approximately(change.quantity);
+      held[{subscriptions_.at(change.subscription).investor, change.subscription}] += as_long_double(change.quantity);
   long double longs = 0, shorts = 0;
   for (const auto& [holder, position] : held) (position > 0 ? longs : shorts) += position;
   const long double net = longs + shorts;
 
-  long double per_unit = approximately(fact.per_unit.value_or(Money{}));
+  long double per_unit = as_long_double(fact.per_unit.value_or(Money{}));
   if (fact.kind == FactKind::funding)
-    per_unit = -approximately(traded_value(fact.product, *fact.price, Quantity::whole(1))) * approximately(*fact.rate);
-  if (fact.kind == FactKind::coupon) per_unit = approximately(*fact.broker_amount) / net;
-  const long double rest = approximately(fact.broker_amount.value_or(Money{})) - net * per_unit;
-  const long double tax = approximately(fact.broker_tax.value_or(Money{}));
+    per_unit = -as_long_double(traded_value(fact.product, *fact.price, Quantity::whole(1))) * as_long_double(*fact.rate);
+  if (fact.kind == FactKind::coupon) per_unit = as_long_double(*fact.broker_amount) / net;
+  const long double broker_difference = as_long_double(fact.broker_amount.value_or(Money{})) - net * per_unit;
+  const long double tax = as_long_double(fact.broker_tax.value_or(Money{}));
   std::map<Holder, long double> shares;
   for (const auto& [holder, position] : held) {
     shares[holder] = position * per_unit;
-    if (position * net > 0) shares[holder] += rest * position / (net > 0 ? longs : shorts);
+    if (position * net > 0) shares[holder] += broker_difference * position / (net > 0 ? longs : shorts);
     if (position > 0) shares[holder] -= tax * position / longs;
   }
   return shares;
@@ -310,10 +311,10 @@ void AccountingOracle::check_shares(const AccountFact& fact) const {
     return;
   }
   const bool is_cash = fact.kind <= FactKind::borrow_fee || fact.kind == FactKind::coupon;
-  std::map<Holder, long double> errors = is_cash ? shares_of(fact) : std::map<Holder, long double>{};
-  for (const auto& [holder, amount] : booked) errors[holder] -= approximately(amount);
+  std::map<Holder, long double> errors = is_cash ? expected_amounts_of(fact) : std::map<Holder, long double>{};
+  for (const auto& [holder, amount] : booked) errors[holder] -= as_long_double(amount);
   for (const auto& [holder, error] : errors)
-    if (std::abs(error) > (is_cash ? exact_within : rounded_within))
+    if (std::abs(error) > (is_cash ? exact_tolerance : rounding_tolerance_per_holder))
       violate(invariant, holder.second, "lacks", std::to_string(error), "of the", kind_name(fact.kind), "in", fact.product);
 }
 
@@ -323,7 +324,7 @@ void AccountingOracle::check_reversed(const AccountFact& fact) const {
 }
 
 std::uint64_t AccountingOracle::number_of(const AccountFact& fact) const {
-  for (const auto& [number, key] : numbers_)
+  for (const auto& [number, key] : fact_keys_by_number_)
     if (key == FactKey{fact.product, fact.effective_at}) return number;
   return 0;
 }

@@ -13,7 +13,7 @@ namespace tally::account_simulation {
 
 // Converts to floating point, for comparisons with a tolerance.
 template <class Number>
-long double approximately(Number value) {
+long double as_long_double(Number value) {
   return static_cast<long double>(value.units()) / static_cast<long double>(Number::whole(1).units());
 }
 
@@ -35,11 +35,11 @@ class AccountingOracle {
 
   // Announces a fact that the account is about to book.
   void expect(const AccountFact& fact) { facts_[{fact.product, fact.effective_at}].fact = fact; }
-  void see_price(ProductId product, Price price, Time at) { marks_[product] = {price, at}; }
+  void record_price(ProductId product, Price price, Time at) { marks_[product] = {price, at}; }
   // Applies one journal event to the ledger.
-  void take(const Message& event, Time at);
+  void on_event(const Message& event, Time at);
 
-  // Call once the account knows all about the fact. `fact` has the broker's final amounts.
+  // Checks each holder's booked part of a fact. Call it once the fact is fully booked, with the broker's final amounts.
   void check_shares(const AccountFact& fact) const;
   void check_reversed(const AccountFact& fact) const;
   void check_commissions() const;
@@ -47,7 +47,7 @@ class AccountingOracle {
 
   const std::map<SubscriptionId, Holding>& subscriptions() const { return subscriptions_; }
   const std::map<InvestorId, Holding>& investors() const { return investors_; }
-  bool has_ended(ProductId product) const { return ended_.contains(product); }
+  bool has_ended(ProductId product) const { return ended_products_.contains(product); }
   Money in_dollars(Money euros) const;
   Money equity(const Holding& holding) const;
   Money equity(InvestorId investor) const;
@@ -72,28 +72,29 @@ class AccountingOracle {
     Money fee;
   };
 
-  void take_trade(const SplitRow& row, ProductId product, Price price, Time at);
-  void take_fill(const FillSplit& split);
-  void take_cash(const CashAttributed& attributed);
-  void take_conversion(const PositionsConverted& converted, Time at);
-  void take_settlement(const PositionsSettled& settled);
+  void on_trade(const SplitRow& row, ProductId product, Price price, Time at);
+  void on_fill(const FillSplit& split);
+  void on_cash(const CashAttributed& attributed);
+  void on_conversion(const PositionsConverted& converted, Time at);
+  void on_settlement(const PositionsSettled& settled);
   void check_conversion(const AccountFact& fact, const ConvertedRow& row) const;
   Quantity position_before(SubscriptionId subscription, Time at) const;
-  void move(SubscriptionId subscription, ProductId product, Quantity quantity, Money cash, Time at);
+  void book_change(SubscriptionId subscription, ProductId product, Quantity quantity, Money cash, Time at);
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
   const AccountFact& fact_of(ProductId product, Time effective_at) const;
-  std::map<Holder, long double> shares_of(const AccountFact& fact) const;
+  std::map<Holder, long double> expected_amounts_of(const AccountFact& fact) const;
 
   const AccountingBroker& broker_;
   std::map<SubscriptionId, Holding> subscriptions_;
   std::map<InvestorId, Holding> investors_;
   std::map<ProductId, std::pair<Price, Time>> marks_;
-  std::vector<PositionChange> history_;
+  std::vector<PositionChange> position_history_;
   std::map<FactKey, KnownFact> facts_;
-  std::map<std::uint64_t, FactKey> numbers_;
+  std::map<std::uint64_t, FactKey> fact_keys_by_number_;
   std::map<ClientOrderId, std::map<SubscriptionId, OrderShare>> orders_;
-  std::map<InvestorId, long double> coin_fees_;  // owed for fees in the coin, less those that were charged
-  std::set<ProductId> ended_;
+  std::map<InvestorId, long double>
+      uncharged_coin_fees_;  // fees in a third asset that each investor owes and was not charged yet
+  std::set<ProductId> ended_products_;
   Price corrected_price_;  // the price in the newest CorrectFill
 };
 

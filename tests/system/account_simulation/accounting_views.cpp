@@ -21,7 +21,7 @@ void check_result(const InvestorStatement& investor) {
 
 }  // namespace
 
-void AccountingViews::take(const Entry& entry) {
+void AccountingViews::apply_entry(const Entry& entry) {
   for (const tables::Change& change : tables_.fold(entry))
     if (const auto* row = std::get_if<tables::OpenPositionsRollup>(&change.row))
       table_positions_[{row->strategyId, row->symbol}] = change.what == tables::Change::What::removed ? Quantity{} : row->netQty;
@@ -83,7 +83,7 @@ void AccountingViews::check_ledger_export() const {
       violate(invariant, investor, "has", values[investor], "instead of", oracle_.equity(investor));
 }
 
-// Rebuilding a proof throws if a later entry has changed a closed statement.
+// Also rebuilds the proofs of closed periods, which throws if a later journal entry has changed a closed statement.
 void AccountingViews::check_period_statements() const {
   constexpr std::string_view invariant = "the period statements agree with the oracle";
   const ReportSource source{&journal_, mirror_.account()};

@@ -16,7 +16,7 @@ class AccountingViews {
       : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()) {}
 
   // Applies one journal entry to the positions that the tables and topics show.
-  void take(const Entry& entry);
+  void apply_entry(const Entry& entry);
   const AccountStatement& statement() { return mirror_.statement(); }  // as of the last check
 
   // Cheap enough for every input. Without `with_equity`, only positions and conservation are checked.

@@ -67,7 +67,7 @@ void AccountingWorld::start() {
     if (accrues()) product.borrow_rate = AccrualOracle::borrow_rate(product.product);
     node_.submit(product);
   }
-  show_all_prices();
+  publish_all_prices();
   RiskLimits limits = generous_limits();
   limits.mark_age_ms_max = 10 * ns_per_day / ns_per_ms;
   command(ChangeLimits{next_key(), universe().operator_name, limits});
@@ -84,7 +84,7 @@ void AccountingWorld::finish() {
   for (int round = 0; round == 0 || has_open_withdrawal(); ++round) {
     if (round == 20) violate("every withdrawal ends", "one is left");
     advance(130 * ns_per_s);
-    show_all_prices();
+    publish_all_prices();
     fill_and_deliver();
     reconcile();
   }
@@ -104,29 +104,29 @@ void AccountingWorld::finish() {
 
 bool AccountingWorld::submit(const Message& input) {
   now_ = now_ + 1'000;
-  log_.take_input(input);
+  log_.record_input(input);
   node_.submit(input);
-  return observe();
+  return check_new_entries();
 }
 
 bool AccountingWorld::command(Message command) {
   if (!std::holds_alternative<FactReported>(command))
     commands_.push_back(command);
   else
-    log_.take_input(command);
+    log_.record_input(command);
   charge_deferred_ = false;
-  return node_.complete(command) && submit(command);
+  return node_.admit_input(command) && submit(command);
 }
 
 void AccountingWorld::book(const AccountFact& fact, bool by_broker) {
   oracle_.expect(fact);
-  const std::uint64_t orders_before = orders_;
-  const bool was_quiet = broker_.open_orders().empty() && !node_.has_open_intents();
+  const std::uint64_t orders_before = order_count_;
+  const bool was_idle = broker_.open_orders().empty() && !node_.has_open_intents();
   const bool accepted = by_broker ? command(FactReported{ExecutionId(next_key().text()), universe().account, fact})
                                   : command(BookFact{next_key(), universe().operator_name, fact});
   const std::string_view kind = boost::describe::enum_to_string(fact.kind, "?");
   if (!accepted) violate("a valid fact is booked", "the", kind, "was denied");
-  if (was_quiet && orders_ != orders_before) violate("no fact sends an order", "the", kind, "did");
+  if (was_idle && order_count_ != orders_before) violate("no fact sends an order", "the", kind, "did");
   log_.coverage.count(kind);
 }
 
@@ -150,27 +150,27 @@ void AccountingWorld::fill_and_deliver() {
   }
 }
 
-void AccountingWorld::show_price(ProductId product, Price price) {
+void AccountingWorld::publish_price(ProductId product, Price price) {
   now_ = now_ + 1'000;
   if (price != broker_.price(product)) log_.note("price", product, price);
   broker_.set_price(product, price);
-  oracle_.see_price(product, price, now_);
-  node_.show_price(product, price, BookState::two_sided);
-  observe();
+  oracle_.record_price(product, price, now_);
+  node_.publish_price(product, price, BookState::two_sided);
+  check_new_entries();
 }
 
-void AccountingWorld::show_all_prices() {
+void AccountingWorld::publish_all_prices() {
   for (const ProductDefined& definition : accounting_universe().products | std::views::reverse)  // the exchange rate first
-    if (!oracle_.has_ended(definition.product)) show_price(definition.product, broker_.price(definition.product));
-  prices_unsettled_ = false;
+    if (!oracle_.has_ended(definition.product)) publish_price(definition.product, broker_.price(definition.product));
+  prices_outdated_ = false;
 }
 
-void AccountingWorld::run_deadlines(Time until, bool responds) {
+void AccountingWorld::run_deadlines(Time until, bool broker_responds) {
   for (auto deadline = node_.next_deadline(); deadline && deadline->at <= until; deadline = node_.next_deadline()) {
     now_ = std::max(now_, deadline->at);
     node_.run_due_inputs();
-    observe();
-    if (responds && broker_.is_queried()) deliver_reports();
+    check_new_entries();
+    if (broker_responds && broker_.has_pending_query()) deliver_reports();
   }
   now_ = std::max(now_, until);
 }
@@ -186,7 +186,7 @@ void AccountingWorld::advance(std::int64_t ns) {
     if (next + -lead_ns > until) return run_deadlines(until, true);
     run_deadlines(next + -lead_ns, true);
     deliver_reports();
-    show_all_prices();
+    publish_all_prices();
     if (has_scheduled_action) {
       const std::function<void()> action = std::move(schedule_.extract(schedule_.begin()).mapped());
       run_deadlines(next + -1, true);
@@ -194,7 +194,7 @@ void AccountingWorld::advance(std::int64_t ns) {
       action();
     } else {
       if (midnight <= reconciles_until_) reconcile();
-      if (!accrues() || !fees_.day_waits()) accruals_.check();
+      if (!accrues() || !fees_.awaits_closing_prices()) accruals_.check();
       accruals_.end_day(midnight);
       fees_.end_day(midnight);
       if (std::exchange(awaits_closing_marks_, false)) {  // a node records this together with the day's end
@@ -214,7 +214,7 @@ void AccountingWorld::restart(bool from_new_snapshot) {
   deliver_reports();
 }
 
-// The request records every price, so the risk authority must then agree with the oracle.
+// A reconciliation request records every current price, so the equity in the risk checks must then equal the oracle's.
 void AccountingWorld::reconcile() {
   deliver_reports();
   command(RequestReconciliation{next_key(), "operator"});
@@ -225,12 +225,12 @@ void AccountingWorld::reconcile() {
   log_.coverage.count("books compared with the true balances");
 }
 
-const Transfer* AccountingWorld::newest_request() const {
+const Transfer* AccountingWorld::newest_manual_transfer() const {
   const auto automatic = transfers_.lower_bound(first_automatic_transfer);
   return automatic == transfers_.begin() ? nullptr : &std::prev(automatic)->second;
 }
 
-bool AccountingWorld::is_quiet() { return !node_.has_open_intents() && !has_open_withdrawal(); }
+bool AccountingWorld::is_idle() { return !node_.has_open_intents() && !has_open_withdrawal(); }
 
 bool AccountingWorld::has_open_withdrawal() {
   const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
@@ -238,7 +238,7 @@ bool AccountingWorld::has_open_withdrawal() {
 }
 
 // Reserves the present time for a fact. Returns false if the product has ended, or had this kind of fact within `spacing_ns`.
-bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns) {
+bool AccountingWorld::try_reserve_fact_time(FactKind kind, ProductId product, std::int64_t spacing_ns) {
   Time& newest = newest_facts_[{kind, product}];
   if (oracle_.has_ended(product) || now_ - newest < spacing_ns) return false;
   newest = now_;
@@ -247,29 +247,29 @@ bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t 
 
 // ---- checks
 
-bool AccountingWorld::observe() {
+bool AccountingWorld::check_new_entries() {
   const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000);
   checked_through_ += entries.size();
   bool accepted = true;
   for (const EntryPtr& entry : entries)
-    for (const Event& event : entry->events) log_.take_event(event);
+    for (const Event& event : entry->events) log_.record_event(event);
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) {
-      fees_.take(event.body);
-      plans_.take(event.body);
-      oracle_.take(event.body, entry->at);
-      accruals_.take(event.body, entry->at);
+      fees_.on_event(event.body);
+      plans_.on_event(event.body);
+      oracle_.on_event(event.body, entry->at);
+      accruals_.on_event(event.body, entry->at);
       check_event(event.body);
-      entry_checks_.take(event.body, entry->at);
-      broker_.take_effect(event.body);
+      entry_checks_.on_event(event.body, entry->at);
+      broker_.on_account_event(event.body);
       accepted = accepted && !std::holds_alternative<CommandDenied>(event.body);
     }
   if (entries.empty()) return true;
-  for (const EntryPtr& entry : entries) views_.take(*entry);
-  views_.check_statement(node_.marks(), !prices_unsettled_);
+  for (const EntryPtr& entry : entries) views_.apply_entry(*entry);
+  views_.check_statement(node_.marks(), !prices_outdated_);
   check_slots();
-  entry_checks_.check_at_rest(node_);
-  plans_.check_at_rest();
+  entry_checks_.check_between_inputs(node_);
+  plans_.check_between_inputs();
   return accepted;
 }
 
@@ -282,18 +282,18 @@ void AccountingWorld::check_event(const Message& event) {
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_entry(*intent);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) check_transfer(*transfer);
   // A fact may trigger an investor's own loss limit, whose exit is ordered like a withdrawal's.
-  if (const auto* order = std::get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++orders_;
-  if (const auto* attributed = std::get_if<CashAttributed>(&event); attributed && accrues()) take_accrual(*attributed);
+  if (const auto* order = std::get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++order_count_;
+  if (const auto* attributed = std::get_if<CashAttributed>(&event); attributed && accrues()) on_accrual(*attributed);
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && splitting_ && alert->rule.text() == "STOP_LOSS_CROSSED")
     violate("a split crosses no stop", alert->subject);
-  if (const auto* reached = std::get_if<LossLimitReached>(&event); reached && !prices_unsettled_) {
+  if (const auto* reached = std::get_if<LossLimitReached>(&event); reached && !prices_outdated_) {
     const Money equity = oracle_.equity(oracle_.subscriptions().at(reached->subscription));
     if (equity >= loss_limits_.at(reached->subscription))
       violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
   }
   if (const auto* add = std::get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
   if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && !converted->into.empty())
-    prices_unsettled_ = true;
+    prices_outdated_ = true;
   if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     leverage_[updated->subscription] = updated->terms.leverage_max;
@@ -301,7 +301,7 @@ void AccountingWorld::check_event(const Message& event) {
   }
   if (const auto* group = std::get_if<GroupUpdated>(&event)) {
     groups_[group->group] = *group;
-    most_slots_[group->group] = std::max(most_slots_[group->group], group->slots);
+    peak_slot_limits_[group->group] = std::max(peak_slot_limits_[group->group], group->slots);
   }
   if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) policy_ = applied->policy;
   if (const auto* updated = std::get_if<TransferUpdated>(&event)) transfers_[updated->transfer.number] = updated->transfer;
@@ -309,12 +309,12 @@ void AccountingWorld::check_event(const Message& event) {
     approvers_[step->transfer].insert(step->by);
   const auto* request = std::get_if<WithdrawFunds>(&event);
   if (request && policy_.enabled && policy_.approval_above && request->amount > *policy_.approval_above &&
-      request->key == IdempotencyKey("k" + std::to_string(keys_)))
+      request->key == IdempotencyKey("k" + std::to_string(key_count_)))
     needs_approval_.try_emplace(request->key, request->by);
 }
 
-// The broker's cash follows the account's, and AccrualOracle checks the amounts.
-void AccountingWorld::take_accrual(const CashAttributed& attributed) {
+// Copies a booking of interest or a borrow fee to the broker's cash. AccrualOracle checks the amounts.
+void AccountingWorld::on_accrual(const CashAttributed& attributed) {
   if (attributed.kind != FactKind::interest && attributed.kind != FactKind::borrow_fee) return;
   for (const CashRow& row : attributed.rows) accrued_[attributed.currency] += row.receivable - row.payable;
   broker_.book(attributed.currency.empty() ? ProductId{} : euro_share, {}, attributed.broker_cash);
@@ -328,8 +328,8 @@ void AccountingWorld::check_entry(const IntentCreated& intent) const {
   const ProductDefined& product = accounting_universe().definition(intent.product);
   const AccountingOracle::Holding& holding = oracle_.subscriptions().at(subscription);
 
-  const bool writes = product.contract && product.contract->kind != ContractKind::future && intent.target < Quantity{};
-  Money exposure = abs(traded_value(intent.product, writes ? product.contract->strike : intent.price, intent.target));
+  const bool writes_option = product.contract && product.contract->kind != ContractKind::future && intent.target < Quantity{};
+  Money exposure = abs(traded_value(intent.product, writes_option ? product.contract->strike : intent.price, intent.target));
   if (intent.product == euro_share) exposure = oracle_.in_dollars(exposure);
   Money needed = fraction_of(exposure, Ratio::whole(1).units(), leverage_.at(subscription).units());
   if (product.margin)
@@ -366,7 +366,7 @@ void AccountingWorld::check_slots() const {
   for (const auto& [subscription, group] : members_) {
     const AccountingOracle::Holding& member = oracle_.subscriptions().at(subscription);
     const bool takes_slot = abs(member.position) >= accounting_universe().definition(member.product).lot;  // dust takes none
-    if (takes_slot && ++held[group] > most_slots_.at(group))
+    if (takes_slot && ++held[group] > peak_slot_limits_.at(group))
       violate("a group holds no more products than it has slots", group, "holds", std::to_string(held[group]));
   }
 }

@@ -19,7 +19,7 @@ class AccountingWorld {
   void run();
 
   // ---- actions
-  IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
+  IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++key_count_)); }
   // Returns whether the account accepted it.
   bool command(Message command);
   bool submit(const Message& input);  // for inputs that the node generates itself
@@ -27,8 +27,8 @@ class AccountingWorld {
   void book(const AccountFact& fact, bool by_broker);
   void deliver_reports();
   void fill_and_deliver();
-  void show_price(ProductId product, Price price);
-  void show_all_prices();
+  void publish_price(ProductId product, Price price);
+  void publish_all_prices();
   // Runs the account's deadlines and the broker's own schedule.
   void advance(std::int64_t ns);
   // The broker acts at that time, before the account's deadlines of that moment. All earlier reports are delivered first.
@@ -45,8 +45,9 @@ class AccountingWorld {
   // Without rates or fees, the account records no closing prices by itself.
   void reconcile_daily_until(Time until) { reconciles_until_ = std::max(reconciles_until_, until); }
   void set_splitting(bool splitting) { splitting_ = splitting; }  // no price moves during a stock split
-  // False if a fact of this kind took effect in the product so recently that the next would be taken for its repetition.
-  bool begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns);
+  // Reserves the current time for a fact. Returns false if the product has ended, or had a fact of this kind within `spacing_ns`,
+  // in which case the account would treat the new one as a duplicate.
+  bool try_reserve_fact_time(FactKind kind, ProductId product, std::int64_t spacing_ns);
 
   // ---- state
   Time now() const { return now_; }
@@ -57,26 +58,26 @@ class AccountingWorld {
   HistoryLog& log() { return log_; }
   const PlanChecks& plans() const { return plans_; }
   SimulatedNode& node() { return node_; }
-  const Transfer* newest_request() const;  // null if there is none
+  const Transfer* newest_manual_transfer() const;  // null if there is none
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
   const std::map<GroupId, GroupUpdated>& groups() const { return groups_; }
   const std::vector<Message>& commands() const { return commands_; }
   const Journal& journal() const { return node_.journal(); }
   bool accrues() const { return scenario_.seed % 3 == 0; }  // whether interest and borrow fees accrue daily
-  bool is_quiet();                                          // no intent and no withdrawal is open
+  bool is_idle();                                           // no intent and no withdrawal is open
   bool has_open_withdrawal();
   bool charge_was_deferred() const { return charge_deferred_; }
 
  private:
   void start();
   void finish();
-  void run_deadlines(Time until, bool responds);
+  void run_deadlines(Time until, bool broker_responds);
   // Reads the new journal entries, checks them, and passes their effects to the broker. Returns whether none is a denial.
-  bool observe();
+  bool check_new_entries();
   void check_event(const Message& event);
   void check_entry(const IntentCreated& intent) const;
   void check_transfer(const InvestorLedgerUpdated& transfer);
-  void take_accrual(const CashAttributed& attributed);
+  void on_accrual(const CashAttributed& attributed);
   void check_slots() const;
 
   const Scenario& scenario_;
@@ -94,8 +95,8 @@ class AccountingWorld {
 
   Time reconciles_until_;
   Offset checked_through_ = 0;
-  std::uint64_t keys_ = 0;
-  std::uint64_t orders_ = 0;
+  std::uint64_t key_count_ = 0;
+  std::uint64_t order_count_ = 0;
   std::multimap<Time, std::function<void()>> schedule_;
   std::map<std::pair<FactKind, ProductId>, Time> newest_facts_;
   std::vector<Message> commands_;
@@ -107,12 +108,12 @@ class AccountingWorld {
   std::map<IdempotencyKey, OperatorId> needs_approval_;  // large withdrawals, with their requesters
   std::map<std::uint64_t, std::set<OperatorId>> approvers_;
   std::map<GroupId, GroupUpdated> groups_;
-  std::map<GroupId, std::int64_t> most_slots_;
+  std::map<GroupId, std::int64_t> peak_slot_limits_;
   std::map<SubscriptionId, GroupId> members_;
   bool awaits_closing_marks_ = false;
   bool charge_deferred_ = false;
   bool splitting_ = false;
-  bool prices_unsettled_ = false;  // shares were delivered, and no price has been shown since
+  bool prices_outdated_ = false;  // shares were delivered, and no price has been shown since
 };
 
 struct AccountingGenerator {

@@ -11,7 +11,7 @@ namespace tally::account_simulation {
 class AccrualOracle {
  public:
   // Identifies an accrual by product (empty for interest) and currency (empty for USD).
-  using Cost = std::pair<ProductId, std::string>;
+  using AccrualKey = std::pair<ProductId, std::string>;
 
   AccrualOracle(const AccountingBroker& broker, bool has_rates) : broker_(broker), has_rates_(has_rates) {}
 
@@ -22,12 +22,14 @@ class AccrualOracle {
   }
 
   // Records the cash and position changes of one journal event.
-  void take(const Message& event, Time at);
+  void on_event(const Message& event, Time at);
   void end_day(Time midnight);
-  // The broker's lines for the unposted days of one month. Their amounts are `percent` of the accruals.
-  std::vector<AccountFact> post(const Cost& cost, std::int64_t percent);
-  // Announces an amount that has no rate and covers whole days. False if the account's balance or position never had its sign.
-  bool expect_shared(const AccountFact& fact);
+  // Builds the broker's statement lines for one month's days that it has not charged or credited yet. Each amount is `percent` %
+  // of the accrued amount.
+  std::vector<AccountFact> post(const AccrualKey& accrual_key, std::int64_t percent);
+  // Registers a broker's charge or credit that covers whole days and has no configured rate. Returns false if it cannot be
+  // allocated, because the account's balance or position had the amount's sign on none of those days.
+  bool expect_period_amount(const AccountFact& fact);
   void check() const;
 
   // Both return dollars, converted at `euro_rate`. expected() counts the days that ended by `until`.
@@ -37,7 +39,7 @@ class AccrualOracle {
  private:
   using Holder = std::pair<InvestorId, SubscriptionId>;
   using Amounts = std::map<Holder, long double>;
-  using Days = std::map<Time, Amounts>;
+  using AmountsByDay = std::map<Time, Amounts>;
   struct Change {
     Holder holder;
     ProductId product;
@@ -46,13 +48,13 @@ class AccrualOracle {
     Money cash;
   };
   struct Posting {
-    Cost cost;
+    AccrualKey accrual_key;
     Time from;
     Time to;
     std::map<bool, long double> amounts{};  // by whether the line is a debit
   };
 
-  struct SharedAmount {
+  struct PeriodAmount {
     AccountFact fact;
     Amounts booked{};
   };
@@ -63,18 +65,18 @@ class AccrualOracle {
 
   void for_each_day(const std::function<void(Time end, DayBooks&)>& visit) const;
   Amounts shares_of(const AccountFact& fact) const;
-  std::map<Cost, Days> daily_amounts() const;
-  const std::map<Cost, Days>& posted_amounts() const;
+  std::map<AccrualKey, AmountsByDay> daily_amounts() const;
+  const std::map<AccrualKey, AmountsByDay>& posted_amounts() const;
 
   const AccountingBroker& broker_;
   bool has_rates_;
-  std::vector<SharedAmount> shared_;
+  std::vector<PeriodAmount> period_amounts_;
   std::multimap<Time, Change> changes_;
-  std::map<Time, std::map<ProductId, Price>> closes_;
+  std::map<Time, std::map<ProductId, Price>> closing_prices_;
   std::map<std::uint64_t, std::optional<Time>> pay_dates_;
   std::vector<Posting> postings_;
-  std::map<Cost, Amounts> booked_;
-  mutable std::optional<std::map<Cost, Days>> computed_;
+  std::map<AccrualKey, Amounts> booked_;
+  mutable std::optional<std::map<AccrualKey, AmountsByDay>> cached_amounts_;
 };
 
 }  // namespace tally::account_simulation

@@ -4,18 +4,20 @@
 namespace tally::account_simulation {
 
 // Notes the events after which the difference between the books and the broker's reports may legitimately change.
-void BalanceChecks::take(const Message& event) {
+void BalanceChecks::on_event(const Message& event) {
   if (std::holds_alternative<EntityStopped>(event)) cause_for_drift_ = true;
   if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
     if (corrected->rows.empty()) cause_for_drift_ = true;
-    if (missed_revision_) miss_revision();
+    if (missed_revision_) on_unapplied_revision();
   }
   if (std::holds_alternative<ReconciliationCompleted>(event) && (cause_for_drift_ || broker_.has_cause_for_drift()))
-    positions_may_move_ = cash_may_move_ = true;
-  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) cash_may_move_ = true;
+    position_difference_may_change_ = cash_difference_may_change_ = true;
+  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position)
+    cash_difference_may_change_ = true;
   // An assigned fee in another asset leaves the books' cash, but not the broker's.
   if (const auto* resolved = std::get_if<DriftResolved>(&event))
-    cash_may_move_ = cash_may_move_ || resolved->kind == DriftKind::position || !resolved->currency.empty();
+    cash_difference_may_change_ =
+        cash_difference_may_change_ || resolved->kind == DriftKind::position || !resolved->currency.empty();
 }
 
 Balances BalanceChecks::books_and_drifts() const {
@@ -35,18 +37,18 @@ void BalanceChecks::check_against_reports() {
     const ProductId product = definition.product;
     const Quantity difference = booked.position(product) - broker_.reported().position(product);
     Quantity& before = difference_.positions[product];
-    if (difference != before && !positions_may_move_ && inputs_complete)
+    if (difference != before && !position_difference_may_change_ && inputs_complete)
       violate(invariant, "the position in", product, "is off by", difference - before);
     before = difference;
   }
   const Money difference = booked.cash - broker_.reported().cash;
-  if (difference != difference_.cash && !cash_may_move_ && inputs_complete)
+  if (difference != difference_.cash && !cash_difference_may_change_ && inputs_complete)
     violate(invariant, "the cash is off by", difference - difference_.cash);
   difference_.cash = difference;
-  positions_may_move_ = cash_may_move_ = false;
+  position_difference_may_change_ = cash_difference_may_change_ = false;
 }
 
-void BalanceChecks::check_against_truth(bool with_cash) const {
+void BalanceChecks::check_against_broker_balances(bool with_cash) const {
   constexpr std::string_view invariant = "books plus open drift equal the broker's balances after a reconciliation";
   const Balances booked = books_and_drifts();
   const Balances& at_broker = broker_.balances();

@@ -16,15 +16,17 @@ class BalanceChecks {
       : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
   // Call with every journal event.
-  void take(const Message& event);
+  void on_event(const Message& event);
   // The account could not apply a bust or correction, so only a reconciliation will find its effect.
-  void miss_revision() { missed_revision_ = cause_for_drift_ = positions_may_move_ = cash_may_move_ = true; }
+  void on_unapplied_revision() {
+    missed_revision_ = cause_for_drift_ = position_difference_may_change_ = cash_difference_may_change_ = true;
+  }
   void expect_drift() { cause_for_drift_ = true; }
 
   // Call between inputs, while no entity is stopped.
   void check_against_reports();
   // Compares with the broker's actual balances. Call after a reconciliation.
-  void check_against_truth(bool with_cash) const;
+  void check_against_broker_balances(bool with_cash) const;
 
  private:
   Balances books_and_drifts() const;
@@ -33,8 +35,8 @@ class BalanceChecks {
   const Oracle& oracle_;
   const TransferChecks& transfers_;
   Balances difference_;
-  bool positions_may_move_ = false;
-  bool cash_may_move_ = false;
+  bool position_difference_may_change_ = false;
+  bool cash_difference_may_change_ = false;
   bool cause_for_drift_ = false;  // an event within the account may explain a drift
   bool missed_revision_ = false;
 };

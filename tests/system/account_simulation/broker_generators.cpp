@@ -25,17 +25,20 @@ void end_order(World& world, Random& random) {
                                                : ExecutionType::expired);
 }
 
-// Corrects or busts a random trade. With `by_notice`, an operator enters the revision, and otherwise the broker reports it.
-void revise_trade(World& world, Random& random, bool by_notice) {
+// Corrects or busts a random trade. With `entered_by_operator`, an operator enters the revision, and otherwise the broker reports
+// it.
+void revise_trade(World& world, Random& random, bool entered_by_operator) {
   ModelBroker& broker = world.broker();
   if (broker.trades().empty()) return;
   const BrokerTrade trade = random.chance(40) ? broker.trades().back() : random.one_of(broker.trades());
   const Price tick = universe().definition(trade.report.product).tick;
   std::optional<Price> price;
   if (random.chance(55)) price = multiple_of(fraction_of(trade.price, 95 + random.below(11), 100), tick);
-  if (trade.busted || !trade.ordered || price == trade.price || !broker.revise(trade.report.execution, price, by_notice)) return;
+  if (trade.busted || !trade.is_from_account_order || price == trade.price ||
+      !broker.revise(trade.report.execution, price, entered_by_operator))
+    return;
   world.log().note(price ? "the broker corrects" : "the broker busts", trade.report.execution);
-  if (by_notice) world.deliver(broker.outbox().size() - 1);
+  if (entered_by_operator) world.deliver(broker.outbox().size() - 1);
 }
 
 void report_revision(World& world, Random& random) { revise_trade(world, random, false); }
@@ -67,11 +70,11 @@ void lose_report(World& world, Random& random) {
   if (waiting > 0) world.broker().lose_report(static_cast<std::size_t>(random.below(waiting)));
 }
 
-void answer_query(World& world, Random& random) {
+void respond_to_query(World& world, Random& random) {
   ModelBroker& broker = world.broker();
   if (!broker.has_queries()) return;
   const bool complete = random.chance(90);
-  broker.answer_query(complete, random.chance(30));
+  broker.respond_to_query(complete, random.chance(30));
   if (random.chance(50)) world.deliver(broker.outbox().size() - 1);
 }
 
@@ -189,7 +192,7 @@ std::vector<Generator> broker_generators() {
       {"deliver reports", 16, Usage::always, {"OrderSendReported", "OrderChangeReported"}, deliver_reports},
       {"repeat a report", 4, Usage::sometimes, {}, repeat_report},
       {"lose a report", 2, Usage::sometimes, {}, lose_report},
-      {"respond to a query", 6, Usage::always, {"VenueStateReported"}, answer_query},
+      {"respond to a query", 6, Usage::always, {"VenueStateReported"}, respond_to_query},
       {"report an instrument", 2, Usage::sometimes, {"InstrumentReported"}, report_instrument},
       {"report permissions", 1, Usage::sometimes, {"VenuePermissionsReported"}, report_permissions},
       {"liquidate", 3, Usage::off_book, {"VenueFactReported"}, liquidate_position},

@@ -5,7 +5,7 @@
 
 namespace tally::account_simulation {
 
-void CloseOutChecks::take(const Message& event) {
+void CloseOutChecks::on_event(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event);
       updated && oracle_.owns(updated->investor, updated->subscription)) {
     Holding& holding = holdings_[updated->subscription];
@@ -51,7 +51,7 @@ CloseOutChecks::MarginCover CloseOutChecks::cover_of(InvestorId investor) const 
   return cover;
 }
 
-void CloseOutChecks::check_at_rest() const {
+void CloseOutChecks::check_between_inputs() const {
   if (oracle_.entity_has_stopped()) return;
   for (const auto& [investor, book] : oracle_.investors()) {
     if (statuses_.contains(investor) && statuses_.at(investor) == MarginStatus::awaits_price) continue;

@@ -14,9 +14,9 @@ class CloseOutChecks {
   CloseOutChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
 
   // Call after the oracle has taken the event.
-  void take(const Message& event);
+  void on_event(const Message& event);
   // Call between inputs.
-  void check_at_rest() const;
+  void check_between_inputs() const;
   // Whether a position that was closed out is still open.
   bool has_open_exit() const;
 

@@ -1,5 +1,5 @@
 // Simulation checks of pending entries (position entries that wait for a retry after a temporary obstacle): which may be retried,
-// when they must end, and that none is forgotten. A Follower is the checker's model of one subscription.
+// when they must end, and that none is forgotten.
 #include "tests/system/account_simulation/entry_checks.hpp"
 
 #include <algorithm>
@@ -12,98 +12,100 @@
 
 namespace tally::account_simulation {
 
-void EntryChecks::take(const Message& event, Time at) {
+void EntryChecks::on_event(const Message& event, Time at) {
   const auto end_entry = [&](SubscriptionId subscription) { end_entries({ScopeKind::subscription, subscription.symbol()}); };
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
-    Follower& follower = followers_.try_emplace(updated->subscription, Follower{*updated}).first->second;
-    if (follower.terms.investor != updated->investor) return;  // another investor owns this subscription name
-    follower.terms = *updated;
+    SubscriptionModel& model = models_.try_emplace(updated->subscription, SubscriptionModel{*updated}).first->second;
+    if (model.terms.investor != updated->investor) return;  // another investor owns this subscription name
+    model.terms = *updated;
     if (!updated->terms.active) end_entry(updated->subscription);
   }
   if (const auto* signal = std::get_if<SignalReceived>(&event)) {
     directions_[{signal->source, signal->product}] = signal->direction;
-    for (const SubscriptionId subscription : signal->subscriptions) take_signal(*signal, subscription);
+    for (const SubscriptionId subscription : signal->subscriptions) on_signal(*signal, subscription);
   }
   if (const auto* applied = std::get_if<QuoteApplied>(&event)) {
     for (const SubscriptionId subscription : applied->subscriptions) {
-      Follower& follower = followers_.at(subscription);
-      if (follower.terms.product != applied->product) continue;
-      follower.quote = applied->quote;
-      follower.quoted_at = applied->at;
+      SubscriptionModel& model = models_.at(subscription);
+      if (model.terms.product != applied->product) continue;
+      model.quote = applied->quote;
+      model.quoted_at = applied->at;
     }
   }
   if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event)) end_entry(accepted->subscription);
   if (const auto* late = std::get_if<LateEntryGranted>(&event)) {
     if (late->signal.direction != directions_[{late->signal.source, late->signal.product}])
       violate("a late entry has its source's direction", late->subscription);
-    take_signal(late->signal, late->subscription);
+    on_signal(late->signal, late->subscription);
   }
 
-  take_resizes(event);
-  take_halts(event, at);
+  track_resizes(event);
+  track_halts(event, at);
   if (const auto* reached = std::get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
   if (const auto* withdrawal = std::get_if<WithdrawalRequested>(&event))
     for (const WithdrawalRow& row : withdrawal->rows)
-      if (followers_.at(row.subscription).terms.investor == withdrawal->investor) end_entry(row.subscription);
+      if (models_.at(row.subscription).terms.investor == withdrawal->investor) end_entry(row.subscription);
 
   if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !is_for_exit(*deferred)) check_deferral(*deferred);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_intent(*intent, at);
-  if (const auto* released = std::get_if<IntentReleased>(&event)) reduce(released->intent, released->quantity);
+  if (const auto* released = std::get_if<IntentReleased>(&event)) reduce_unfilled(released->intent, released->quantity);
   if (const auto* fill = std::get_if<FillSplit>(&event))
-    for (const SplitRow& row : fill->rows) reduce(row.intent, row.quantity);
+    for (const SplitRow& row : fill->rows) reduce_unfilled(row.intent, row.quantity);
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
-    for (const SplitRow& row : cross->rows) reduce(row.intent, row.quantity);
+    for (const SplitRow& row : cross->rows) reduce_unfilled(row.intent, row.quantity);
 
   if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event))
-    followers_.at(cancelled->subscription).ended.insert(cancelled->signal);
-  if (const auto* expired = std::get_if<EntryExpired>(&event)) unalerted_.emplace(expired->product.text());
+    models_.at(cancelled->subscription).ended_signals.insert(cancelled->signal);
+  if (const auto* expired = std::get_if<EntryExpired>(&event)) products_awaiting_alert_.emplace(expired->product.text());
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "ENTRY_EXPIRED")
-    unalerted_.erase(alert->subject);
+    products_awaiting_alert_.erase(alert->subject);
 }
 
-void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subscription) {
-  Follower& follower = followers_.at(subscription);
-  if (follower.terms.product != signal.product) return;
+void EntryChecks::on_signal(const SignalReceived& signal, SubscriptionId subscription) {
+  SubscriptionModel& model = models_.at(subscription);
+  if (model.terms.product != signal.product) return;
   if (signal.roll && signal.direction.value != 0) {  // a roll moves the entry of an earlier signal, or is ignored
     Time latest;
-    for (const auto& [key, until] : follower.wait_deadlines) latest = std::max(latest, until);
-    follower.wait_deadlines[signal.key] = latest;
+    for (const auto& [key, until] : model.wait_deadlines) latest = std::max(latest, until);
+    model.wait_deadlines[signal.key] = latest;
     return;
   }
-  const bool repeats = std::exchange(follower.direction, signal.direction) == signal.direction;
-  if (!repeats || !follower.purchases.contains(follower.signal)) follower.ended.insert(follower.signal);
-  follower.signal = signal.key;
-  if (signal.window) follower.wait_deadlines[signal.key] = signal.window->until;
-  if (follower.terms.group) follower.wait_deadlines[signal.key] = signal.received_at + 4 * ns_per_day;
-  for (const IdempotencyKey& key : follower.purchases)  // a repeated signal does not end their wait
-    follower.wait_deadlines[signal.key] = std::max(follower.wait_deadlines[signal.key], follower.wait_deadlines[key]);
-  if (follower.deferred && follower.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
-    follower.wait_deadlines[signal.key] = std::max(follower.wait_deadlines[signal.key], follower.deferred->expires_at);
+  const bool repeats = std::exchange(model.direction, signal.direction) == signal.direction;
+  if (!repeats || !model.purchases.contains(model.signal)) model.ended_signals.insert(model.signal);
+  model.signal = signal.key;
+  if (signal.window) model.wait_deadlines[signal.key] = signal.window->until;
+  if (model.terms.group) model.wait_deadlines[signal.key] = signal.received_at + 4 * ns_per_day;
+  for (const IdempotencyKey& key : model.purchases)  // a repeated signal does not end their wait
+    model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.wait_deadlines[key]);
+  if (model.deferred && model.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
+    model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.deferred->expires_at);
 }
 
-// A purchase with new money outlasts a halt, so each of its attempts is a new entry.
-void EntryChecks::take_resizes(const Message& event) {
+// Tracks the purchases that add to a position after a deposit or a rebalance. A halt does not cancel them, so each attempt counts
+// as a new entry.
+void EntryChecks::track_resizes(const Message& event) {
   if (const auto* late = std::get_if<LateEntryGranted>(&event); late && late->grows)
-    followers_.at(late->subscription).purchases.insert(late->key);
+    models_.at(late->subscription).purchases.insert(late->key);
   if (const auto* request = std::get_if<ResizeRequested>(&event))
-    for (const ResizeRow& row : request->rows) followers_.at(row.subscription).purchases.insert(request->key);
+    for (const ResizeRow& row : request->rows) models_.at(row.subscription).purchases.insert(request->key);
   if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && is_purchase(ended->kind))
-    followers_.at(ended->subscription).purchases.erase(ended->key);
+    models_.at(ended->subscription).purchases.erase(ended->key);
   const auto* due = std::get_if<ResizeDue>(&event);
   if (!due) return;
   for (const SubscriptionId subscription : due->signal->subscriptions) {
-    Follower& follower = followers_.at(subscription);
-    for (const IdempotencyKey& key : follower.purchases) {
-      follower.wait_deadlines[key] = due->signal->window->until;
-      follower.ended.erase(key);
-      if (follower.deferred && follower.deferred->signal == key) follower.deferred.reset();
+    SubscriptionModel& model = models_.at(subscription);
+    for (const IdempotencyKey& key : model.purchases) {
+      model.wait_deadlines[key] = due->signal->window->until;
+      model.ended_signals.erase(key);
+      if (model.deferred && model.deferred->signal == key) model.deferred.reset();
     }
   }
 }
 
-// A daily-loss pause ends no entry, and neither does a resume that ends only a pause.
-void EntryChecks::take_halts(const Message& event, Time at) {
+// A halt or a resume cancels the pending entries in its scope. A daily-loss pause does not, and neither does the resume that ends
+// it.
+void EntryChecks::track_halts(const Message& event, Time at) {
   if (const auto* halted = std::get_if<TradingHalted>(&event); halted && halted->until) {
     if (*halted->until > at + ns_per_day) violate("a pause lasts at most a day", halted->key);
     paused_until_ = std::max(paused_until_, *halted->until);
@@ -121,36 +123,37 @@ void EntryChecks::take_halts(const Message& event, Time at) {
 }
 
 void EntryChecks::end_entries(const TradingScope& scope) {
-  for (auto& [subscription, follower] : followers_) {
-    const Symbol name = scope.kind == ScopeKind::source     ? follower.terms.source.symbol()
-                        : scope.kind == ScopeKind::investor ? follower.terms.investor.symbol()
+  for (auto& [subscription, model] : models_) {
+    const Symbol name = scope.kind == ScopeKind::source     ? model.terms.source.symbol()
+                        : scope.kind == ScopeKind::investor ? model.terms.investor.symbol()
                                                             : subscription.symbol();
     if (scope.kind != ScopeKind::account && scope.name != name) continue;
-    if (follower.deferred && follower.ended.insert(follower.deferred->signal).second) log_.coverage.count("pending entry ended");
-    follower.ended.insert(follower.signal);
+    if (model.deferred && model.ended_signals.insert(model.deferred->signal).second) log_.coverage.count("pending entry ended");
+    model.ended_signals.insert(model.signal);
   }
 }
 
 // These obstacles have their own timeouts, regardless of the signal's expiry.
 void EntryChecks::extend_wait(const EntryDeferred& deferred) {
-  Follower& follower = followers_.at(deferred.subscription);
+  SubscriptionModel& model = models_.at(deferred.subscription);
   const std::string obstacle(deferred.obstacle.text());
-  const auto allow = [&](Time until) {
-    follower.wait_deadlines[deferred.signal] = std::max(follower.wait_deadlines[deferred.signal], until);
+  const auto extend_deadline = [&](Time until) {
+    model.wait_deadlines[deferred.signal] = std::max(model.wait_deadlines[deferred.signal], until);
     log_.coverage.count("entry waits: " + obstacle);
   };
-  if (obstacle == Code::DAILY_LOSS_PAUSE) allow(deferred.at + 8 * ns_per_day);
-  if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") allow(deferred.at + 60 * ns_per_s);
-  if (obstacle == "MARKET_CLOSED" && follower.quote.status == QuoteStatus::queueing) allow(follower.quote.opens_at + ns_per_day);
+  if (obstacle == Code::DAILY_LOSS_PAUSE) extend_deadline(deferred.at + 8 * ns_per_day);
+  if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") extend_deadline(deferred.at + 60 * ns_per_s);
+  if (obstacle == "MARKET_CLOSED" && model.quote.status == QuoteStatus::queueing)
+    extend_deadline(model.quote.opens_at + ns_per_day);
 }
 
 void EntryChecks::check_cash(const IntentCreated& intent, Time at) {
-  const Follower& follower = followers_.at(intent.intent.subscription);
+  const SubscriptionModel& model = models_.at(intent.intent.subscription);
   const bool is_from_flat = intent.close == Quantity{} && intent.target == intent.open;
-  if (follower.quote.status != QuoteStatus::current || follower.quoted_at != at || !is_from_flat) return;
-  if (follower.terms.terms.leverage_max > Ratio::whole(1) || (intent.entry && intent.entry->gives_up)) return;
-  const Money value = abs(market_value(intent.product, follower.quote.price, intent.open));
-  if (value + fraction_of(value, follower.quote.fee_rate->units(), Ratio::whole(1).units()) > intent.virtual_capital)
+  if (model.quote.status != QuoteStatus::current || model.quoted_at != at || !is_from_flat) return;
+  if (model.terms.terms.leverage_max > Ratio::whole(1) || (intent.entry && intent.entry->gives_up)) return;
+  const Money value = abs(market_value(intent.product, model.quote.price, intent.open));
+  if (value + fraction_of(value, model.quote.fee_rate->units(), Ratio::whole(1).units()) > intent.virtual_capital)
     violate("an unleveraged entry and its fee cost at most its own cash", intent.intent.subscription, value,
             intent.virtual_capital);
   if (value > fraction_of(intent.virtual_capital, 97, 100)) log_.coverage.count("entry capped by cash");
@@ -158,48 +161,50 @@ void EntryChecks::check_cash(const IntentCreated& intent, Time at) {
 
 void EntryChecks::check_deferral(const EntryDeferred& deferred) {
   extend_wait(deferred);
-  Follower& follower = followers_.at(deferred.subscription);
-  const auto allowed = follower.wait_deadlines.find(deferred.signal);
-  if (allowed != follower.wait_deadlines.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
-    follower.renewed.insert(deferred.signal);
+  SubscriptionModel& model = models_.at(deferred.subscription);
+  const auto allowed = model.wait_deadlines.find(deferred.signal);
+  if (allowed != model.wait_deadlines.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
+    model.renewed_signals.insert(deferred.signal);
     log_.coverage.count("expired entry renewed by a split");
   }
-  const std::int64_t closure_ns = follower.renewed.contains(deferred.signal) ? 7 * ns_per_day : 0;
-  if (allowed == follower.wait_deadlines.end() || deferred.expires_at > allowed->second + closure_ns)
+  const std::int64_t closure_ns = model.renewed_signals.contains(deferred.signal) ? 7 * ns_per_day : 0;
+  if (allowed == model.wait_deadlines.end() || deferred.expires_at > allowed->second + closure_ns)
     violate("an entry waits no longer than its signal allows", deferred.subscription, deferred.signal);
-  follower.deferred = deferred;
+  model.deferred = deferred;
 }
 
 void EntryChecks::check_intent(const IntentCreated& intent, Time at) {
   if (intent.open == Quantity{}) return;
   check_cash(intent, at);
   const SubscriptionId subscription = intent.intent.subscription;
-  Follower& follower = followers_.at(subscription);
-  const std::optional<EntryDeferred> deferred = std::exchange(follower.deferred, {});
-  const auto earlier = std::exchange(follower.unfilled, {{intent.intent.number, abs(intent.close + intent.open)}});
+  SubscriptionModel& model = models_.at(subscription);
+  const std::optional<EntryDeferred> deferred = std::exchange(model.deferred, {});
+  const auto earlier = std::exchange(model.unfilled, {{intent.intent.number, abs(intent.close + intent.open)}});
   if (!deferred || deferred->signal != intent.signal) return;
 
   log_.coverage.count("entry retried");
-  if (follower.ended.contains(intent.signal)) violate("nothing revives an entry that was ended", subscription, intent.signal);
+  if (model.ended_signals.contains(intent.signal))
+    violate("nothing revives an entry that was ended", subscription, intent.signal);
   if (!earlier.empty()) violate("only a quantity that cannot fill is retried", subscription, earlier.begin()->second);
   // In a group or with currency conversion, a retry that starts in time may still wait for its slot or its currency.
-  const bool staged = follower.terms.group || follower.terms.auto_convert;
-  if (!staged && follower.renewed.contains(intent.signal) && intent.price_at > follower.wait_deadlines.at(intent.signal))
+  const bool may_wait_longer = model.terms.group || model.terms.auto_convert;
+  if (!may_wait_longer && model.renewed_signals.contains(intent.signal) &&
+      intent.price_at > model.wait_deadlines.at(intent.signal))
     violate("an expired entry is renewed only if the market has not traded", subscription, intent.signal);
-  if (!staged && at > deferred->expires_at) violate("an expired entry is not retried", subscription, intent.signal);
+  if (!may_wait_longer && at > deferred->expires_at) violate("an expired entry is not retried", subscription, intent.signal);
 }
 
-void EntryChecks::reduce(const IntentId& intent, Quantity quantity) {
-  auto& unfilled = followers_.at(intent.subscription).unfilled;
+void EntryChecks::reduce_unfilled(const IntentId& intent, Quantity quantity) {
+  auto& unfilled = models_.at(intent.subscription).unfilled;
   const auto found = unfilled.find(intent.number);
   if (found == unfilled.end()) return;
   found->second -= abs(quantity);
   if (found->second <= Quantity{}) unfilled.erase(found);
 }
 
-void EntryChecks::check_at_rest(SimulatedNode& node) const {
-  if (!unalerted_.empty()) violate("an expired entry raises an alert", *unalerted_.begin());
-  for (const auto& [subscription, follower] : followers_) {
+void EntryChecks::check_between_inputs(SimulatedNode& node) const {
+  if (!products_awaiting_alert_.empty()) violate("an expired entry raises an alert", *products_awaiting_alert_.begin());
+  for (const auto& [subscription, model] : models_) {
     const Subscription::State& state = node.state<Subscription>(subscription.symbol());
     if (!state.pending) continue;
     const Signal::Retries& retries = node.state<Signal>(state.product.symbol()).retries;
@@ -211,8 +216,8 @@ void EntryChecks::check_at_rest(SimulatedNode& node) const {
 void EntryChecks::check_mismatch_list(SimulatedNode& node) const {
   ShardReading reading(node.journal(), node.shard());
   const std::vector<PositionMismatch> listed = position_mismatches(reading);
-  for (const auto& [subscription, follower] : followers_) {
-    const auto direction = directions_.find({follower.terms.source, follower.terms.product});
+  for (const auto& [subscription, model] : models_) {
+    const auto direction = directions_.find({model.terms.source, model.terms.product});
     if (direction == directions_.end() || direction->second.value == 0) continue;
     if (sign(node.state<Subscription>(subscription.symbol()).position) == direction->second.value) continue;
     const auto row = std::ranges::find(listed, subscription, &PositionMismatch::subscription);

@@ -14,43 +14,42 @@ class EntryChecks {
   explicit EntryChecks(HistoryLog& log) : log_(log) {}
 
   // Call with every journal event.
-  void take(const Message& event, Time at);
+  void on_event(const Message& event, Time at);
   // Call between inputs, while no entity is stopped.
-  void check_at_rest(SimulatedNode& node) const;
+  void check_between_inputs(SimulatedNode& node) const;
   // Checks that each subscription that lacks its source's position is listed with a reason.
   void check_mismatch_list(SimulatedNode& node) const;
 
  private:
-  // The checker's model of one subscription.
-  struct Follower {
+  struct SubscriptionModel {
     SubscriptionUpdated terms{};
     IdempotencyKey signal{};                          // the latest signal
     std::map<IdempotencyKey, Time> wait_deadlines{};  // signals, with their latest expiry
-    std::set<IdempotencyKey> ended{};                 // signals whose entries must not be retried
+    std::set<IdempotencyKey> ended_signals{};         // signals whose entries must not be retried
     std::optional<EntryDeferred> deferred{};          // set until the next attempt
     std::map<std::uint64_t, Quantity> unfilled{};     // by intent
-    std::set<IdempotencyKey> renewed{};               // signals whose expired entries a split has renewed
+    std::set<IdempotencyKey> renewed_signals{};       // signals whose expired entries a split has renewed
     BrokerQuote quote{};
     Time quoted_at{};
     Direction direction{};                 // the direction of `signal`
     std::set<IdempotencyKey> purchases{};  // deposits, rebalances and late entries that may add to the position
   };
 
-  void take_signal(const SignalReceived& signal, SubscriptionId subscription);
-  void take_resizes(const Message& event);
-  void take_halts(const Message& event, Time at);
+  void on_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void track_resizes(const Message& event);
+  void track_halts(const Message& event, Time at);
   void end_entries(const TradingScope& scope);
   void check_deferral(const EntryDeferred& deferred);
   void check_intent(const IntentCreated& intent, Time at);
   void extend_wait(const EntryDeferred& deferred);
   void check_cash(const IntentCreated& intent, Time at);
-  void reduce(const IntentId& intent, Quantity quantity);
+  void reduce_unfilled(const IntentId& intent, Quantity quantity);
 
   HistoryLog& log_;
-  std::map<SubscriptionId, Follower> followers_;
+  std::map<SubscriptionId, SubscriptionModel> models_;
   std::map<std::pair<SignalSourceId, ProductId>, Direction> directions_;
-  std::set<std::string> unalerted_;  // products with an expired entry and no alert yet
-  bool account_halted_ = false;      // until an operator resumes
+  std::set<std::string> products_awaiting_alert_;  // products with an expired entry and no alert yet
+  bool account_halted_ = false;                    // until an operator resumes
   Time paused_until_{};
 };
 

@@ -20,12 +20,12 @@ void report_or_enter(AccountingWorld& world, AccountFact fact, Quantity net) {
 
 // ---- cash
 
-void pay_dividend(AccountingWorld& world, AccountFact fact, Quantity net, bool twice) {
+void pay_dividend(AccountingWorld& world, AccountFact fact, Quantity net, bool reported_twice) {
   world.run_due_deadlines();
   fact.broker_amount = nearest_cent(per_unit_times(*fact.per_unit, net));
   if (net > Quantity{} && fact.rate) fact.broker_tax = nearest_cent(times_ratio(*fact.broker_amount, *fact.rate));
   world.broker().book(fact.product, {}, *fact.broker_amount - fact.broker_tax.value_or(Money{}));
-  for (int count = twice ? 2 : 1; count > 0; --count) report_or_enter(world, fact, net);
+  for (int count = reported_twice ? 2 : 1; count > 0; --count) report_or_enter(world, fact, net);
   world.oracle().check_shares(fact);
 }
 
@@ -34,7 +34,7 @@ void pay_dividend(AccountingWorld& world, AccountFact fact, Quantity net, bool t
 void declare_dividend(AccountingWorld& world, Random& random) {
   const std::array shares{acme, acme, beta_share, newco, euro_share};
   const ProductId product = random.one_of(shares);
-  if (!world.begin_fact(FactKind::dividend, product, 7 * ns_per_day)) return;
+  if (!world.try_reserve_fact_time(FactKind::dividend, product, 7 * ns_per_day)) return;
   AccountFact fact{random.chance(85) ? FactKind::dividend : FactKind::return_of_capital, world.now() + 20 * ns_per_ms, product};
   fact.per_unit = fraction_of(Money::whole(1), 1 + random.below(9'000), 10'000);
   fact.pay_at = fact.effective_at + (1 + random.below(100)) * ns_per_hour;
@@ -45,11 +45,12 @@ void declare_dividend(AccountingWorld& world, Random& random) {
       world.broker().fill(id, order.command.quantity - order.filled, random);
   const Quantity net = world.broker().position(product);
   world.advance(30 * ns_per_ms);
-  world.schedule(*fact.pay_at, [&world, fact, net, twice = random.chance(25)] { pay_dividend(world, fact, net, twice); });
+  world.schedule(*fact.pay_at,
+                 [&world, fact, net, reported_twice = random.chance(25)] { pay_dividend(world, fact, net, reported_twice); });
 }
 
 void pay_funding(AccountingWorld& world, Random& random) {
-  if (!world.begin_fact(FactKind::funding, perpetual, ns_per_hour)) return;
+  if (!world.try_reserve_fact_time(FactKind::funding, perpetual, ns_per_hour)) return;
   world.deliver_reports();
   world.advance(ns_per_ms);
   AccountFact fact{FactKind::funding, world.now(), perpetual};
@@ -62,8 +63,8 @@ void pay_funding(AccountingWorld& world, Random& random) {
   world.oracle().check_shares(fact);
 }
 
-// A borrow fee, interest or an account charge. The broker may refund it.
-void post_amount(AccountingWorld& world, Random& random) {
+// Books a borrow fee, interest or an account charge, which the broker sometimes refunds.
+void post_charge_or_interest(AccountingWorld& world, Random& random) {
   const std::array kinds{FactKind::borrow_fee, FactKind::borrow_fee, FactKind::interest, FactKind::account_charge};
   AccountFact fact{random.one_of(kinds), {}};
   if (fact.kind == FactKind::borrow_fee) fact.product = random.chance(50) ? acme : euro_share;
@@ -72,7 +73,7 @@ void post_amount(AccountingWorld& world, Random& random) {
   const bool applies = fact.product.empty() ? world.oracle().total_equity() > Money::whole(100)
                                             : world.broker().position(fact.product) < Quantity{};
   if (world.accrues() && fact.kind != FactKind::account_charge) return;
-  if (!applies || !world.begin_fact(fact.kind, fact.product, ns_per_day)) return;
+  if (!applies || !world.try_reserve_fact_time(fact.kind, fact.product, ns_per_day)) return;
   fact.effective_at = world.now();
   fact.broker_amount = fraction_of(some_amount(random, 30), fact.kind == FactKind::interest ? 1 : -1, 1);
   if (fact.product.empty() && random.chance(50)) fact.period_from = std::max(accounting_start, world.now() + -9 * ns_per_day);
@@ -103,20 +104,21 @@ void post_for_period(AccountingWorld& world, Random& random) {
   fact.reference = world.next_key().text();
   world.reconcile_daily_until(fact.effective_at);
   world.schedule(fact.effective_at + (1 + random.below(20)) * ns_per_hour, [&world, fact, in_euros] {
-    if (!world.begin_fact(fact.kind, fact.product, 2 * ns_per_day) || !world.accruals().expect_shared(fact)) return;
+    if (!world.try_reserve_fact_time(fact.kind, fact.product, 2 * ns_per_day) || !world.accruals().expect_period_amount(fact))
+      return;
     world.broker().book(in_euros ? euro_share : ProductId{}, {}, *fact.broker_amount);
     world.book(fact, true);
     world.log().coverage.count(std::string(boost::describe::enum_to_string(fact.kind, "?")) + " shared by days");
   });
 }
 
-// The broker reports only its total, when the positions may have changed.
+// The broker reports only the coupon's total, and up to 100 hours late, so the positions may have changed by then.
 void pay_coupon(AccountingWorld& world, Random& random) {
   const ProductId product = random.chance(70) ? acme : euro_share;
   world.deliver_reports();
   world.advance(ns_per_ms);
   const Quantity net = world.broker().position(product);
-  if (net == Quantity{} || !world.begin_fact(FactKind::coupon, product, 7 * ns_per_day)) return;
+  if (net == Quantity{} || !world.try_reserve_fact_time(FactKind::coupon, product, 7 * ns_per_day)) return;
   AccountFact fact{FactKind::coupon, world.now(), product};
   fact.broker_amount = fraction_of(some_amount(random, 30), sign(net), 1);
   world.schedule(world.now() + (1 + random.below(100)) * ns_per_hour, [&world, fact] {
@@ -143,10 +145,11 @@ Money convert_at_broker(AccountingBroker& broker, const AccountFact& fact) {
   return in_lieu;
 }
 
-// The broker's reports are delivered, but it does not respond to a query, which would show the split as a drift.
-void trade_unaware(AccountingWorld& world, ProductId product, Random& random) {
+// Trades at the post-split price before the account has booked the split. The broker delays its responses to state queries, which
+// would show the split as a reconciliation break.
+void trade_before_split_is_booked(AccountingWorld& world, ProductId product, Random& random) {
   world.broker().hold_queries(true);
-  world.show_price(product, world.broker().price(product));
+  world.publish_price(product, world.broker().price(product));
   if (random.chance(60)) {
     const Direction direction{static_cast<std::int8_t>(random.below(3) - 1)};
     world.command(SendSignal{world.next_key(), random.one_of(universe().sources), product, direction, Ratio::parse("0.1")});
@@ -168,9 +171,9 @@ void queue_entry(AccountingWorld& world, ProductId product) {
 // Orders may be open. The account knows the split in advance, is told at the time, or sees the new price first.
 void split_shares(AccountingWorld& world, Random& random) {
   const ProductId product = random.chance(70) ? acme : euro_share;
-  if (!world.begin_fact(FactKind::split, product, 8 * ns_per_day)) return;
+  if (!world.try_reserve_fact_time(FactKind::split, product, 8 * ns_per_day)) return;
   world.deliver_reports();
-  world.show_all_prices();
+  world.publish_all_prices();
   // 0: booked in advance, 1: booked on time, 2: the new price comes first, 3: the broker cancels open orders first.
   const std::int64_t timing = random.below(4);
   const bool cancels_first = timing == 3;
@@ -188,21 +191,21 @@ void split_shares(AccountingWorld& world, Random& random) {
   }
   world.advance(fact.effective_at - world.now() - 1);
   fact.broker_amount = convert_at_broker(world.broker(), fact);
-  const bool is_late = timing == 2 && world.is_quiet();
+  const bool is_late = timing == 2 && world.is_idle();
   world.set_splitting(!is_late);
   world.skip_to(fact.effective_at);
-  if (is_late) trade_unaware(world, product, random);
+  if (is_late) trade_before_split_is_booked(world, product, random);
   world.book(fact, true);
   world.oracle().check_shares(fact);
   if (random.chance(50)) world.reconcile();  // at the old price, which the host must convert
   if (cancels_first && random.chance(50)) world.advance(2 * ns_per_s);
   world.set_splitting(false);
-  world.show_all_prices();
+  world.publish_all_prices();
 }
 
-void deliver_shares(AccountingWorld& world, Random& random) {
+void spin_off_or_exchange(AccountingWorld& world, Random& random) {
   const bool exchanges = random.chance(20);
-  if (world.oracle().has_ended(newco) || !world.begin_fact(FactKind::spin_off, acme, 8 * ns_per_day)) return;
+  if (world.oracle().has_ended(newco) || !world.try_reserve_fact_time(FactKind::spin_off, acme, 8 * ns_per_day)) return;
   world.deliver_reports();
   world.advance(ns_per_ms);
   AccountFact fact{exchanges ? FactKind::share_exchange : FactKind::spin_off, world.now(), acme};
@@ -219,12 +222,12 @@ void deliver_shares(AccountingWorld& world, Random& random) {
     world.broker().book(acme, {}, traded_value(acme, Price::whole(2), net));
   }
   world.book(fact, random.chance(50));
-  world.show_all_prices();
+  world.publish_all_prices();
 }
 
 // A buyback, or a subscription of two new shares for each share and a payment of 1.
 void tender_part(AccountingWorld& world, Random& random) {
-  if (world.oracle().has_ended(newco) || !world.begin_fact(FactKind::cash_offer, acme, 2 * ns_per_day)) return;
+  if (world.oracle().has_ended(newco) || !world.try_reserve_fact_time(FactKind::cash_offer, acme, 2 * ns_per_day)) return;
   world.deliver_reports();
   world.advance(ns_per_ms);
   AccountingBroker& broker = world.broker();
@@ -244,7 +247,7 @@ void tender_part(AccountingWorld& world, Random& random) {
   broker.cancel_orders(acme);
   broker.book(acme, -tendered, nearest_cent(traded_value(acme, fact.per_unit ? Price::whole(-1) : *fact.price, tendered)));
   world.book(fact, random.chance(50));
-  world.show_all_prices();
+  world.publish_all_prices();
 }
 
 void settle_at_broker(AccountingBroker& broker, const AccountFact& fact) {
@@ -254,7 +257,7 @@ void settle_at_broker(AccountingBroker& broker, const AccountFact& fact) {
 }
 
 void end_listing(AccountingWorld& world, Random& random) {
-  if (world.now() - accounting_start < 6 * ns_per_day || !world.begin_fact(FactKind::cash_offer, newco, 0)) return;
+  if (world.now() - accounting_start < 6 * ns_per_day || !world.try_reserve_fact_time(FactKind::cash_offer, newco, 0)) return;
   world.deliver_reports();
   world.advance(ns_per_ms);
   AccountFact fact{random.chance(50) ? FactKind::cash_offer : FactKind::delisting, world.now(), newco};
@@ -277,12 +280,12 @@ void assign_early(AccountingWorld& world, Random& random) {
   world.deliver_reports();
   world.advance(ns_per_ms);
   const Quantity written = -world.broker().position(option);
-  if (written <= Quantity{} || !world.begin_fact(FactKind::assignment, option, ns_per_day)) return;
+  if (written <= Quantity{} || !world.try_reserve_fact_time(FactKind::assignment, option, ns_per_day)) return;
   AccountFact fact{FactKind::assignment, world.now(), option};
   fact.quantity = Quantity::whole(1 + random.below(std::stoll(written.text())));
   exercise_at_broker(world.broker(), accounting_universe().definition(option), -*fact.quantity);
   world.book(fact, true);
-  world.show_all_prices();
+  world.publish_all_prices();
 }
 
 // The expiry is not reported, so the account must act on its own timer.
@@ -290,9 +293,10 @@ void expire(AccountingWorld& world, const ProductDefined& contract) {
   AccountingBroker& broker = world.broker();
   const ContractTerms& terms = *contract.contract;
   AccountFact fact{FactKind::expiry, terms.expires_at, contract.product};
-  const Price above = terms.kind == ContractKind::future ? Price{} : broker.price(terms.underlying) - terms.strike;
+  const Price price_above_strike = terms.kind == ContractKind::future ? Price{} : broker.price(terms.underlying) - terms.strike;
   if (terms.kind == ContractKind::future) fact.price = broker.price(contract.product);
-  if ((terms.kind == ContractKind::call ? above : -above) >= Price::parse("0.01")) fact.kind = FactKind::exercise;
+  if ((terms.kind == ContractKind::call ? price_above_strike : -price_above_strike) >= Price::parse("0.01"))
+    fact.kind = FactKind::exercise;
   if (broker.position(contract.product) != Quantity{}) world.log().coverage.count(boost::describe::enum_to_string(fact.kind, ""));
   if (fact.kind == FactKind::exercise)
     exercise_at_broker(broker, contract, broker.position(contract.product));
@@ -302,7 +306,7 @@ void expire(AccountingWorld& world, const ProductDefined& contract) {
   world.run_due_deadlines();
   if (!world.oracle().has_ended(contract.product)) violate("no contract is held past its expiry", contract.product);
   world.deliver_reports();
-  world.show_all_prices();
+  world.publish_all_prices();
 }
 
 // ---- others
@@ -317,7 +321,7 @@ void correct_price(AccountingWorld& world, Random& random) {
 }
 
 void change_ticker(AccountingWorld& world, Random&) {
-  if (!world.begin_fact(FactKind::ticker_change, acme, 2 * ns_per_day)) return;
+  if (!world.try_reserve_fact_time(FactKind::ticker_change, acme, 2 * ns_per_day)) return;
   AccountFact fact{FactKind::ticker_change, world.now(), acme};
   fact.symbol = word(world.next_key());
   world.book(fact, false);
@@ -343,11 +347,11 @@ std::vector<AccountingGenerator> fact_generators() {
   return {
       {"dividend", 9, {"BookFact", "FactReported"}, declare_dividend},
       {"funding", 4, {"FactReported"}, pay_funding},
-      {"borrow fee, interest or charge", 5, {"BookFact", "ReverseFact"}, post_amount},
+      {"borrow fee, interest or charge", 5, {"BookFact", "ReverseFact"}, post_charge_or_interest},
       {"income or cost of a period", 4, {"FactReported"}, post_for_period},
       {"coupon", 2, {"FactReported"}, pay_coupon},
       {"split", 5, {"BookFact", "FactReported"}, split_shares},
-      {"spin-off or exchange", 2, {"BookFact"}, deliver_shares},
+      {"spin-off or exchange", 2, {"BookFact"}, spin_off_or_exchange},
       {"cash offer or delisting", 1, {"BookFact"}, end_listing},
       {"tender or subscription", 1, {"BookFact"}, tender_part},
       {"early assignment", 3, {"FactReported"}, assign_early},

@@ -9,72 +9,79 @@
 
 namespace tally::account_simulation {
 
-struct FeeChecks::Expected {
+struct FeeChecks::ExpectedFees {
   long double high_water_mark = 0;
   long double performance = 0;  // the performance fee charged so far
   long double management = 0;   // the management fee accrued or charged so far
   long double management_charged = 0;
   long double last_day_fee = 0;          // the last day's management fee
   long double high_water_mark_days = 0;  // the sum of the period's daily high-water marks, of the money that is still invested
-  long double last_mark = 0;             // the last day's part of `high_water_mark_days`
+  long double last_day_high_water_mark = 0;  // the last day's part of `high_water_mark_days`
   bool charged_above_hurdle = false;
   int roundings = 1;
 
-  long double net(const Valuation& value) const { return value.equity - management - performance; }
-  long double accrued(const Valuation& value) const {
-    return value.terms.performance_rate *
-           std::max(net(value) - high_water_mark - high_water_mark_days * value.terms.hurdle_rate / 365, 0.0L);
+  long double net_equity(const Valuation& valuation) const { return valuation.equity - management - performance; }
+  long double accrued_performance_fee(const Valuation& valuation) const {
+    return valuation.terms.performance_rate *
+           std::max(net_equity(valuation) - high_water_mark - high_water_mark_days * valuation.terms.hurdle_rate / 365, 0.0L);
   }
 
-  void charge(const Valuation& value) {
-    const long double fee = accrued(value);
+  void charge(const Valuation& valuation) {
+    const long double fee = accrued_performance_fee(valuation);
     performance += fee;
-    charged_above_hurdle = charged_above_hurdle || fee * high_water_mark_days * value.terms.hurdle_rate > 0;
-    high_water_mark_days = last_mark = 0;
-    if (value.occasion != Occasion::new_hurdle) management_charged = management;
-    if (value.terms != Terms{}) high_water_mark = std::max(high_water_mark, net(value));
+    charged_above_hurdle = charged_above_hurdle || fee * high_water_mark_days * valuation.terms.hurdle_rate > 0;
+    high_water_mark_days = last_day_high_water_mark = 0;
+    if (valuation.occasion != Occasion::new_hurdle) management_charged = management;
+    if (valuation.terms != Terms{}) high_water_mark = std::max(high_water_mark, net_equity(valuation));
     // The first terms start from the present equity, even if it is negative.
-    if (value.occasion == Occasion::new_terms && value.terms == Terms{}) high_water_mark = net(value);
+    if (valuation.occasion == Occasion::new_terms && valuation.terms == Terms{}) high_water_mark = net_equity(valuation);
     ++roundings;
   }
 
-  void end_day(const Valuation& value) {
-    last_day_fee = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
+  void end_day(const Valuation& valuation) {
+    last_day_fee = std::max(valuation.equity - performance - management_charged, 0.0L) * valuation.terms.management_rate / 365;
     management += last_day_fee;
-    if (value.withdrawn > 0) {
+    if (valuation.withdrawn > 0) {
       const long double own_fee = last_day_fee;
-      withdraw({Occasion::withdrawal, value.at, value.terms, value.equity + value.withdrawn, -value.withdrawn});
+      withdraw(
+          {Occasion::withdrawal, valuation.at, valuation.terms, valuation.equity + valuation.withdrawn, -valuation.withdrawn});
       last_day_fee = own_fee;
     }
-    last_mark = std::max(high_water_mark, 0.0L);
-    high_water_mark_days += last_mark;
-    const CivilDay next = civil_day(value.at.ns / ns_per_day);
-    if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
+    last_day_high_water_mark = std::max(high_water_mark, 0.0L);
+    high_water_mark_days += last_day_high_water_mark;
+    const CivilDay next = civil_day(valuation.at.ns / ns_per_day);
+    if (next.day == 1 && valuation.terms.months > 0 && (next.month - 1) % valuation.terms.months == 0) charge(valuation);
   }
 
   // A withdrawal of a part of the net equity charges that part of the accrued fee, and shrinks the high-water mark by it.
-  void withdraw(const Valuation& value) {
-    const long double unassessed = value.day_waits ? last_day_fee : 0;  // that day is assessed on the equity that remains
+  void withdraw(const Valuation& valuation) {
+    const long double unassessed =
+        valuation.awaits_closing_prices ? last_day_fee : 0;  // that day is assessed on the equity that remains
     management -= unassessed;
-    if (!value.day_waits) last_mark = 0;
-    high_water_mark_days -= last_mark;
-    const long double fee = accrued(value), remaining_equity = net(value) - fee + value.amount;
-    const long double part = remaining_equity < 0.01L ? 1 : -value.amount / (net(value) - fee);
-    const bool keeps_loss = value.leaves && high_water_mark > net(value);
-    performance += part * fee;
-    high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? remaining_equity : high_water_mark * (1 - part);
-    last_mark = keeps_loss && value.day_waits ? high_water_mark : last_mark * (1 - part);
-    high_water_mark_days = (keeps_loss ? 0 : high_water_mark_days * (1 - part)) + last_mark;
-    last_day_fee = unassessed * (1 - part);
+    if (!valuation.awaits_closing_prices) last_day_high_water_mark = 0;
+    high_water_mark_days -= last_day_high_water_mark;
+    const long double fee = accrued_performance_fee(valuation), remaining_equity = net_equity(valuation) - fee + valuation.amount;
+    const long double withdrawn_fraction = remaining_equity < 0.01L ? 1 : -valuation.amount / (net_equity(valuation) - fee);
+    const bool carries_loss_forward = valuation.is_full_withdrawal && high_water_mark > net_equity(valuation);
+    performance += withdrawn_fraction * fee;
+    high_water_mark = carries_loss_forward      ? high_water_mark + valuation.amount
+                      : withdrawn_fraction == 1 ? remaining_equity
+                                                : high_water_mark * (1 - withdrawn_fraction);
+    last_day_high_water_mark = carries_loss_forward && valuation.awaits_closing_prices
+                                   ? high_water_mark
+                                   : last_day_high_water_mark * (1 - withdrawn_fraction);
+    high_water_mark_days =
+        (carries_loss_forward ? 0 : high_water_mark_days * (1 - withdrawn_fraction)) + last_day_high_water_mark;
+    last_day_fee = unassessed * (1 - withdrawn_fraction);
     management += last_day_fee;
     ++roundings;
   }
 
-  void take(const Valuation& value) {
-    if (value.occasion == Occasion::day_end) return end_day(value);
-    if (value.occasion == Occasion::withdrawal) return withdraw(value);
-    if (value.occasion != Occasion::deposit) return charge(value);
-    high_water_mark += value.amount;
+  void apply(const Valuation& valuation) {
+    if (valuation.occasion == Occasion::day_end) return end_day(valuation);
+    if (valuation.occasion == Occasion::withdrawal) return withdraw(valuation);
+    if (valuation.occasion != Occasion::deposit) return charge(valuation);
+    high_water_mark += valuation.amount;
   }
 };
 
@@ -83,81 +90,82 @@ FeeChecks::Terms FeeChecks::terms_of(InvestorId investor) const {
   return found == terms_.end() ? Terms{} : found->second;
 }
 
-// Records a valuation of the investor's equity before the manager's fees.
-void FeeChecks::value(InvestorId investor, Occasion occasion, Time at, Money amount) {
+// Records the investor's equity before the manager's fees.
+void FeeChecks::record_valuation(InvestorId investor, Occasion occasion, Time at, Money amount) {
   Payer& payer = payers_[investor];
   const Money equity = oracle_.investors().contains(investor) ? oracle_.equity(investor) : Money{};
   Valuation valuation{occasion,
                       at,
                       terms_of(investor),
-                      approximately(equity) + payer.performance_booked + payer.management_booked,
-                      approximately(amount),
-                      awaited_ == day_end_,
-                      approximately(oracle_.in_dollars(Money::whole(1)))};
+                      as_long_double(equity) + payer.performance_booked + payer.management_booked,
+                      as_long_double(amount),
+                      awaited_day_end_ == day_end_,
+                      as_long_double(oracle_.in_dollars(Money::whole(1)))};
   for (const ProductDefined& product : accounting_universe().products)
     valuation.unit_values[product.product] =
-        approximately(oracle_.equity(AccountingOracle::Holding{investor, product.product, {}, Quantity::whole(1)}));
+        as_long_double(oracle_.equity(AccountingOracle::Holding{investor, product.product, {}, Quantity::whole(1)}));
   if (accruals_) valuation.equity -= accruals_->booked(investor, valuation.euro_rate);
   payer.valuations.push_back(std::move(valuation));
 }
 
-void FeeChecks::take(const Message& event) {
-  if (const auto* set = std::get_if<FeeTermsSet>(&event)) take_terms(*set);
-  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_ = awaited->day_end;
-  if (std::holds_alternative<DayAccrued>(event)) awaited_ = {};
+void FeeChecks::on_event(const Message& event) {
+  if (const auto* set = std::get_if<FeeTermsSet>(&event)) on_terms(*set);
+  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_day_end_ = awaited->day_end;
+  if (std::holds_alternative<DayAccrued>(event)) awaited_day_end_ = {};
   if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
     insolvent_since_[shortfall->investor] = shortfall->at;
   if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
   if (!has_terms()) return;
-  if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
+  if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) on_fee_basis(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return take_dated_flow(*flow);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return on_backdated_transfer(*flow);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
-    return value(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal, flow->at,
-                 flow->amount);
-  for_each_ledger_change(event, [this](const LedgerChange& change) { take_change(change); });
+    return record_valuation(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal,
+                            flow->at, flow->amount);
+  for_each_ledger_change(event, [this](const LedgerChange& change) { on_change(change); });
   const auto* closed = std::get_if<InvestorClosed>(&event);
   if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
     check_charge(closed->investor, Occasion::charge, assessed_at_);
 }
 
-void FeeChecks::take_dated_flow(const InvestorLedgerUpdated& flow) {
+void FeeChecks::on_backdated_transfer(const InvestorLedgerUpdated& flow) {
   std::vector<Valuation>& all = payers_[flow.investor].valuations;
   const auto next = std::ranges::find_if(all, [&](const Valuation& valuation) { return valuation.at > *flow.value_at; });
-  for (auto later = next; later != all.end(); ++later) later->equity += approximately(flow.amount);
+  for (auto later = next; later != all.end(); ++later) later->equity += as_long_double(flow.amount);
   if (flow.amount < Money{}) {
-    if (next != all.end()) next->withdrawn -= approximately(flow.amount);
+    if (next != all.end()) next->withdrawn -= as_long_double(flow.amount);
     return;
   }
-  Valuation dated{Occasion::deposit, *flow.value_at, {}, 0, approximately(flow.amount)};
+  Valuation dated{Occasion::deposit, *flow.value_at, {}, 0, as_long_double(flow.amount)};
   for (const ProductDefined& product : accounting_universe().products) dated.unit_values[product.product] = 0;
   all.insert(next, dated);
 }
 
 // A change of terms ends the fee period, but keeps any loss carryforward.
-void FeeChecks::take_terms(const FeeTermsSet& set) {
-  const InvestorId named = set.terms.front().investor;
-  const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months,
-                    approximately(set.terms.at(1).hurdle.value_or(Ratio{}))};
+void FeeChecks::on_terms(const FeeTermsSet& set) {
+  const InvestorId payer_id = set.terms.front().investor;
+  const Terms terms{as_long_double(set.terms.at(1).rate), as_long_double(set.terms.front().rate), set.terms.front().period_months,
+                    as_long_double(set.terms.at(1).hurdle.value_or(Ratio{}))};
   for (const auto& [investor, holding] : oracle_.investors()) {
-    const bool applies = named.empty() ? !terms_.contains(investor) : investor == named;
+    const bool applies = payer_id.empty() ? !terms_.contains(investor) : investor == payer_id;
     Terms earlier = terms_of(investor);
     if (!applies || investor == recipient() || terms == earlier) continue;
     earlier.hurdle_rate = terms.hurdle_rate;
     check_charge(investor, terms == earlier ? Occasion::new_hurdle : Occasion::new_terms, set.at);
   }
-  terms_[named] = terms;
+  terms_[payer_id] = terms;
 }
 
 // A day's accruals count towards that same day's equity.
-void FeeChecks::take_change(const LedgerChange& change) {
+void FeeChecks::on_change(const LedgerChange& change) {
   if (change.investor == recipient() || change.effective_at == Time{} || (accruals_ && AccrualOracle::is_accrual(change))) return;
   Payer& payer = payers_[change.investor];
-  const long double amount = approximately(change.cash + change.unpaid);
+  const long double amount = as_long_double(change.cash + change.unpaid);
   if (change.kind == FactKind::management_fee) return void(payer.management_booked -= amount);
   if (change.kind == FactKind::performance_fee) return void(payer.performance_booked -= amount);
   if (change.kind == FactKind::write_off) {  // no gain for the debtor, and a loss for the others since the shortfall began
-    if (change.investor == written_off_.investor) return value(change.investor, Occasion::deposit, change.at, change.cash);
+    if (change.investor == written_off_.investor)
+      return record_valuation(change.investor, Occasion::deposit, change.at, change.cash);
     for (Valuation& later : payer.valuations)
       if (later.at > insolvent_since_.at(written_off_.investor)) later.equity += amount;
     return;
@@ -168,57 +176,60 @@ void FeeChecks::take_change(const LedgerChange& change) {
       continue;
     later.equity += amount * (change.currency.empty() ? 1 : later.euro_rate);
     if (change.quantity != Quantity{})
-      later.equity += approximately(change.quantity) *
+      later.equity += as_long_double(change.quantity) *
                       (change.base_currency.empty() ? later.unit_values.at(change.product) : later.euro_rate);
   }
 }
 
-void FeeChecks::take_restated(const FeeBasisRecorded& basis) {
+void FeeChecks::on_fee_basis(const FeeBasisRecorded& basis) {
   assessed_at_ = basis.at;
-  // Whether an investor has taken all that can be paid depends on their reserve, which tests/actors/accounting checks.
+  // Copy from the journal whether a withdrawal took all payable funds. That depends on the investor's reserve, which
+  // tests/actors/accounting checks.
   for (const FeeBasis& row : basis.rows)
     for (Valuation& flow :
          payers_.contains(row.investor) ? std::span(payers_.at(row.investor).valuations) : std::span<Valuation>())
       if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves && flow.at == basis.effective_at)
-        flow.leaves = true;
+        flow.is_full_withdrawal = true;
   restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {
     if (row.kind != FactKind::provider_share || row.investor == recipient()) return;
     for (Valuation& later : payers_[row.investor].valuations)
-      if (later.at >= basis.effective_at) later.equity -= approximately(cost);
+      if (later.at >= basis.effective_at) later.equity -= as_long_double(cost);
   });
 }
 
 void FeeChecks::end_day(Time midnight) {
   day_end_ = midnight;
-  for (const auto& [investor, payer] : payers_) value(investor, Occasion::day_end, midnight);
+  for (const auto& [investor, payer] : payers_) record_valuation(investor, Occasion::day_end, midnight);
 }
 
 void FeeChecks::check_charges() {
   for (const auto& [investor, payer] : payers_) check_charge(investor, Occasion::charge, assessed_at_);
 }
 
-FeeChecks::Expected FeeChecks::expected_of(InvestorId investor) const {
-  Expected expected;
+FeeChecks::ExpectedFees FeeChecks::expected_of(InvestorId investor) const {
+  ExpectedFees expected;
   for (Valuation valuation : payers_.at(investor).valuations) {
-    const Time accrued_until = valuation.at + (valuation.day_waits && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
+    const Time accrued_until =
+        valuation.at + (valuation.awaits_closing_prices && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
     if (accruals_) valuation.equity += accruals_->expected(investor, accrued_until, valuation.euro_rate);
-    expected.take(valuation);
+    expected.apply(valuation);
   }
   return expected;
 }
 
-long double FeeChecks::unassessed(InvestorId investor) const {
+long double FeeChecks::unassessed_performance_fee(InvestorId investor) const {
   if (!payers_.contains(investor)) return 0;
   const Payer& payer = payers_.at(investor);
-  const long double equity = approximately(oracle_.equity(investor)) + payer.performance_booked + payer.management_booked;
-  const Expected expected = expected_of(investor);
-  return expected.performance + expected.accrued({.terms = terms_of(investor), .equity = equity}) - payer.performance_booked;
+  const long double equity = as_long_double(oracle_.equity(investor)) + payer.performance_booked + payer.management_booked;
+  const ExpectedFees expected = expected_of(investor);
+  return expected.performance + expected.accrued_performance_fee({.terms = terms_of(investor), .equity = equity}) -
+         payer.performance_booked;
 }
 
 void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
-  value(investor, occasion, at);
+  record_valuation(investor, occasion, at);
   const Payer& payer = payers_.at(investor);
-  const Expected expected = expected_of(investor);
+  const ExpectedFees expected = expected_of(investor);
   charged_above_hurdle_ = charged_above_hurdle_ || expected.charged_above_hurdle;
   const long double tolerance = 0.02L * expected.roundings;
   if (std::abs(payer.performance_booked - expected.performance) > tolerance)

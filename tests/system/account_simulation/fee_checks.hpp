@@ -1,5 +1,6 @@
-// An independent model of the manager's fees. It keeps each investor's equity at every moment that matters, moves late changes
-// to their dates, and computes all fees from the beginning. The provider's share is taken from the journal.
+// An independent model of management and performance fees. It records each investor's equity at every day end, transfer and
+// charge, backdates late bookings, and recomputes all fees from the start. A signal provider's profit share is copied from the
+// journal.
 #pragma once
 
 #include "actors/treasury/fee_formula.hpp"
@@ -15,17 +16,17 @@ class FeeChecks {
 
   static InvestorId recipient() { return InvestorId("manager"); }
   // Whether a day has ended whose closing prices have not arrived yet.
-  bool day_waits() const { return awaited_ != Time{}; }
+  bool awaits_closing_prices() const { return awaited_day_end_ != Time{}; }
   bool has_terms() const { return !terms_.empty(); }
   bool has_charged_above_hurdle() const { return charged_above_hurdle_; }
 
-  // Call before the oracle takes the event.
-  void take(const Message& event);
+  // Call before the oracle applies the event.
+  void on_event(const Message& event);
   void end_day(Time midnight);
   // Call after ChargeFees has ended the period of every investor.
   void check_charges();
   // The change of the performance fee since the investor's last assessment.
-  long double unassessed(InvestorId investor) const;
+  long double unassessed_performance_fee(InvestorId investor) const;
 
  private:
   struct Terms {
@@ -43,11 +44,11 @@ class FeeChecks {
     long double equity = 0;  // before `amount` and the accruals, and as if the manager had never charged a fee
     // The deposit (positive) or withdrawal (negative).
     long double amount = 0;
-    bool day_waits = false;  // the last day still waits for its closing marks
+    bool awaits_closing_prices = false;  // the last day still waits for its closing marks
     long double euro_rate = 0;
     std::map<ProductId, long double> unit_values{};
     // Whether the investor withdraws everything that can be paid.
-    bool leaves = false;
+    bool is_full_withdrawal = false;
     long double withdrawn = 0;  // withdrawals with this day as their value date; `equity` excludes them
   };
   struct Payer {
@@ -55,15 +56,15 @@ class FeeChecks {
     long double management_booked = 0;
     std::vector<Valuation> valuations{};
   };
-  struct Expected;
+  struct ExpectedFees;
 
-  void value(InvestorId investor, Occasion occasion, Time at, Money amount = {});
-  void take_dated_flow(const InvestorLedgerUpdated& flow);
-  void take_terms(const FeeTermsSet& set);
-  void take_change(const LedgerChange& change);
-  void take_restated(const FeeBasisRecorded& basis);
+  void record_valuation(InvestorId investor, Occasion occasion, Time at, Money amount = {});
+  void on_backdated_transfer(const InvestorLedgerUpdated& flow);
+  void on_terms(const FeeTermsSet& set);
+  void on_change(const LedgerChange& change);
+  void on_fee_basis(const FeeBasisRecorded& basis);
   Terms terms_of(InvestorId investor) const;
-  Expected expected_of(InvestorId investor) const;
+  ExpectedFees expected_of(InvestorId investor) const;
   void check_charge(InvestorId investor, Occasion occasion, Time at);
 
   const AccountingOracle& oracle_;
@@ -76,7 +77,7 @@ class FeeChecks {
   bool charged_above_hurdle_ = false;
   Time assessed_at_;
   Time day_end_;
-  Time awaited_;  // the end of the day that waits for its closing marks
+  Time awaited_day_end_;  // the end of the day that waits for its closing marks
 };
 
 }  // namespace tally::account_simulation

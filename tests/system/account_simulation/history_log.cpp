@@ -63,14 +63,14 @@ std::uint64_t Coverage::of(std::string_view name) const {
   return found == situations.end() ? 0 : found->second;
 }
 
-void HistoryLog::take_input(const Message& input) {
+void HistoryLog::record_input(const Message& input) {
   ++coverage.messages[input.index()];
   if (const auto* report = std::get_if<ExecutionReported>(&input))
     coverage.count(sentence("report", boost::describe::enum_to_string(report->type, "")));
   if (detail_ != LogDetail::none) text += "  " + line_for(input);
 }
 
-void HistoryLog::take_event(const Event& event) {
+void HistoryLog::record_event(const Event& event) {
   const Message& body = event.body;
   const bool is_decision = event.stream.kind != EntityKind::none || std::holds_alternative<EntityStopped>(body);
   if (detail_ == LogDetail::everything ? row_of(body).about.speaker == Speaker::shard

@@ -24,8 +24,8 @@ class HistoryLog {
  public:
   explicit HistoryLog(LogDetail detail) : detail_(detail) {}
 
-  void take_input(const Message& input);
-  void take_event(const Event& event);
+  void record_input(const Message& input);
+  void record_event(const Event& event);
   // Records a situation that does not appear in the journal.
   template <class... Values>
   void note(std::string_view situation, const Values&... details) {

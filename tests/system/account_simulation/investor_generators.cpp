@@ -111,7 +111,7 @@ void add_subscription(World& world, Random& random) {
   add.by_investor = random.chance(20);
   if (add.by_investor && random.chance(50)) add.terms.leverage_max = Ratio::whole(1);
   if (random.chance(30))
-    world.command_uncompleted(add);
+    world.submit_without_admission(add);
   else
     world.command(add);
 }

@@ -1,7 +1,6 @@
 // Checks that late broker reports lead to the same books as punctual ones, by running one random two-week history both ways.
 //
-// "News" is any report that can be delayed: a trade bust or correction, a liquidation, or a fact (a corporate action or a cash
-// posting such as interest).
+// The delayed reports are trade busts and corrections, liquidations, corporate actions, and cash postings such as interest.
 #include "tests/system/account_simulation/late_history.hpp"
 
 #include "actors/host/deterministic/verify.hpp"
@@ -15,7 +14,7 @@
 #include "tests/system/account_simulation/simulated_node.hpp"
 
 namespace tally::account_simulation {
-namespace late_news {
+namespace late_reports {
 
 constexpr int days = 14;
 constexpr Time history_start{accounting_start.ns + 9 * ns_per_day};  // 24 January
@@ -32,7 +31,7 @@ class Run {
       : late_(late),
         accrues_(seed % 3 == 0),
         has_fees_(seed % 4 != 1),
-        shares_by_balance_(seed % 2 == 1),
+        has_interest_and_charges_(seed % 2 == 1),
         random_(seed),
         faults_(~seed),
         log_(log) {}
@@ -40,27 +39,27 @@ class Run {
   Results play() {
     open_account();
     for (day_ = 1; day_ <= days; ++day_) {
-      move_to(-1);
+      advance_to_hour(-1);
       announce_facts();
-      move_to(0);
-      show_prices();
-      for (Holder& holder : holders_) act(holder);
+      advance_to_hour(0);
+      publish_prices();
+      for (Holder& holder : holders_) act_randomly(holder);
       if (has_fees_) manage_fees();
-      move_to(2);
-      deliver_news(day_);
+      advance_to_hour(2);
+      deliver_due_reports(day_);
     }
-    move_to(-1);
+    advance_to_hour(-1);
     for (const Time end : {history_start + (7 * 24 + 10) * hour_ns, time_of(-1)})  // the ends of January and of the history
       for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee})
-        if (accrues_ && posts(kind)) book(posting(kind, end), 0);
-    deliver_news(INT32_MAX);
-    move_to(0);
-    show_prices();
+        if (accrues_ && broker_posts(kind)) book(posting(kind, end), 0);
+    deliver_due_reports(INT32_MAX);
+    advance_to_hour(0);
+    publish_prices();
     return results();
   }
 
   // The tolerances, by result name. Results that are not listed must be equal in both runs.
-  Results bounds(const Run& punctual) {
+  Results tolerances(const Run& punctual) {
     Results all;
     const Money shares = share_difference_max(treasury(), costs_, punctual.costs_);
     if (shares == Money{}) return all;
@@ -81,9 +80,9 @@ class Run {
     bool holds = false;
   };
 
-  IdempotencyKey key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
+  IdempotencyKey key() { return IdempotencyKey("k" + std::to_string(++key_count_)); }
   const TreasuryState& treasury() { return node_.state<Treasury>(node_.shard()); }
-  bool posts(FactKind kind) const { return shares_by_balance_ || kind == FactKind::borrow_fee; }
+  bool broker_posts(FactKind kind) const { return has_interest_and_charges_ || kind == FactKind::borrow_fee; }
   int some_delay() { return static_cast<int>(random_.below(6)); }
 
   void open_account() {
@@ -91,7 +90,7 @@ class Run {
     PaperAccount::Market market;
     market.account = {universe().account, VenueId("broker"), "USD", one_cent};
     market.account.awaits_postings = true;
-    if (accrues_ && shares_by_balance_) market.account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}};
+    if (accrues_ && has_interest_and_charges_) market.account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}};
     market.venue = {VenueId("paper"), 1, FillModel::same_close};
     market.products[acme] = accounting_universe().definition(acme);
     node_.submit(market.account);
@@ -101,9 +100,9 @@ class Run {
       node_.submit(terms);
     }
     paper_.emplace(SignalSourceId("paper"), PaperSettings{}, market, now_);
-    paper_entry_ = static_cast<int>(random_.below(days));
+    paper_entry_day_ = static_cast<int>(random_.below(days));
     send(ChangeLimits{key(), universe().operator_name, generous_limits()});
-    show_prices();
+    publish_prices();
     for (std::size_t i = 0; i < 6; ++i) {
       const Holder& holder =
           holders_.emplace_back(Holder{universe().subscriptions[i], universe().investors[i % 4], i < 4 ? acme : beta_share});
@@ -122,16 +121,16 @@ class Run {
 
   void send(Message input) {
     now_ = now_ + 1'000;
-    log_.take_input(input);
-    if (!node_.complete(input)) violate("valid news is booked", "admission refused it");
+    log_.record_input(input);
+    if (!node_.admit_input(input)) violate("valid news is booked", "admission refused it");
     node_.submit(std::move(input));
-    settle();
+    process_until_idle();
   }
 
-  void settle() {
+  void process_until_idle() {
     for (;;) {
-      for (const EntryPtr& entry : node_.journal().read(node_.shard(), observed_ + 1, 1'000'000)) {
-        observed_ = entry->offset;
+      for (const EntryPtr& entry : node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000)) {
+        checked_through_ = entry->offset;
         for (const Event& event : entry->events) observe(event);
       }
       std::optional<Message> report = broker_.next_report();
@@ -141,9 +140,9 @@ class Run {
   }
 
   void observe(const Event& event) {
-    log_.take_event(event);
-    broker_.take_effect(event.body);
-    costs_.take(event.body);
+    log_.record_event(event);
+    broker_.on_account_event(event.body);
+    costs_.on_event(event.body);
     if (const auto* denied = std::get_if<CommandDenied>(&event.body)) violate("valid news is booked", denied->reason);
     if (const auto* stopped = std::get_if<EntityStopped>(&event.body);
         stopped && stopped->cause != SimulatedNode::injected_failure)
@@ -168,23 +167,23 @@ class Run {
     for (auto deadline = node_.next_deadline(); deadline && deadline->at <= until; deadline = node_.next_deadline()) {
       now_ = std::max(now_, deadline->at);
       node_.run_due_inputs();
-      settle();
+      process_until_idle();
     }
     now_ = std::max(now_, until);
   }
   Time time_of(int hour) const { return history_start + day_ * ns_per_day + hour * hour_ns; }
-  void move_to(int hour) { run_until(time_of(hour)); }
+  void advance_to_hour(int hour) { run_until(time_of(hour)); }
 
   // The reconciliation records the day's marks.
-  void show_prices() {
+  void publish_prices() {
     for (const ProductId product : {acme, beta_share}) {
       broker_.set_price(product,
                         multiple_of(fraction_of(broker_.price(product), 990 + random_.below(21), 1'000), Price::parse("0.01")));
-      node_.show_price(product, broker_.price(product), BookState::two_sided);
+      node_.publish_price(product, broker_.price(product), BookState::two_sided);
     }
     const Price price = broker_.price(acme);
     paper_->show({acme, price, price, price, price, Quantity::whole(1'000'000), now_ + -ns_per_s, now_});
-    if (day_ == paper_entry_) enter_on_paper();
+    if (day_ == paper_entry_day_) enter_on_paper();
     send(RequestReconciliation{key(), "operator"});
   }
 
@@ -203,25 +202,26 @@ class Run {
     if (broker_.open_orders().size() != 1) violate("both runs have the same trades", holder.subscription, "sent no order");
     const ClientOrderId order = broker_.open_orders().front();
     broker_.fill(order, broker_.order(order).command.quantity, random_);
-    settle();
+    process_until_idle();
     holder.holds = direction != 0;
   }
 
   // ---- reports that may arrive late
 
-  void report_after(int delay, std::function<void()> news) {
-    if (!late_ || delay == 0) return news();
-    pending_.emplace(std::pair(day_ + delay, faults_()), std::move(news));
+  void report_after(int delay, std::function<void()> deliver_report) {
+    if (!late_ || delay == 0) return deliver_report();
+    delayed_reports_.emplace(std::pair(day_ + delay, faults_()), std::move(deliver_report));
   }
 
   // During the delivery, a subscription or an investor may fail at its first input, so that it lags behind the journal.
-  void deliver_news(int until) {
-    if (pending_.empty() || pending_.begin()->first.first > until) return;
+  void deliver_due_reports(int until) {
+    if (delayed_reports_.empty() || delayed_reports_.begin()->first.first > until) return;
     const Holder& holder = faults_.one_of(holders_);
     const EntityRef entity = faults_.chance(60) ? EntityRef{EntityKind::subscription, holder.subscription.symbol()}
                                                 : EntityRef{EntityKind::investor, holder.investor.symbol()};
     if (faults_.chance(40)) node_.inject_failure(entity, 3);
-    while (!pending_.empty() && pending_.begin()->first.first <= until) pending_.extract(pending_.begin()).mapped()();
+    while (!delayed_reports_.empty() && delayed_reports_.begin()->first.first <= until)
+      delayed_reports_.extract(delayed_reports_.begin()).mapped()();
     node_.end_injected_failure();
     if (node_.stopped().empty()) return;
     send(EntityResumed{key(), universe().operator_name, entity});
@@ -234,7 +234,7 @@ class Run {
 
   AccountFact posting(FactKind kind, Time end) {
     AccountFact fact{kind, end, kind == FactKind::borrow_fee ? acme : ProductId{}};
-    fact.period_from = std::exchange(posted_.try_emplace(kind, history_start + -hour_ns).first->second, fact.effective_at);
+    fact.period_from = std::exchange(posted_until_.try_emplace(kind, history_start + -hour_ns).first->second, fact.effective_at);
     fact.broker_amount = -some_amount(random_, 200);
     if (kind == FactKind::interest && random_.chance(60)) fact.broker_amount = -*fact.broker_amount;
     return fact;
@@ -243,7 +243,7 @@ class Run {
   // A split must not be booked before an earlier change of the same positions.
   void split(ProductId product) {
     const int delay = some_delay();
-    if (unsettled_until_[product] >= day_ || !split_.insert(product).second) return;
+    if (unsettled_until_[product] >= day_ || !split_products_.insert(product).second) return;
     const std::array<std::pair<int, int>, 3> ratios{{{5, 4}, {11, 10}, {4, 5}}};
     AccountFact fact{FactKind::split, time_of(-1), product};
     std::tie(fact.new_shares, fact.old_shares) = random_.one_of(ratios);
@@ -264,18 +264,18 @@ class Run {
       book(dividend, some_delay());
     }
     for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee, FactKind::account_charge}) {
-      if (accrues_ || !posts(kind) || !random_.chance(25)) continue;
+      if (accrues_ || !broker_posts(kind) || !random_.chance(25)) continue;
       const AccountFact fact = posting(kind, time_of(-1));
       book(fact, some_delay());
     }
   }
 
-  void close_by_news(Holder& holder, std::function<void()> news) {
+  void close_by_delayed_report(Holder& holder, std::function<void()> deliver_report) {
     const int delay = some_delay();
     holder.holds = false;
     holder.locked_until = day_ + delay;
     unsettled_until_[holder.product] = std::max(unsettled_until_[holder.product], holder.locked_until);
-    report_after(delay, std::move(news));
+    report_after(delay, std::move(deliver_report));
   }
 
   void liquidate(Holder& holder) {
@@ -289,15 +289,15 @@ class Run {
                                  "",
                                  "liquidation",
                                  now_};
-    close_by_news(holder, [this, sale, taker = holder.subscription] {
+    close_by_delayed_report(holder, [this, sale, assignee = holder.subscription] {
       log_.note("liquidation");
       broker_.book(sale.product, sale.quantity, -traded_value(sale.product, sale.price, sale.quantity));
       send(sale);
-      send(ResolveDrift{key(), universe().operator_name, treasury().drifts.rbegin()->first, "liquidated", taker, sale.price});
+      send(ResolveDrift{key(), universe().operator_name, treasury().drifts.rbegin()->first, "liquidated", assignee, sale.price});
     });
   }
 
-  void act(Holder& holder) {
+  void act_randomly(Holder& holder) {
     if (random_.chance(4)) send(DepositFunds{key(), holder.investor, some_amount(random_, 50'000)});
     if (holder.locked_until >= day_ || !random_.chance(holder.holds ? 25 : 50)) return;
     if (holder.holds) return random_.chance(30) ? liquidate(holder) : trade(holder, 0);
@@ -305,7 +305,7 @@ class Run {
     if (!random_.chance(30)) return;
     TradeRevisionReported revision{last_fill_.order,  last_fill_.execution, ExecutionId(key().text()), {}, "", now_,
                                    universe().account};
-    if (random_.chance(60)) return close_by_news(holder, [this, revision] { send(revision); });
+    if (random_.chance(60)) return close_by_delayed_report(holder, [this, revision] { send(revision); });
     revision.price = last_fill_.price + Price::whole(1);
     report_after(some_delay(), [this, revision] { send(revision); });
   }
@@ -334,10 +334,10 @@ class Run {
 
   Results results() {
     AccountMirror mirror(node_.journal(), node_.shard());
-    mirror.follow(observed_);
+    mirror.follow(checked_through_);
     if (!mirror.statement().conservation.holds || !treasury().drifts.empty())
       violate("the books equal the broker's balances", "at the end");
-    if (late_ && verify_replay(account_program(), node_.journal(), node_.shard(), observed_).first)
+    if (late_ && verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_).first)
       violate("a replay makes the same decisions", "in the late run");
     if (paper_->fills() != 1) violate("both runs have the same trades", "the paper account did not enter");
     Results all{{"the paper account", paper_->equity()}};
@@ -360,7 +360,7 @@ class Run {
   const bool late_;
   const bool accrues_;  // interest and borrow fees accrue daily, and are posted at the end
   const bool has_fees_;
-  const bool shares_by_balance_;  // there are interest and account charges
+  const bool has_interest_and_charges_;  // there are interest and account charges
   Random random_;
   Random faults_;  // only the late run draws from it
   HistoryLog& log_;
@@ -368,31 +368,31 @@ class Run {
   AccountingBroker broker_{now_};
   SimulatedNode node_{now_, accounting_universe()};
   std::optional<PaperAccount> paper_;
-  int paper_entry_ = 0;
+  int paper_entry_day_ = 0;
   int day_ = 0;
-  std::uint64_t keys_ = 0;
-  Offset observed_ = 0;
+  std::uint64_t key_count_ = 0;
+  Offset checked_through_ = 0;
   FillSplit last_fill_;
-  CostTrail costs_;
+  CostHistory costs_;
   std::vector<Holder> holders_;
-  std::map<std::pair<int, std::uint64_t>, std::function<void()>> pending_;  // by day, then in random order
+  std::map<std::pair<int, std::uint64_t>, std::function<void()>> delayed_reports_;  // by day, then in random order
   std::map<ProductId, int> unsettled_until_;
-  std::map<FactKind, Time> posted_;
-  std::set<ProductId> split_;
+  std::map<FactKind, Time> posted_until_;
+  std::set<ProductId> split_products_;
   std::set<std::uint64_t> allocated_;
 };
 
-}  // namespace late_news
+}  // namespace late_reports
 
 void check_late_equals_on_time(std::uint64_t seed, HistoryLog& log) {
   constexpr Money precision = Money::from_units(1'000'000);
   HistoryLog silent(LogDetail::none);
-  late_news::Run punctual(seed, false, silent), late(seed, true, log);
-  const late_news::Results expected = punctual.play(), results = late.play();
-  late_news::Results bounds = late.bounds(punctual);
+  late_reports::Run punctual(seed, false, silent), late(seed, true, log);
+  const late_reports::Results expected = punctual.play(), results = late.play();
+  late_reports::Results tolerances = late.tolerances(punctual);
   for (const auto& [name, found] : results)
-    if (abs(found - expected.at(name)) >= bounds[name] + precision)
-      violate("late equals on time", name, "ends with", found, "instead of", expected.at(name), "within", bounds[name]);
+    if (abs(found - expected.at(name)) >= tolerances[name] + precision)
+      violate("late equals on time", name, "ends with", found, "instead of", expected.at(name), "within", tolerances[name]);
 }
 
 }  // namespace tally::account_simulation

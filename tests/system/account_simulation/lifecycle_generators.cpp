@@ -33,8 +33,8 @@ std::vector<OpeningRow> some_opening_lots(AccountingWorld& world, InvestorId inv
 
 // Has a second operator approve the import if it needs that. Returns whether the import is booked.
 bool approve_import(AccountingWorld& world, const ImportBalances& command, Random& random) {
-  if (!world.newest_request() || world.newest_request()->key != command.key) return true;
-  const std::uint64_t number = world.newest_request()->number;
+  if (!world.newest_manual_transfer() || world.newest_manual_transfer()->key != command.key) return true;
+  const std::uint64_t number = world.newest_manual_transfer()->number;
   const InvestorId investor = command.rows.front().investor;
   if (random.chance(20)) world.command(CancelTransfer{world.next_key(), command.by, number});
   world.command(command);
@@ -46,7 +46,7 @@ bool approve_import(AccountingWorld& world, const ImportBalances& command, Rando
 
 void import_newcomer(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
-  world.show_all_prices();
+  world.publish_all_prices();
   ImportBalances command{world.next_key(), universe().operator_name, {}};
   const InvestorId investor("n" + word(command.key));
   const std::vector<OpeningRow> lots = some_opening_lots(world, investor, random);
@@ -101,7 +101,7 @@ void close_some_investor(AccountingWorld& world, Random& random) {
   const InvestorId investor = std::next(investors.begin(), random.below(std::ssize(investors)))->first;
   const Symbol account = universe().account.symbol();
   const Offset from = world.journal().end(account) + 1;
-  world.show_all_prices();
+  world.publish_all_prices();
   if (!world.command(CloseInvestor{world.next_key(), universe().operator_name, investor}) || random.chance(30)) return;
   bool closed = false;
   for (int round = 0; round < 4 && !closed; ++round) {
@@ -119,8 +119,8 @@ void close_some_investor(AccountingWorld& world, Random& random) {
 // Creates an investor, usually charges them more than they have, and checks the write-off of the debt.
 void write_off_debtor(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
-  world.show_all_prices();
-  if (!world.is_quiet() || !world.begin_fact(FactKind::account_charge, {}, ns_per_day)) return;
+  world.publish_all_prices();
+  if (!world.is_idle() || !world.try_reserve_fact_time(FactKind::account_charge, {}, ns_per_day)) return;
   const InvestorId debtor("d" + word(world.next_key()));
   world.command(DepositFunds{world.next_key(), debtor, Money::whole(10)});
   AccountFact charge{.kind = FactKind::account_charge, .effective_at = world.now() + 1, .investor = debtor};
@@ -130,8 +130,8 @@ void write_off_debtor(AccountingWorld& world, Random& random) {
   const Money total = world.oracle().total_equity(), owed = -world.oracle().equity(debtor);
   const WriteOffShortfall command{world.next_key(), universe().operator_name, debtor, "cannot be collected"};
   if (!world.command(command)) return;
-  if (world.newest_request() && world.newest_request()->key == command.key)
-    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.newest_request()->number});
+  if (world.newest_manual_transfer() && world.newest_manual_transfer()->key == command.key)
+    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.newest_manual_transfer()->number});
   world.command(command);
   if (owed <= Money{} || world.oracle().total_equity() != total || (total > owed && world.oracle().equity(debtor) != Money{}))
     violate("a write-off moves exactly the shortfall to the other investors", debtor, "owed", owed, "and has",

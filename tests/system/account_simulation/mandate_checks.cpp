@@ -1,5 +1,5 @@
 // Account simulation checks that each subscription stays within its mandate: its terms, the operator's ceilings, its loss limit
-// and the venue's permissions. The take*() functions consume journal events. The oracle is an independent ledger.
+// and the venue's permissions. Expected balances come from the oracle, an independent ledger.
 #include "tests/system/account_simulation/mandate_checks.hpp"
 
 #include <algorithm>
@@ -8,12 +8,12 @@
 
 namespace tally::account_simulation {
 
-void MandateChecks::take(const Message& event) {
-  if (const auto* signal = std::get_if<SignalReceived>(&event)) return take_signal(*signal);
+void MandateChecks::on_event(const Message& event) {
+  if (const auto* signal = std::get_if<SignalReceived>(&event)) return on_signal(*signal);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) return check_entry(*intent);
   if (const auto* released = std::get_if<CapitalReleased>(&event)) return check_release(*released);
-  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event)) return take_ceiling(*ceiling);
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return take_update(*updated);
+  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event)) return on_ceiling(*ceiling);
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return on_update(*updated);
 
   if (const auto* late = std::get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
   if (const auto* add = std::get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
@@ -36,7 +36,7 @@ void MandateChecks::take(const Message& event) {
 
 // ---- terms
 
-void MandateChecks::take_ceiling(const InvestorCeilingSet& ceiling) {
+void MandateChecks::on_ceiling(const InvestorCeilingSet& ceiling) {
   const auto apply = [&](Mandate& mandate) {
     mandate.leverage_ceiling = ceiling.leverage_max.value_or(mandate.leverage_ceiling);
     mandate.risk_ceiling = ceiling.risk_fraction.value_or(mandate.risk_ceiling);
@@ -48,7 +48,7 @@ void MandateChecks::take_ceiling(const InvestorCeilingSet& ceiling) {
     if (oracle_.owns(ceiling.investor, subscription)) apply(mandate);
 }
 
-void MandateChecks::take_update(const SubscriptionUpdated& updated) {
+void MandateChecks::on_update(const SubscriptionUpdated& updated) {
   if (!oracle_.owns(updated.investor, updated.subscription)) return;
   Mandate& mandate = mandates_[updated.subscription];
   const auto found = commands_.find(updated.key);
@@ -62,8 +62,8 @@ void MandateChecks::take_update(const SubscriptionUpdated& updated) {
       mandate.switched_off = !add->terms.active;
     }
   }
-  if (const auto* change = command ? std::get_if<ChangeSubscription>(command) : nullptr) take_change(*change, updated, mandate);
-  if (const auto* due = command ? std::get_if<InvestmentDue>(command) : nullptr) take_plan_terms(due->plan, updated, mandate);
+  if (const auto* change = command ? std::get_if<ChangeSubscription>(command) : nullptr) on_change(*change, updated, mandate);
+  if (const auto* due = command ? std::get_if<InvestmentDue>(command) : nullptr) on_plan_terms(due->plan, updated, mandate);
   mandate.terms = updated.terms;
 
   if (updated.terms.leverage_max > mandate.leverage_ceiling || updated.terms.risk_fraction > mandate.risk_ceiling)
@@ -73,7 +73,7 @@ void MandateChecks::take_update(const SubscriptionUpdated& updated) {
     violate("an investor cannot undo what an operator switched off", updated.subscription, "is active again");
 }
 
-void MandateChecks::take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const {
+void MandateChecks::on_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const {
   const auto lists_field = [&](SubscriptionField field) { return change.only && std::ranges::count(*change.only, field) > 0; };
   // Whether an operator sets the field. Also checks that a partial change leaves the other fields alone.
   const auto operator_sets = [&](SubscriptionField field, auto member) {
@@ -92,7 +92,7 @@ void MandateChecks::take_change(const ChangeSubscription& change, const Subscrip
 }
 
 // A part of a plan may name a different contract than its subscription, so all parts with the same source count.
-void MandateChecks::take_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate) {
+void MandateChecks::on_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate) {
   if (!updated.terms.active) return mandate.loss_limit.reset();
   Ratio leverage, risk;
   for (const PlanPart& part : plan.parts) {
@@ -106,7 +106,7 @@ void MandateChecks::take_plan_terms(const InvestmentPlan& plan, const Subscripti
 
 // ---- entries
 
-void MandateChecks::take_signal(const SignalReceived& signal) {
+void MandateChecks::on_signal(const SignalReceived& signal) {
   for (const SubscriptionId subscription : signal.subscriptions) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
     Mandate& mandate = mandates_.at(subscription);

@@ -20,17 +20,17 @@ class MandateChecks {
   MandateChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
 
   // Consumes the next journal event. Call it after the oracle (the simulation's independent ledger) has consumed the event.
-  void take(const Message& event);
+  void on_event(const Message& event);
   // Call between inputs, while no entity is stopped.
   void check_loss_limits() const;
   const Mandate& of(SubscriptionId subscription) const { return mandates_.at(subscription); }
 
  private:
-  void take_signal(const SignalReceived& signal);
-  void take_ceiling(const InvestorCeilingSet& ceiling);
-  void take_update(const SubscriptionUpdated& updated);
-  void take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
-  void take_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate);
+  void on_signal(const SignalReceived& signal);
+  void on_ceiling(const InvestorCeilingSet& ceiling);
+  void on_update(const SubscriptionUpdated& updated);
+  void on_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
+  void on_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate);
   void check_entry(const IntentCreated& intent);
   void check_release(const CapitalReleased& released) const;
   Money notional_allowed(const Mandate& mandate, Money equity) const;

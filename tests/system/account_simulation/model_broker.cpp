@@ -1,8 +1,5 @@
 // The account simulation's unreliable broker. It keeps the true cash and positions, and randomly loses or refuses requests. Its
 // reports wait in an outbox, so that the test can delay, reorder or lose them.
-//
-// A drift is a reconciliation break. A fact is a report of a balance change that belongs to no order. A balance change is `known`
-// once the account could have learned of it, from a report or a reconciliation.
 #include "tests/system/account_simulation/model_broker.hpp"
 
 #include <algorithm>
@@ -24,13 +21,13 @@ ModelBroker::ModelBroker(const Scenario& scenario, Time& clock) : scenario_(scen
     prices_[universe().products[i].product] = universe().first_prices[i];
 }
 
-Time ModelBroker::stamp() {
+Time ModelBroker::next_timestamp() {
   const Time at = clock_ + 1'000;
   clock_ = at + 1'000;
   return at;
 }
 
-std::size_t ModelBroker::apply(ProductId product, Quantity quantity, Money cash) {
+std::size_t ModelBroker::apply_change(ProductId product, Quantity quantity, Money cash) {
   balances_.add(product, quantity, cash);
   changes_.push_back({product, quantity, cash});
   return changes_.size() - 1;
@@ -39,7 +36,7 @@ std::size_t ModelBroker::apply(ProductId product, Quantity quantity, Money cash)
 void ModelBroker::mark_reported(std::size_t change) {
   BalanceChange& record = changes_[change];
   if (record.reported) return;
-  record.reported = record.known = true;
+  record.reported = record.known_to_account = true;
   reported_.add(record.product, record.quantity, record.cash);
 }
 
@@ -54,17 +51,19 @@ ExecutionReported ModelBroker::report_on(const BrokerOrder& order, ExecutionType
   report.side = order.command.side;
   report.cumulative_quantity = order.filled;
   report.leaves_quantity = order.open() ? order.leaves() : Quantity{};
-  report.at = stamp();
+  report.at = next_timestamp();
   report.account = universe().account;
   return report;
 }
 
 void ModelBroker::place(const OrderCommanded& command, Random& random, bool reliable) {
   if (orders_.contains(command.order)) violate("no order is sent twice", command.order);
-  const std::int64_t roll = reliable ? 0 : random.below(100);
-  const SendOutcome outcome = roll < 94 ? SendOutcome::sent : roll < 96 ? SendOutcome::refused_locally : SendOutcome::ambiguous;
+  const std::int64_t percentile = reliable ? 0 : random.below(100);
+  const SendOutcome outcome = percentile < 94   ? SendOutcome::sent
+                              : percentile < 96 ? SendOutcome::refused_locally
+                                                : SendOutcome::ambiguous;
   outbox_.push_back({OrderSendReported{command.order, outcome, ""}});
-  if (outcome == SendOutcome::refused_locally || roll >= 98) return;
+  if (outcome == SendOutcome::refused_locally || percentile >= 98) return;
 
   const BrokerOrder& order = orders_[command.order] = {command, {}, ExecutionType::accepted};
   if (!reliable && random.chance(5)) return close(command.order, ExecutionType::rejected);
@@ -90,7 +89,7 @@ void ModelBroker::change(const OrderChangeCommanded& command, Random& random, bo
     found->second.command.type = command.type;
     found->second.command.limit = command.limit;
   }
-  outbox_.push_back({OrderChangeReported{command.order, command.number, changed, "", stamp(), command.account}});
+  outbox_.push_back({OrderChangeReported{command.order, command.number, changed, "", next_timestamp(), command.account}});
 }
 
 std::vector<ClientOrderId> ModelBroker::open_orders() const {
@@ -100,10 +99,10 @@ std::vector<ClientOrderId> ModelBroker::open_orders() const {
   return open;
 }
 
-void ModelBroker::close(const ClientOrderId& id, ExecutionType how) {
+void ModelBroker::close(const ClientOrderId& id, ExecutionType final_status) {
   BrokerOrder& order = orders_.at(id);
-  order.status = how;
-  outbox_.push_back({report_on(order, how)});
+  order.status = final_status;
+  outbox_.push_back({report_on(order, final_status)});
 }
 
 std::optional<Price> ModelBroker::trade_price(const BrokerOrder& order, Random& random) const {
@@ -130,7 +129,7 @@ void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& rando
   if (scenario_.spot && random.chance(4)) kind = FeeKind::other_asset;
   BrokerTrade trade;
   const Money fee = kind == FeeKind::cash ? fraction_of(value, 4, 10'000) : Money{};
-  if (kind == FeeKind::in_kind) trade.kept = fraction_of(quantity, 1, 1'000);
+  if (kind == FeeKind::in_kind) trade.fee_in_kind = fraction_of(quantity, 1, 1'000);
   if (kind == FeeKind::other_asset) trade.foreign_fee = fraction_of(value, 75, 100'000);
 
   if (scenario_.spot && (buys ? value + fee > balances_.cash : quantity > balances_.position(product)))
@@ -143,11 +142,11 @@ void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& rando
   trade.report.last_quantity = quantity;
   trade.report.last_price = trade.price = *fill_price;
   trade.report.fee = fee;
-  trade.change = apply(product, trade.gross() - trade.kept, (buys ? -value : value) - fee);
+  trade.change = apply_change(product, trade.gross() - trade.fee_in_kind, (buys ? -value : value) - fee);
   trades_.push_back(trade);
 
   BrokerReport report{trade.report, trade.change, trade.report.execution};
-  if (kind == FeeKind::in_kind) report.body = TradeReported{trade.report.execution, trade.report, trade.kept, "", {}};
+  if (kind == FeeKind::in_kind) report.body = TradeReported{trade.report.execution, trade.report, trade.fee_in_kind, "", {}};
   if (kind == FeeKind::other_asset) {
     report.body = TradeReported{
         trade.report.execution, trade.report, {}, other_asset, fraction_of(trade.foreign_fee, 1, other_asset_price)};
@@ -161,9 +160,9 @@ void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& rando
 void ModelBroker::liquidate(ProductId product, Quantity quantity, Price price, Money fee, bool as_fact) {
   cause_for_drift_ = true;
   const ExecutionId id = next_id("liquidation-");
-  const std::size_t change = apply(product, quantity, -market_value(product, price, quantity) - fee);
+  const std::size_t change = apply_change(product, quantity, -market_value(product, price, quantity) - fee);
   if (as_fact) {
-    facts_.push_back({id, universe().account, product, quantity, price, -fee, "", "liquidation", stamp()});
+    facts_.push_back({id, universe().account, product, quantity, price, -fee, "", "liquidation", next_timestamp()});
     return outbox_.push_back({facts_.back(), change});
   }
   BrokerOrder order{{}, abs(quantity), ExecutionType::trade};
@@ -181,14 +180,14 @@ void ModelBroker::liquidate(ProductId product, Quantity quantity, Price price, M
 
 void ModelBroker::book_cash(ProductId product, Money amount, const std::string& cause) {
   cause_for_drift_ = true;
-  facts_.push_back({next_id("cash-"), universe().account, product, {}, {}, amount, "", cause, stamp()});
-  outbox_.push_back({facts_.back(), apply(product, {}, amount)});
+  facts_.push_back({next_id("cash-"), universe().account, product, {}, {}, amount, "", cause, next_timestamp()});
+  outbox_.push_back({facts_.back(), apply_change(product, {}, amount)});
 }
 
-bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> price, bool by_notice) {
+bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> price, bool entered_by_operator) {
   BrokerTrade& trade = *std::ranges::find(trades_, execution, [](const BrokerTrade& one) { return one.report.execution; });
   const ProductId product = trade.report.product;
-  const Quantity quantity = price ? Quantity{} : trade.kept - trade.gross();
+  const Quantity quantity = price ? Quantity{} : trade.fee_in_kind - trade.gross();
   const Money cash =
       market_value(product, trade.price - price.value_or(Price{}), trade.gross()) + (price ? Money{} : trade.report.fee);
   if (scenario_.spot && (balances_.position(product) + quantity < Quantity{} || balances_.cash + cash < Money{})) return false;
@@ -196,12 +195,12 @@ bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> pric
   const ExecutionId id = next_id("revision-");
   trade.busted = !price;
   trade.price = price.value_or(trade.price);
-  BrokerReport report{{}, apply(product, quantity, cash), execution};
-  if (by_notice)
+  BrokerReport report{{}, apply_change(product, quantity, cash), execution};
+  if (entered_by_operator)
     report.body =
         CorrectFill{IdempotencyKey(id.text()), universe().operator_name, "notice", trade.report.order, execution, price};
   else
-    report.body = TradeRevisionReported{trade.report.order, execution, id, price, "", stamp(), universe().account};
+    report.body = TradeRevisionReported{trade.report.order, execution, id, price, "", next_timestamp(), universe().account};
   outbox_.push_back(std::move(report));
   return true;
 }
@@ -209,27 +208,27 @@ bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> pric
 void ModelBroker::change_silently(ProductId product, Quantity quantity, Money amount) {
   cause_for_drift_ = true;
   silent_amounts_.insert(abs(amount));
-  apply(product, quantity, amount);
+  apply_change(product, quantity, amount);
 }
 
-void ModelBroker::transfer(Money amount) { mark_reported(apply({}, {}, amount)); }
+void ModelBroker::transfer(Money amount) { mark_reported(apply_change({}, {}, amount)); }
 
 void ModelBroker::delay_transfer(const BookingKey& booking, Money amount) {
-  apply({}, {}, -amount);
+  apply_change({}, {}, -amount);
   in_transit_[booking] = amount;
 }
 
-void ModelBroker::complete_transfer(const BookingKey& booking) { apply({}, {}, in_transit_.extract(booking).mapped()); }
+void ModelBroker::complete_transfer(const BookingKey& booking) { apply_change({}, {}, in_transit_.extract(booking).mapped()); }
 
 // ---- reports
 
-void ModelBroker::answer_query(bool complete, bool overtakes) {
+void ModelBroker::respond_to_query(bool complete, bool overtakes) {
   const VenueStateRequested request = queries_.front();
   queries_.erase(queries_.begin());
   VenueStateReported state;
   state.request = request.request;
   state.complete = complete;
-  state.at = stamp();
+  state.at = next_timestamp();
   state.account = request.account;
   if (complete) {
     for (const BrokerTrade& trade : trades_)
@@ -252,13 +251,14 @@ std::optional<std::size_t> ModelBroker::predecessor_of(std::size_t index) const 
     if (!state || !state->complete) continue;
     // An account state lists plain trades itself. It has no field for a fee in kind, and does not book an unknown order's trade.
     const bool plain = std::holds_alternative<ExecutionReported>(earlier.body);
-    const bool must_precede = std::holds_alternative<TradeReported>(earlier.body) || (plain && !trade(earlier.trade)->ordered);
+    const bool must_precede =
+        std::holds_alternative<TradeReported>(earlier.body) || (plain && !trade(earlier.trade)->is_from_account_order);
     if (must_precede || (!report.overtakes && !earlier.lost)) return i;
   }
   return std::nullopt;
 }
 
-BrokerReport ModelBroker::take_report(std::size_t index) {
+BrokerReport ModelBroker::pop_report(std::size_t index) {
   BrokerReport report = std::move(outbox_[index]);
   outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
   if (report.change) mark_reported(*report.change);
@@ -272,13 +272,14 @@ BrokerReport ModelBroker::take_report(std::size_t index) {
   return report;
 }
 
-// An adapter keeps a durable record of everything that moves money, so only a plain trade can be missed, and only for a while.
+// Simulates a lost report. A real adapter durably records everything that moves money. Among those reports, only an ordinary fill
+// can be lost, and the next reconciliation recovers it.
 void ModelBroker::lose_report(std::size_t index) {
   BrokerReport& report = outbox_[index];
   if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node generates this report itself
   if (!report.change)
     outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
-  else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->ordered)
+  else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->is_from_account_order)
     report.lost = true;
 }
 
@@ -293,7 +294,7 @@ Money ModelBroker::knowable_equity() const {
   Money equity = balances_.cash;
   for (const auto& [product, quantity] : balances_.positions) equity += market_value(product, price(product), quantity);
   for (const BalanceChange& change : changes_) {
-    if (change.known) continue;
+    if (change.known_to_account) continue;
     const Money traded = change.product.empty() ? Money{} : market_value(change.product, price(change.product), change.quantity);
     equity -= std::min(change.cash + traded, Money{});
   }
@@ -301,11 +302,11 @@ Money ModelBroker::knowable_equity() const {
 }
 
 void ModelBroker::mark_verified(std::size_t changes) {
-  for (; verified_ < changes; ++verified_) changes_[verified_].known = true;
+  for (; verified_count_ < changes; ++verified_count_) changes_[verified_count_].known_to_account = true;
 }
 
 void ModelBroker::forget_unverified() {
-  for (std::size_t i = verified_; i < changes_.size(); ++i) changes_[i].known = false;
+  for (std::size_t i = verified_count_; i < changes_.size(); ++i) changes_[i].known_to_account = false;
 }
 
 }  // namespace tally::account_simulation

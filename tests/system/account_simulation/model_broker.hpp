@@ -32,11 +32,11 @@ struct BrokerOrder {
 
 struct BrokerTrade {
   ExecutionReported report;  // as first reported
-  Quantity kept;             // the fee in kind
-  Money foreign_fee;         // the value of a fee in another asset
-  Price price;               // after corrections
+  Quantity fee_in_kind;
+  Money foreign_fee;  // the value of a fee in another asset
+  Price price;        // after corrections
   bool busted = false;
-  bool ordered = true;     // false: not an order of the account
+  bool is_from_account_order = true;
   std::size_t change = 0;  // the index of its balance change
 
   Quantity gross() const { return report.side == Side::buy ? report.last_quantity : -report.last_quantity; }
@@ -78,16 +78,17 @@ class ModelBroker {
   const BrokerOrder& order(const ClientOrderId& id) const { return orders_.at(id); }
   // Trades up to `quantity` if the market allows it. A cash venue cancels an order that the balances do not cover.
   void fill(const ClientOrderId& id, Quantity quantity, Random& random);
-  void close(const ClientOrderId& id, ExecutionType how);
+  void close(const ClientOrderId& id, ExecutionType final_status);
   // Trades without an order of the account, and reports it as a fact or as the trade of an unknown order.
   void liquidate(ProductId product, Quantity quantity, Price price, Money fee, bool as_fact);
   void book_cash(ProductId product, Money amount, const std::string& cause);
-  // Busts a trade or corrects its price. `by_notice`: an operator enters it. False if a cash venue could not reverse it.
-  bool revise(const ExecutionId& execution, std::optional<Price> price, bool by_notice);
+  // Busts a trade or corrects its price. `entered_by_operator`: an operator enters it. False if a cash venue could not reverse
+  // it.
+  bool revise(const ExecutionId& execution, std::optional<Price> price, bool entered_by_operator);
   // Changes the balances without a report.
   void change_silently(ProductId product, Quantity quantity, Money amount);
   bool has_queries() const { return !queries_.empty(); }
-  void answer_query(bool complete, bool overtakes);
+  void respond_to_query(bool complete, bool overtakes);
 
   // ---- deposits (positive) and withdrawals
   void transfer(Money amount);
@@ -95,14 +96,16 @@ class ModelBroker {
   void complete_transfer(const BookingKey& booking);
   const std::map<BookingKey, Money>& in_transit() const { return in_transit_; }
   // Whether an unreported change happens to have the amount of this transfer in transit.
-  bool has_change_like(const BookingKey& booking) const { return silent_amounts_.contains(abs(in_transit_.at(booking))); }
+  bool has_unreported_change_of_same_amount(const BookingKey& booking) const {
+    return silent_amounts_.contains(abs(in_transit_.at(booking)));
+  }
 
   // ---- reports
   std::vector<BrokerReport>& outbox() { return outbox_; }
-  // A report that an adapter would pass on before the one at `index`.
+  // Returns the index of a report that must be delivered before the one at `index`, if there is one.
   std::optional<std::size_t> predecessor_of(std::size_t index) const;
   // Removes a report from the outbox for delivery.
-  BrokerReport take_report(std::size_t index);
+  BrokerReport pop_report(std::size_t index);
   void lose_report(std::size_t index);
 
   // ---- the broker's true records
@@ -118,8 +121,8 @@ class ModelBroker {
   // ---- the balance changes that the account can know of
   // The account's equity, before losses that it cannot know of yet.
   Money knowable_equity() const;
-  bool is_verified(std::size_t change) const { return change < verified_; }
-  void mark_unknown(std::size_t change) { changes_[change].known = false; }
+  bool is_verified(std::size_t change) const { return change < verified_count_; }
+  void mark_unknown(std::size_t change) { changes_[change].known_to_account = false; }
   void mark_verified(std::size_t changes);  // a reconciliation covered this many changes
   void forget_unverified();                 // the account has lost an input
 
@@ -129,11 +132,11 @@ class ModelBroker {
     Quantity quantity;
     Money cash;
     bool reported = false;
-    bool known = false;  // the account could have learned of it, from a report or a reconciliation
+    bool known_to_account = false;  // the account could have learned of it, from a report or a reconciliation
   };
 
-  Time stamp();
-  std::size_t apply(ProductId product, Quantity quantity, Money cash);
+  Time next_timestamp();
+  std::size_t apply_change(ProductId product, Quantity quantity, Money cash);
   void mark_reported(std::size_t change);
   ExecutionReported report_on(const BrokerOrder& order, ExecutionType type);
   std::optional<Price> trade_price(const BrokerOrder& order, Random& random) const;
@@ -145,7 +148,7 @@ class ModelBroker {
   Balances balances_;
   Balances reported_;
   std::vector<BalanceChange> changes_;
-  std::size_t verified_ = 0;
+  std::size_t verified_count_ = 0;
   std::map<ClientOrderId, BrokerOrder> orders_;
   std::vector<BrokerTrade> trades_;
   std::vector<VenueFactReported> facts_;

@@ -80,7 +80,7 @@ class NoisyHistory {
     reconcile();
     check_everything_is_owned();
     check_losses_are_found();
-    if (verify_replay(account_program(), node_.journal(), node_.shard(), observed_).first)
+    if (verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_).first)
       violate("a replay makes the same decisions", "with remainders");
   }
 
@@ -102,7 +102,7 @@ class NoisyHistory {
  private:
   static constexpr std::size_t traders = 3;  // the fourth investor only holds cash
 
-  IdempotencyKey key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
+  IdempotencyKey key() { return IdempotencyKey("k" + std::to_string(++key_count_)); }
   void reconcile() { send(RequestReconciliation{key(), "operator"}); }
   void start() { send(ShardStarted{"node", "simulation", now_, 0, newest_rules}); }
 
@@ -126,7 +126,7 @@ class NoisyHistory {
   }
 
   void signal(std::size_t trader, std::int8_t direction) {
-    node_.show_price(coin_, exchange_.price, BookState::two_sided);
+    node_.publish_price(coin_, exchange_.price, BookState::two_sided);
     send(SendSignal{key(), SignalSourceId(universe().subscriptions[trader].symbol()), coin_, {direction}, Ratio::parse("0.1")});
     advance(ns_per_s);
   }
@@ -142,7 +142,7 @@ class NoisyHistory {
   }
 
   void step() {
-    if (keys_ > 5'000) violate("the account keeps trading", std::to_string(exchange_.fills), "fills");
+    if (key_count_ > 5'000) violate("the account keeps trading", std::to_string(exchange_.fills), "fills");
     advance(random_.below(ns_per_day / 3));
     exchange_.price = multiple_of(fraction_of(exchange_.price, 990 + random_.below(21), 1'000), Price::parse("0.1"));
     const auto trader = static_cast<std::size_t>(random_.below(traders));
@@ -163,8 +163,8 @@ class NoisyHistory {
 
   void send(Message input) {
     now_ = now_ + 1'000;
-    log_.take_input(input);
-    if (!node_.complete(input)) violate("noise needs no operator", "admission refused a command");
+    log_.record_input(input);
+    if (!node_.admit_input(input)) violate("noise needs no operator", "admission refused a command");
     node_.submit(std::move(input));
     settle();
   }
@@ -181,10 +181,10 @@ class NoisyHistory {
 
   void settle() {
     for (;; exchange_.reports.pop_front()) {
-      for (const EntryPtr& entry : node_.journal().read(node_.shard(), observed_ + 1, 1'000'000)) {
-        observed_ = entry->offset;
+      for (const EntryPtr& entry : node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000)) {
+        checked_through_ = entry->offset;
         for (const Event& event : entry->events) {
-          log_.take_event(event);
+          log_.record_event(event);
           check(event.body);
           perform(event.body);
         }
@@ -239,7 +239,7 @@ class NoisyHistory {
   void check_everything_is_owned() {
     constexpr std::string_view invariant = "the investors own the broker's balances to within a cent";
     AccountMirror mirror(node_.journal(), node_.shard());
-    mirror.follow(observed_);
+    mirror.follow(checked_through_);
     const Conservation& books = mirror.statement().conservation;
     if (!books.holds || abs(books.places - exchange_.cash) >= one_cent) violate(invariant, books.places, "of", exchange_.cash);
     const Money coins = exchange_.coins - exactly(books.positions.at(0).subscriptions);
@@ -268,8 +268,8 @@ class NoisyHistory {
   NoisyExchange exchange_;
   DriftDetected drift_;
   std::map<InvestorId, Money> rewards_;
-  Offset observed_ = 0;
-  std::uint64_t keys_ = 0;
+  Offset checked_through_ = 0;
+  std::uint64_t key_count_ = 0;
 };
 
 }  // namespace

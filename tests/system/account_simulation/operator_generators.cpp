@@ -181,7 +181,7 @@ void fail_entity(World& world, Random& random) {
 void resume_entity(World& world, Random& random) {
   if (world.node().stopped().empty()) return;
   const auto [entity, waiting] = *world.node().stopped().begin();
-  if (random.chance(25) && !waiting.empty()) world.command_uncompleted(InputQuarantined{entity, waiting.front(), "poison"});
+  if (random.chance(25) && !waiting.empty()) world.submit_without_admission(InputQuarantined{entity, waiting.front(), "poison"});
   world.resume(entity);
 }
 

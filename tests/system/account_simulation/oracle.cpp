@@ -1,7 +1,5 @@
-// The account simulation's test oracle: an independent ledger of each investor's cash and positions. The take*() functions
-// consume journal events, and check each against the model broker's records and the commands before they book it.
-//
-// A fact is a broker's report of a change without an order, such as a dividend. `kept` is the quantity withheld as a fee in kind.
+// The account simulation's test oracle: an independent ledger of each investor's cash and positions. It checks each journal event
+// against the model broker's records and the submitted commands, and then books it.
 #include "tests/system/account_simulation/oracle.hpp"
 
 #include <algorithm>
@@ -51,7 +49,7 @@ Money Oracle::equity(InvestorId investor) const {
 }
 
 std::map<SubscriptionId, Money> Oracle::shares_of(const VenueFactReported& fact) const {
-  if (fact.product.empty() || restated_.contains(fact.product)) return {};
+  if (fact.product.empty() || restated_products_.contains(fact.product)) return {};
   std::map<SubscriptionId, Quantity> held;
   Quantity net;
   for (const PositionChange& change : position_history_) {
@@ -63,8 +61,9 @@ std::map<SubscriptionId, Money> Oracle::shares_of(const VenueFactReported& fact)
     return multiple_of(one.second, universe().definition(fact.product).lot) != one.second;
   };
   if (net == Quantity{} || std::ranges::any_of(held, has_dust)) return {};  // the account shares by whole lots
-  const bool among_all = fact.cause == "dividend" || fact.cause == "funding";
-  std::erase_if(held, [&](const auto& one) { return one.second == Quantity{} || (!among_all && sign(one.second) != sign(net)); });
+  const bool includes_both_sides = fact.cause == "dividend" || fact.cause == "funding";
+  std::erase_if(
+      held, [&](const auto& one) { return one.second == Quantity{} || (!includes_both_sides && sign(one.second) != sign(net)); });
   Quantity basis;
   for (const auto& [id, quantity] : held) basis += quantity;
   std::map<SubscriptionId, Money> shares;
@@ -72,15 +71,15 @@ std::map<SubscriptionId, Money> Oracle::shares_of(const VenueFactReported& fact)
   return shares;
 }
 
-void Oracle::take(const Message& event, Time at) {
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) return take_transfer(*transfer);
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return take_subscription(*updated);
+void Oracle::on_event(const Message& event, Time at) {
+  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) return on_transfer(*transfer);
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return on_subscription(*updated);
   if (const auto* in = std::get_if<CapitalAllotted>(&event)) return move_capital(in->investor, in->subscription, in->amount);
   if (const auto* out = std::get_if<CapitalReleased>(&event)) return move_capital(out->investor, out->subscription, -out->amount);
-  if (const auto* split = std::get_if<FillSplit>(&event)) return take_fill(*split);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return take_cross(*cross, at);
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) return take_correction(*corrected, at);
-  if (const auto* resolved = std::get_if<DriftResolved>(&event)) return take_resolution(*resolved);
+  if (const auto* split = std::get_if<FillSplit>(&event)) return on_fill(*split);
+  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return on_internal_cross(*cross, at);
+  if (const auto* corrected = std::get_if<FillCorrected>(&event)) return on_correction(*corrected, at);
+  if (const auto* resolved = std::get_if<DriftResolved>(&event)) return on_resolution(*resolved);
   if (const auto* drift = std::get_if<DriftDetected>(&event)) drifts_[drift->drift] = *drift;
   if (const auto* intent = std::get_if<IntentCreated>(&event))
     intents_[intent->intent] = {intent->product, intent->close + intent->open};
@@ -89,10 +88,10 @@ void Oracle::take(const Message& event, Time at) {
   if (const auto* adjusted = std::get_if<BufferAdjusted>(&event))
     for (const BufferShare& share : adjusted->shares) move_capital(adjusted->investor, share.subscription, share.amount);
   if (std::holds_alternative<EntityStopped>(event)) entity_has_stopped_ = true;
-  take_command(event);
+  on_command(event);
 }
 
-void Oracle::take_command(const Message& command) {
+void Oracle::on_command(const Message& command) {
   if (const auto* in = std::get_if<DepositFunds>(&command)) requested_.emplace(std::pair(in->investor, in->key), in->amount);
   if (const auto* in = std::get_if<FollowPlan>(&command); in && in->deposit)
     requested_.emplace(std::pair(in->investor, in->key), *in->deposit);
@@ -106,7 +105,7 @@ void Oracle::take_command(const Message& command) {
 
 // ---- transfers
 
-void Oracle::take_transfer(const InvestorLedgerUpdated& transfer) {
+void Oracle::on_transfer(const InvestorLedgerUpdated& transfer) {
   constexpr std::string_view invariant = "money moves only as the investor requested, once";
   InvestorBook& investor = investors_[transfer.investor];
   const std::pair key(transfer.investor, transfer.key);
@@ -127,7 +126,7 @@ void Oracle::take_transfer(const InvestorLedgerUpdated& transfer) {
 }
 
 // A subscription name belongs to the first investor who adds it. The account denies it to others, so their events are ignored.
-void Oracle::take_subscription(const SubscriptionUpdated& updated) {
+void Oracle::on_subscription(const SubscriptionUpdated& updated) {
   const SubscriptionBook added{updated.investor, updated.source, updated.product, {}, {}, {}};
   SubscriptionBook& book = subscriptions_.try_emplace(updated.subscription, added).first->second;
   if (book.investor != updated.investor) return;
@@ -165,20 +164,21 @@ void Oracle::fill_intent(const SplitRow& row, ProductId product) {
   unfilled -= row.quantity;
 }
 
-void Oracle::take_fill(const FillSplit& split) {
+void Oracle::on_fill(const FillSplit& split) {
   constexpr std::string_view invariant = "a fill is allocated as the broker traded it";
   const BrokerTrade* trade = broker_.trade(split.execution);
-  if (!trade || !trade->ordered || fills_.contains(split.execution)) violate(invariant, split.execution, "is no new trade");
+  if (!trade || !trade->is_from_account_order || fills_.contains(split.execution))
+    violate(invariant, split.execution, "is no new trade");
   const ProductId product = trade->report.product;
   const Price price = trade->report.last_price;
 
   Quantity net;
   for (const SplitRow& row : split.rows) net += row.quantity;
   // If its report was quarantined, the trade is booked from the account state, which has no field for a fee in kind.
-  const Quantity kept = input_was_quarantined_ && net == trade->gross() ? Quantity{} : trade->kept;
-  if (net != trade->gross() - kept) violate(invariant, "the rows of", split.execution, "add up to", net);
+  const Quantity fee_in_kind = input_was_quarantined_ && net == trade->gross() ? Quantity{} : trade->fee_in_kind;
+  if (net != trade->gross() - fee_in_kind) violate(invariant, "the rows of", split.execution, "add up to", net);
 
-  const Money fee = trade->report.fee + market_value(product, price, kept);
+  const Money fee = trade->report.fee + market_value(product, price, fee_in_kind);
   Money fees;
   BookedFill& fill = fills_[split.execution] = {product, price, {}};
   for (const SplitRow& row : split.rows) {
@@ -186,14 +186,14 @@ void Oracle::take_fill(const FillSplit& split) {
     if (abs(row.fee - pro_rata_part(fee, row.quantity, net)) > fee_tolerance)
       violate(invariant, text_of(row.intent), "pays", row.fee, "of a fee of", fee);
     fees += row.fee;
-    fill.allocations.push_back({row.intent.subscription, row.quantity, pro_rata_part(kept, row.quantity, net), row.fee});
+    fill.allocations.push_back({row.intent.subscription, row.quantity, pro_rata_part(fee_in_kind, row.quantity, net), row.fee});
     book(row.intent.subscription, product, row.quantity, price, row.fee, trade->report.at);
     subscriptions_.at(row.intent.subscription).last_trade_price = price;
   }
   if (fees != fee) violate(invariant, "the rows of", split.execution, "pay", fees, "of a fee of", fee);
 }
 
-void Oracle::take_cross(const InternalNettingSettled& cross, Time at) {
+void Oracle::on_internal_cross(const InternalNettingSettled& cross, Time at) {
   constexpr std::string_view invariant = "an internal cross nets to zero at the market's mid";
   const ProductId product = cross.batch.product;
   if (cross.mid != mids_[product] && !entity_has_stopped_)
@@ -208,7 +208,7 @@ void Oracle::take_cross(const InternalNettingSettled& cross, Time at) {
   if (net != Quantity{}) violate(invariant, "the rows add up to", net);
 }
 
-void Oracle::take_correction(const FillCorrected& corrected, Time at) {
+void Oracle::on_correction(const FillCorrected& corrected, Time at) {
   constexpr std::string_view invariant = "a correction applies to the fill's own rows";
   if (corrected.rows.empty()) return;  // the fill was never allocated, and becomes a drift
   const auto found = fills_.find(corrected.execution);
@@ -221,7 +221,7 @@ void Oracle::take_correction(const FillCorrected& corrected, Time at) {
   for (std::size_t i = 0; i < fill.allocations.size(); ++i) {
     Allocation& part = fill.allocations[i];
     const Money refund = price ? corrected.rows[i].fee : -part.fee;
-    if (price && abs(refund - market_value(fill.product, *price - fill.price, part.kept)) > fee_tolerance)
+    if (price && abs(refund - market_value(fill.product, *price - fill.price, part.fee_in_kind)) > fee_tolerance)
       violate(invariant, "the fee of", part.subscription, "changes by", refund);
     book(part.subscription, fill.product, -part.quantity, fill.price, refund, at);
     if (price) book(part.subscription, fill.product, part.quantity, *price, {}, at);
@@ -230,14 +230,14 @@ void Oracle::take_correction(const FillCorrected& corrected, Time at) {
   if (price) {
     fill.price = *price;
   } else {
-    restated_.insert(fill.product);
+    restated_products_.insert(fill.product);
     fill.allocations.clear();
   }
 }
 
 // ---- drifts (reconciliation breaks)
 
-void Oracle::take_resolution(const DriftResolved& resolved) {
+void Oracle::on_resolution(const DriftResolved& resolved) {
   constexpr std::string_view invariant = "a drift is assigned as the operator specified";
   const auto open = drifts_.extract(resolved.drift);
   if (!open) violate(invariant, "drift", std::to_string(resolved.drift), "is not open");
@@ -245,22 +245,22 @@ void Oracle::take_resolution(const DriftResolved& resolved) {
 
   // A drift with several shares is first superseded under the command's key. Each share then appears as a drift of its own.
   if (const auto command = resolutions_.find(resolved.key); command != resolutions_.end()) {
-    sharing_ = command->second;
-    if (sharing_->pro_rata) check_pro_rata(drift, *sharing_);
+    current_resolution_ = command->second;
+    if (current_resolution_->pro_rata) check_pro_rata(drift, *current_resolution_);
   }
   if (resolved.resolution != DriftResolution::assigned) return;
-  if (!sharing_) violate(invariant, "nobody assigned drift", std::to_string(resolved.drift));
+  if (!current_resolution_) violate(invariant, "nobody assigned drift", std::to_string(resolved.drift));
 
-  const ResolveDrift& command = *sharing_;
-  const bool named = std::ranges::any_of(command.shares, [&](const DriftShare& share) {
+  const ResolveDrift& command = *current_resolution_;
+  const bool is_listed_share = std::ranges::any_of(command.shares, [&](const DriftShare& share) {
     return share.subscription == resolved.subscription && share.quantity.value_or(Quantity{}) == drift.difference &&
            share.amount.value_or(Money{}) == drift.amount;
   });
-  if (command.shares.empty() ? command.subscription != resolved.subscription : !named)
+  if (command.shares.empty() ? command.subscription != resolved.subscription : !is_listed_share)
     violate(invariant, "drift", std::to_string(resolved.drift), "goes to another subscription, or in another size");
 
   if (drift.kind == DriftKind::position) {
-    restated_.insert(drift.product);
+    restated_products_.insert(drift.product);
     subscriptions_.at(*resolved.subscription).last_trade_price = *command.price;
     return book(*resolved.subscription, drift.product, drift.difference, *command.price, {}, resolved.at);
   }

@@ -32,8 +32,8 @@ class Oracle {
 
   explicit Oracle(const ModelBroker& broker) : broker_(broker) {}
 
-  // Takes the next event of the journal, inputs included.
-  void take(const Message& event, Time at);
+  // Books the next journal event, which may also be an input such as a command.
+  void on_event(const Message& event, Time at);
 
   const std::map<InvestorId, InvestorBook>& investors() const { return investors_; }
   const std::map<SubscriptionId, SubscriptionBook>& subscriptions() const { return subscriptions_; }
@@ -57,7 +57,7 @@ class Oracle {
   struct Allocation {
     SubscriptionId subscription;
     Quantity quantity;
-    Quantity kept;  // the fee in kind
+    Quantity fee_in_kind;
     Money fee;
   };
   struct BookedFill {
@@ -76,14 +76,14 @@ class Oracle {
     Quantity quantity;
   };
 
-  void take_command(const Message& command);
-  void take_transfer(const InvestorLedgerUpdated& transfer);
-  void take_subscription(const SubscriptionUpdated& updated);
+  void on_command(const Message& command);
+  void on_transfer(const InvestorLedgerUpdated& transfer);
+  void on_subscription(const SubscriptionUpdated& updated);
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
-  void take_fill(const FillSplit& split);
-  void take_cross(const InternalNettingSettled& cross, Time at);
-  void take_correction(const FillCorrected& corrected, Time at);
-  void take_resolution(const DriftResolved& resolved);
+  void on_fill(const FillSplit& split);
+  void on_internal_cross(const InternalNettingSettled& cross, Time at);
+  void on_correction(const FillCorrected& corrected, Time at);
+  void on_resolution(const DriftResolved& resolved);
   void check_pro_rata(const DriftDetected& drift, const ResolveDrift& command) const;
   void fill_intent(const SplitRow& row, ProductId product);
   void book(SubscriptionId subscription, ProductId product, Quantity quantity, Price price, Money fee, Time at);
@@ -98,12 +98,12 @@ class Oracle {
   std::set<std::pair<InvestorId, IdempotencyKey>> transferred_;
   std::map<IdempotencyKey, std::optional<Price>> corrections_;
   std::map<IdempotencyKey, ResolveDrift> resolutions_;
-  std::optional<ResolveDrift> sharing_;  // the command whose shares are being booked
+  std::optional<ResolveDrift> current_resolution_;  // the command whose shares are being booked
   std::map<IntentId, OpenIntent> intents_;
   std::map<ExecutionId, BookedFill> fills_;
   std::map<ProductId, Price> mids_;
   std::vector<PositionChange> position_history_;
-  std::set<ProductId> restated_;  // products in which a bust or an assignment has changed a position
+  std::set<ProductId> restated_products_;  // products in which a bust or an assignment has changed a position
   bool entity_has_stopped_ = false;
   bool input_was_quarantined_ = false;
 };

@@ -39,7 +39,7 @@ std::optional<Money> PaymentBank::distinct_amount(Random& random, std::int64_t m
 }
 
 // Whether the books and the open transfers fully account for the bank balance.
-bool PaymentBank::is_explained() const {
+bool PaymentBank::is_balance_explained() const {
   return std::ranges::none_of(movements_, [](const Movement& movement) {
     return movement.is_unbooked() || movement.is_confirmed_early() || (movement.moved && movement.is_mistyped()) ||
            (movement.left_early && movement.pending);

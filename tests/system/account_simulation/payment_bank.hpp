@@ -52,7 +52,7 @@ class PaymentBank {
   Money balance() const { return balance_; }  // before trades
   const std::map<InvestorId, Money>& equities() const { return equities_; }
   // Whether the books and whole transfers account for the balance. A payout does not explain cash that was missing before it.
-  bool is_explained() const;
+  bool is_balance_explained() const;
 
  private:
   std::deque<Movement> movements_;

@@ -98,11 +98,11 @@ bool order_payment(const RemedyStep& step) {
   return false;
 }
 
-bool run_if_shown(const RemedyStep& step) {
+bool run_if_on_statement(const RemedyStep& step) {
   return step.run_if(step.payment().moved && !step.payment().is_mistyped(), &step.payment());
 }
 
-bool run_if_lost(const RemedyStep& step) { return step.run_if(!step.payment().due, &step.payment()); }
+bool run_if_never_sent(const RemedyStep& step) { return step.run_if(!step.payment().due, &step.payment()); }
 bool run_if_credited(const RemedyStep& step) { return step.run_if(step.payment().booked != Money{}, &step.payment()); }
 
 bool run_if_fee(const RemedyStep& step) {
@@ -111,22 +111,23 @@ bool run_if_fee(const RemedyStep& step) {
                      command_in(step.text).starts_with("fact") ? fee : &step.payment());
 }
 
-bool record_again(const RemedyStep& step) {
+bool correct_mistyped_deposit(const RemedyStep& step) {
   Movement& deposit = step.payment();
   if (!step.run_if(deposit.is_mistyped(), &deposit)) return false;
   run_command_line(step.world, sentence("investor deposit", deposit.owner, deposit.amount), &deposit);
   return true;
 }
 
-bool confirm_any_shown(const RemedyStep& step) {
+bool confirm_any_on_statement(const RemedyStep& step) {
   return std::ranges::any_of(std::set(step.world.open_transfers()), [&](std::uint64_t transfer) {
-    return run_if_shown({step.world, "`tally transfer confirm " + std::to_string(transfer) + '`', transfer});
+    return run_if_on_statement({step.world, "`tally transfer confirm " + std::to_string(transfer) + '`', transfer});
   });
 }
 
 bool reverse_any_mistake(const RemedyStep& step) {
   return std::ranges::any_of(std::set(step.world.open_transfers()), [&](std::uint64_t transfer) {
-    return record_again({step.world, "`tally transfer reverse " + std::to_string(transfer) + " --reason 'mistyped'`", transfer});
+    return correct_mistyped_deposit(
+        {step.world, "`tally transfer reverse " + std::to_string(transfer) + " --reason 'mistyped'`", transfer});
   });
 }
 
@@ -143,7 +144,7 @@ bool run_if_sent_early(const RemedyStep& step) {
 
 bool collect_shortfall(const RemedyStep& step) {
   const std::vector<std::string> words = split_at(command_in(step.text), " ");
-  if (!step.world.bank().is_explained()) return false;  // the amount is not distinct, so the investor pays later
+  if (!step.world.bank().is_balance_explained()) return false;  // the amount is not distinct, so the investor pays later
   Movement& deposit = step.world.bank().add({MovementKind::deposit, InvestorId(words.at(2)), Money::parse(words.at(3))});
   step.world.move_now(deposit);
   return step.run_if(true, &deposit);
@@ -171,8 +172,8 @@ bool book_from_statement(const RemedyStep& step) {
 
 bool assign_to_manager(const RemedyStep& step) {
   std::string command = command_in(step.text);
-  if (const std::size_t blank = command.find("INVESTOR"); blank != std::string::npos)
-    command.replace(blank, std::string_view("INVESTOR").size(), PaymentWorld::manager().text());
+  if (const std::size_t placeholder = command.find("INVESTOR"); placeholder != std::string::npos)
+    command.replace(placeholder, std::string_view("INVESTOR").size(), PaymentWorld::manager().text());
   for (Movement& line : step.world.bank().movements())
     if (line.is_unbooked()) line.booked = line.amount;
   run_command_line(step.world, command, nullptr);
@@ -191,13 +192,13 @@ constexpr RemedyPhrase remedy_phrases[] = {
     {"Run `tally reconcile`", run_as_printed},
     {"When the broker is reachable", run_as_printed},
     {"If none will come", run_as_printed},
-    {"When the broker shows it", run_if_shown},
-    {"Otherwise, when the broker shows", run_if_shown},
-    {"If the broker shows", run_if_shown},
+    {"When the broker shows it", run_if_on_statement},
+    {"Otherwise, when the broker shows", run_if_on_statement},
+    {"If the broker shows", run_if_on_statement},
     {"If the bank took a fee", run_if_fee},
     {"If both are one payment", run_if_credited},
-    {"If you recorded a wrong amount", record_again},
-    {"If it will not arrive", run_if_lost},
+    {"If you recorded a wrong amount", correct_mistyped_deposit},
+    {"If it will not arrive", run_if_never_sent},
     {"If you have already sent", run_if_sent_early},
     {"Collect the shortfall", collect_shortfall},
     {"Book a charge", book_from_statement<false>},
@@ -206,12 +207,12 @@ constexpr RemedyPhrase remedy_phrases[] = {
     {"Also book what only the broker's statement lists", book_from_statement<true>},
     {"Otherwise see docs/operations.md", book_from_statement<true>},
     {"Otherwise run `tally drift resolve", assign_to_manager},
-    {"First confirm each pending transfer", confirm_any_shown},
+    {"First confirm each pending transfer", confirm_any_on_statement},
     {"Reverse a wrong booking", reverse_any_mistake},
     {"If the broker does not show a transfer", awaits_confirmed_transfer},
-    {"If the broker does not show transfer", run_if_lost},
+    {"If the broker does not show transfer", run_if_never_sent},
     {"The investor's equity is negative now", order_payment},  // the operator was faster than this warning
-    {"If you have not ordered the payment", run_if_lost},
+    {"If you have not ordered the payment", run_if_never_sent},
     {"Otherwise run `tally transfer sent", run_as_printed},
     {"Run `tally subscription release", run_as_printed},
     {"Run `tally flatten", run_in_open_market},

@@ -1,8 +1,5 @@
 // The payment simulation: a real account, a slow bank and a simulated operator run through weeks of deposits and payouts. Prices
 // are constant, so only payments change equity, and the books must end equal to the bank's record.
-//
-// A Movement is one cash movement at the bank. `subject_` is the movement that the current command is about. A transfer is
-// "posted" once the broker's balance or an operator confirms it. `mirror_` is a read model built from the journal.
 #include "tests/system/account_simulation/payment_world.hpp"
 
 #include <algorithm>
@@ -34,7 +31,7 @@ void PaymentWorld::run() {
   }
   random_ = Random(scenario_.seed);
   settle();
-  if (scenario_.seed % 8 == 0 && verify_replay(account_program(), node_.journal(), node_.shard(), observed_).first)
+  if (scenario_.seed % 8 == 0 && verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_).first)
     violate("a replay makes the same decisions", "with pending transfers");
 }
 
@@ -44,7 +41,7 @@ void PaymentWorld::open_account() {
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
   node_.submit(AccountConfigured{universe().account, VenueId("broker"), "USD", one_cent});
   node_.submit(traded_stock());
-  show_market();
+  publish_market();
   command(ChangeLimits{next_key(), universe().operator_name, generous_limits()});
   for (const InvestorId investor : universe().investors) {
     Movement& deposit = bank_.add({MovementKind::deposit, investor, Money::whole(investor == manager() ? 160'000 : 40'000)});
@@ -82,10 +79,10 @@ void PaymentWorld::settle() {
 
 std::optional<CommandDenied> PaymentWorld::command(Message command, Movement* subject) {
   denial_.reset();
-  if (!node_.complete(command)) violate("a valid command is admitted", "the node refused one");
-  subject_ = subject;
+  if (!node_.admit_input(command)) violate("a valid command is admitted", "the node refused one");
+  command_movement_ = subject;
   submit(command);
-  subject_ = nullptr;
+  command_movement_ = nullptr;
   deliver_reports();
   return denial_ && denial_->key == command_key(command) ? denial_ : std::nullopt;
 }
@@ -99,16 +96,16 @@ void PaymentWorld::pass_hours(std::int64_t hours) {
     if (const auto deadline = node_.next_deadline()) next = std::min(next, deadline->at);
     now_ = std::max(now_, next);
     bank_.move_due(now_, log_);
-    show_market();
+    publish_market();
     node_.run_due_inputs();
-    observe();
+    check_new_entries();
     deliver_reports();
   }
 }
 
-void PaymentWorld::show_market() {
+void PaymentWorld::publish_market() {
   const ProductDefined& stock = traded_stock();
-  if (!is_weekend() || !is_market_closed_) node_.show_price(stock.product, constant_price, BookState::two_sided);
+  if (!is_weekend() || !is_market_closed_) node_.publish_price(stock.product, constant_price, BookState::two_sided);
   if (std::exchange(is_market_closed_, is_weekend()) == is_weekend()) return;
   if (is_weekend()) submit(MarketHoursReported{stock.product, {now_, Time{(now_.ns / ns_per_day + 2) * ns_per_day}}, now_});
   submit(InstrumentReported{stock.product, universe().account, stock.lot, stock.tick, {}, {}, {}, !is_weekend(), "", now_});
@@ -134,9 +131,9 @@ void PaymentWorld::set_broker_reachable(bool is_reachable) {
 
 void PaymentWorld::submit(const Message& input) {
   now_ = now_ + 1'000;
-  log_.take_input(input);
+  log_.record_input(input);
   node_.submit(input);
-  observe();
+  check_new_entries();
 }
 
 void PaymentWorld::deliver_reports() {
@@ -172,10 +169,10 @@ void PaymentWorld::fill(const OrderCommanded& order) {
 
 // ---- state
 
-std::vector<HealthProblem> PaymentWorld::tasks() { return account_tasks(mirror_.states(), node_.shard(), {}, now_); }
+std::vector<HealthProblem> PaymentWorld::tasks() { return account_tasks(read_model_.states(), node_.shard(), {}, now_); }
 
 InvestorStatement PaymentWorld::statement_for(InvestorId investor) {
-  return *std::ranges::find(mirror_.statement().investors, investor, &InvestorStatement::investor);
+  return *std::ranges::find(read_model_.statement().investors, investor, &InvestorStatement::investor);
 }
 
 Movement& PaymentWorld::movement_of(std::uint64_t transfer) const {
@@ -186,46 +183,47 @@ Movement& PaymentWorld::movement_of(std::uint64_t transfer) const {
 
 // ---- checks
 
-void PaymentWorld::observe() {
-  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), observed_ + 1, 1'000'000);
-  observed_ += entries.size();
-  mirror_.follow(observed_);
+void PaymentWorld::check_new_entries() {
+  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000);
+  checked_through_ += entries.size();
+  read_model_.follow(checked_through_);
   for (const EntryPtr& entry : entries)
-    for (const Event& event : entry->events) log_.take_event(event);
+    for (const Event& event : entry->events) log_.record_event(event);
   for (const EntryPtr& entry : entries)
-    for (const Event& event : entry->events) take_event(event.body);
-  if (!unlisted_.empty()) violate("every booked payout has a transfer", (*unlisted_.begin())->owner, "has none");
-  if (std::exchange(was_compared_, false)) check_comparison();
-  if (!node_.take_crash()) return;
+    for (const Event& event : entry->events) on_event(event.body);
+  if (!payouts_without_transfer_.empty())
+    violate("every booked payout has a transfer", (*payouts_without_transfer_.begin())->owner, "has none");
+  if (std::exchange(cash_was_reconciled_, false)) check_reconciliation();
+  if (!node_.consume_crash_flag()) return;
   log_.note("crash");
   query_.reset();
   submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
 }
 
-void PaymentWorld::take_event(const Message& event) {
+void PaymentWorld::on_event(const Message& event) {
   if (const auto* stopped = std::get_if<EntityStopped>(&event))
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
   if (const auto* denial = std::get_if<CommandDenied>(&event)) denial_ = *denial;
   if (const auto* query = std::get_if<VenueStateRequested>(&event)) query_ = *query;
   if (const auto* order = std::get_if<OrderCommanded>(&event)) fill(*order);
-  if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) take_booking(*booked);
-  if (const auto* updated = std::get_if<TransferUpdated>(&event)) take_transfer(*updated);
-  if (const auto* closing = std::get_if<InvestorClosingStarted>(&event)) leavers_.insert(closing->investor);
+  if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) on_booking(*booked);
+  if (const auto* updated = std::get_if<TransferUpdated>(&event)) on_transfer(*updated);
+  if (const auto* closing = std::get_if<InvestorClosingStarted>(&event)) departed_investors_.insert(closing->investor);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
-    was_compared_ = completed->cash.has_value();
-    compared_equity_ = {};
-    for (const Movement& movement : bank_.movements()) compared_equity_ += movement.booked;
-    was_explained_ = bank_.is_explained();
+    cash_was_reconciled_ = completed->cash.has_value();
+    reconciled_equity_ = {};
+    for (const Movement& movement : bank_.movements()) reconciled_equity_ += movement.booked;
+    was_explained_ = bank_.is_balance_explained();
   }
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
-    if (subject_) subject_->booked += cash->broker_cash;
+    if (command_movement_) command_movement_->booked += cash->broker_cash;
     if (cash->kind == FactKind::interest)
       for (const CashRow& row : cash->rows) bank_.share_interest(row.investor, row.amount());
   }
   if (const auto* cleared = std::get_if<PayoutCleared>(&event); cleared && cleared->held_back > Money{})
-    cut_by_holds_.insert(cleared->key);
+    withdrawals_reduced_by_holds_.insert(cleared->key);
   if (const auto* settled = std::get_if<WithdrawalSettled>(&event); settled && settled->paid < settled->asked)
-    if (!has_left(settled->investor) && !cut_by_holds_.contains(settled->key) &&
+    if (!has_left(settled->investor) && !withdrawals_reduced_by_holds_.contains(settled->key) &&
         statement_for(settled->investor).virtual_capital >= Money::whole(1))
       violate("a withdrawal is paid in full unless money is held back", settled->investor, "got", settled->paid);
   const auto* alert = std::get_if<AlertTriggered>(&event);
@@ -234,9 +232,9 @@ void PaymentWorld::take_event(const Message& event) {
     violate("payments raise no other critical alert", alert->text);
 }
 
-void PaymentWorld::take_booking(const InvestorLedgerUpdated& booked) {
+void PaymentWorld::on_booking(const InvestorLedgerUpdated& booked) {
   const bool is_payout = booked.reason == LedgerReason::withdrawal;
-  Movement* movement = !is_payout || booked.value_at ? subject_ : payouts_[booked.key];
+  Movement* movement = !is_payout || booked.value_at ? command_movement_ : payouts_[booked.key];
   if (!movement && !is_payout) violate("one payment is booked once", booked.investor, "was credited without a payment");
   if (!movement) movement = &bank_.add({MovementKind::payout, booked.investor, booked.amount});
   if (movement->owner != booked.investor || (movement->booked != Money{} && movement->booked != -booked.amount))
@@ -247,38 +245,40 @@ void PaymentWorld::take_booking(const InvestorLedgerUpdated& booked) {
     movement->booked = movement->amount;
     movement->fee->booked += movement->fee->amount;
   }
-  if (movement == subject_) inputs_.emplace_back(RequestReconciliation{next_key(), reconciling::booking_cause});
-  if (booked.amount > Money{}) leavers_.erase(booked.investor);  // a deposit reopens the investor
+  if (movement == command_movement_) inputs_.emplace_back(RequestReconciliation{next_key(), reconciling::booking_cause});
+  if (booked.amount > Money{}) departed_investors_.erase(booked.investor);  // a deposit reopens the investor
   if (!is_payout) return;
   payouts_[booked.key] = movement;
   movement->left_early = movement->moved && !booked.value_at;
-  unlisted_.insert(movement);
+  payouts_without_transfer_.insert(movement);
 }
 
-void PaymentWorld::take_transfer(const TransferUpdated& updated) {
+void PaymentWorld::on_transfer(const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   const bool is_payout = transfer.kind == TransferKind::withdrawal;
-  Movement* payment = is_payout ? payouts_[transfer.key] : subject_;
+  Movement* payment = is_payout ? payouts_[transfer.key] : command_movement_;
   if (transfer.kind > TransferKind::withdrawal || (is_payout && (!payment || payment->booked == Money{}))) return;
   if (payment) transfers_.try_emplace(transfer.number, payment);
   Movement& movement = movement_of(transfer.number);
   (is_payout || transfer.is_recorded_deposit() ? movement.pending : movement.announced) = transfer.is_open();
   open_transfers_.insert(transfer.number);
   if (!transfer.is_open()) open_transfers_.erase(transfer.number);
-  if (is_payout && transfer.status > TransferStatus::confirmed) unlisted_.insert(&movement);
+  if (is_payout && transfer.status > TransferStatus::confirmed) payouts_without_transfer_.insert(&movement);
   if (transfer.status == TransferStatus::confirmed && updated.by.empty()) {
     log_.coverage.count("posted by the balance");
     if (!movement.moved || movement.is_mistyped())
       violate("the balance posts only transfers that have moved", "transfer", std::to_string(transfer.number), "has not");
   }
-  if (!transfer.is_open() || unlisted_.erase(&movement) == 0 || movement.due || bank_.claim_amount(movement.amount)) return;
+  if (!transfer.is_open() || payouts_without_transfer_.erase(&movement) == 0 || movement.due ||
+      bank_.claim_amount(movement.amount))
+    return;
   // The account has chosen an amount that could coincide with a fee or a loss. Move it now, before a reconciliation sees it.
   move_now(movement);
   inputs_.emplace_front(AdvanceTransfer{next_key(), universe().operator_name, transfer.number, TransferAction::confirm});
 }
 
-void PaymentWorld::check_comparison() {
-  const AccountStatement& statement = mirror_.statement();
+void PaymentWorld::check_reconciliation() {
+  const AccountStatement& statement = read_model_.statement();
   check_holds(statement);
   if (!was_explained_) return;
   log_.coverage.count("balance explained by transfers");
@@ -292,32 +292,34 @@ void PaymentWorld::check_comparison() {
       violate(invariant, line.investor, "is held:", line.withdrawal_hold, line.unconfirmed_income);
 }
 
-// An unrecorded credit or a payout that was confirmed early can hide a loss from any reconciliation, so it counts as cover.
+// Checks that the bank balance covers everything that the investors could withdraw. An unrecorded credit or a payout that was
+// confirmed early can hide a loss from any reconciliation, so both count towards that balance.
 void PaymentWorld::check_holds(const AccountStatement& statement) {
-  Money cover = bank_.balance(), claims, suspense, uncovered;
-  std::map<InvestorId, Money> absent, pending;
+  Money covering_cash = bank_.balance(), claims, suspense, uncovered;
+  std::map<InvestorId, Money> unreceived_deposits, pending;
   for (const Movement& movement : bank_.movements()) {
-    if (movement.kind == MovementKind::payout && !movement.moved && movement.pending) cover += movement.booked;
+    if (movement.kind == MovementKind::payout && !movement.moved && movement.pending) covering_cash += movement.booked;
     if (movement.kind != MovementKind::deposit) continue;
-    if (movement.moved && movement.announced && movement.booked == Money{}) cover -= movement.amount;
-    if (!movement.moved || movement.is_mistyped()) absent[movement.owner] += movement.booked;
+    if (movement.moved && movement.announced && movement.booked == Money{}) covering_cash -= movement.amount;
+    if (!movement.moved || movement.is_mistyped()) unreceived_deposits[movement.owner] += movement.booked;
     if (movement.pending) pending[movement.owner] += movement.booked;
   }
   for (const InvestorStatement& line : statement.investors) {
     const Money claim = std::max(line.virtual_capital - line.held_back, Money{});
-    if (claim > std::max(line.virtual_capital - absent[line.investor], Money{}) || line.pending_deposits > pending[line.investor])
+    if (claim > std::max(line.virtual_capital - unreceived_deposits[line.investor], Money{}) ||
+        line.pending_deposits > pending[line.investor])
       violate("a deposit is held back from its investor until it is posted", line.investor, "could withdraw", claim);
     if (line.withdrawal_hold != "CASH_MISSING") claims += claim;
     suspense += line.suspense;
     uncovered += pending[line.investor] - line.pending_deposits;
   }
-  if (claims > cover) violate("the holds cover every loss", "investors could withdraw", claims, "of", cover);
+  if (claims > covering_cash) violate("the holds cover every loss", "investors could withdraw", claims, "of", covering_cash);
   if (was_explained_ && suspense >= uncovered + one_cent) violate("transfers alone cause no suspense", suspense, "is held back");
   const bool payouts_stopped = !statement.investors.empty() && statement.investors.front().withdrawal_hold == "CASH_MISSING";
-  const bool is_large = statement.cash_missing > fraction_of(compared_equity_, 1, 100);
-  const bool has_grown = statement.cash_missing > std::exchange(missing_, statement.cash_missing);
+  const bool is_large = statement.cash_missing > fraction_of(reconciled_equity_, 1, 100);
+  const bool has_grown = statement.cash_missing > std::exchange(previous_cash_missing_, statement.cash_missing);
   if (payouts_stopped ? !is_large : is_large && has_grown)
-    violate("payouts stop exactly if more than 1 % is missing", statement.cash_missing, "of", compared_equity_);
+    violate("payouts stop exactly if more than 1 % is missing", statement.cash_missing, "of", reconciled_equity_);
   if (statement.cash_missing > Money{}) log_.coverage.count(payouts_stopped ? "large loss" : "small loss");
 }
 
@@ -331,7 +333,7 @@ void PaymentWorld::check_settled() {
     if (has_left(investor) && equity >= Money::whole(1))
       violate("one closing pays a leaver everything", investor, "keeps", equity);
   }
-  if (const Money total = mirror_.statement().totals.equity; total != bank_.balance())
+  if (const Money total = read_model_.statement().totals.equity; total != bank_.balance())
     violate(invariant, "the investors own", total, "of", bank_.balance());
   bank_.release_amounts();
 }

@@ -15,7 +15,7 @@ class PaymentWorld {
   void run();
 
   // ---- actions
-  IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
+  IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++key_count_)); }
   // Submits a command and returns its denial, if any. `subject` is the bank movement that the command books or opens a transfer
   // for.
   std::optional<CommandDenied> command(Message command, Movement* subject = nullptr);
@@ -41,20 +41,20 @@ class PaymentWorld {
   InvestorStatement statement_for(InvestorId investor);
   const std::set<std::uint64_t>& open_transfers() const { return open_transfers_; }
   Movement& movement_of(std::uint64_t transfer) const;
-  bool has_left(InvestorId investor) const { return leavers_.contains(investor); }
+  bool has_left(InvestorId investor) const { return departed_investors_.contains(investor); }
   static InvestorId manager() { return universe().investors.back(); }  // bears the losses, and never withdraws
 
  private:
   void open_account();
-  void show_market();
+  void publish_market();
   void submit(const Message& input);
-  void observe();
+  void check_new_entries();
   void deliver_reports();
-  void take_event(const Message& event);
-  void take_booking(const InvestorLedgerUpdated& booked);
-  void take_transfer(const TransferUpdated& updated);
+  void on_event(const Message& event);
+  void on_booking(const InvestorLedgerUpdated& booked);
+  void on_transfer(const TransferUpdated& updated);
   void fill(const OrderCommanded& order);
-  void check_comparison();
+  void check_reconciliation();
   void check_holds(const AccountStatement& statement);
   void check_settled();
 
@@ -64,9 +64,9 @@ class PaymentWorld {
   Random random_{0};
   PaymentBank bank_;
   SimulatedNode node_{now_};
-  AccountMirror mirror_{node_.journal(), node_.shard()};
-  Offset observed_ = 0;
-  std::uint64_t keys_ = 0;
+  AccountMirror read_model_{node_.journal(), node_.shard()};
+  Offset checked_through_ = 0;
+  std::uint64_t key_count_ = 0;
 
   Quantity position_;
   std::deque<Message> inputs_;  // not submitted to the node yet
@@ -74,18 +74,18 @@ class PaymentWorld {
   bool is_reachable_ = true;
   bool is_market_closed_ = false;
 
-  Movement* subject_ = nullptr;
+  Movement* command_movement_ = nullptr;
   std::optional<CommandDenied> denial_;
   std::map<IdempotencyKey, Movement*> payouts_;
   std::map<std::uint64_t, Movement*> transfers_;
-  std::set<const Movement*> unlisted_;  // booked payouts without a transfer
+  std::set<const Movement*> payouts_without_transfer_;  // booked payouts without a transfer
   std::set<std::uint64_t> open_transfers_;
-  std::set<InvestorId> leavers_;
-  std::set<IdempotencyKey> cut_by_holds_;  // withdrawals of more than was available
-  bool was_compared_ = false;              // the last input completed a cash reconciliation
-  bool was_explained_ = true;              // whole transfers explained the balance at that reconciliation
-  Money compared_equity_;                  // the books' equity at that reconciliation
-  Money missing_;                          // the cash missing at the previous reconciliation
+  std::set<InvestorId> departed_investors_;
+  std::set<IdempotencyKey> withdrawals_reduced_by_holds_;  // withdrawals of more than was available
+  bool cash_was_reconciled_ = false;                       // the last input completed a cash reconciliation
+  bool was_explained_ = true;                              // whole transfers explained the balance at that reconciliation
+  Money reconciled_equity_;                                // the books' equity at that reconciliation
+  Money previous_cash_missing_;                            // the cash missing at the previous reconciliation
 };
 
 struct PaymentGenerator {

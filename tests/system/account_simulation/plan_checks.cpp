@@ -1,9 +1,7 @@
-// Account simulation checks of investment plans, which divide an investor's money among weighted parts. The take*() functions
-// consume journal events and keep an independent model of the deposits to invest and the trades that they may cause.
+// Account simulation checks of investment plans (model portfolios), with an independent model of which deposits must be invested
+// and which trades they may cause.
 //
-// A part is one subscription or, if it has `slots`, a group of subscriptions that share a pool of cash. A follower is an investor
-// who uses a plan. A Division records how one deposit is spread over the parts. A deposit is "posted" once its arrival is
-// confirmed.
+// A plan divides an investor's money among weighted parts. Each part is one subscription, or a group that shares a pool of cash.
 #include "tests/system/account_simulation/plan_checks.hpp"
 
 #include <algorithm>
@@ -15,16 +13,16 @@
 
 namespace tally::account_simulation {
 
-void PlanChecks::take(const Message& event) {
+void PlanChecks::on_event(const Message& event) {
   if (!scenario_.plans) return;
   if (std::holds_alternative<EntityStopped>(event)) entity_has_stopped_ = true;
-  take_membership(event);
-  take_deposits(event);
-  take_capital(event);
-  take_signals(event);
-  take_stops(event);
+  track_membership(event);
+  track_deposits(event);
+  track_capital(event);
+  track_signals(event);
+  track_stops(event);
   if (const auto* command = std::get_if<RebalanceInvestors>(&event)) rebalances_.try_emplace(command->key, *command);
-  if (const auto* due = std::get_if<InvestmentDue>(&event)) take_investment(*due);
+  if (const auto* due = std::get_if<InvestmentDue>(&event)) on_investment(*due);
   if (const auto* deferred = std::get_if<ResizeDeferred>(&event))
     log_.coverage.count(sentence("resize waits:", deferred->obstacle));
   if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && !ended->refusal.empty())
@@ -35,13 +33,13 @@ void PlanChecks::take(const Message& event) {
   }
 }
 
-void PlanChecks::check_at_rest() {
-  for (const auto& [step, division] : std::exchange(divisions_, {})) check_division(division);
+void PlanChecks::check_between_inputs() {
+  for (const auto& [step, allocation] : std::exchange(allocations_, {})) check_allocation(allocation);
   for (auto& [subscription, holding] : holdings_)
     if (holding.exit_side != side_of(subscription)) holding.exit_side = 0;
 }
 
-std::string PlanChecks::unfinished(SimulatedNode& node) const {
+std::string PlanChecks::first_unfinished_work(SimulatedNode& node) const {
   for (const auto& [subscription, holding] : holdings_) {
     const Subscription::State& state = node.state<Subscription>(subscription.symbol());
     if (is_resizing(state)) return sentence("the resize of", subscription, state.resize->obstacle);
@@ -50,7 +48,7 @@ std::string PlanChecks::unfinished(SimulatedNode& node) const {
   if (const auto& open = node.state<Treasury>(node.shard()).plans.rebalances; !open.empty())
     return sentence("the rebalance", open.begin()->second.key);
   for (const auto& [key, deposit] : deposits_)
-    if (deposit.is_due) return sentence("the deposit", key.second);
+    if (deposit.awaits_investment) return sentence("the deposit", key.second);
   return "";
 }
 
@@ -58,10 +56,10 @@ std::string PlanChecks::unfinished(SimulatedNode& node) const {
 
 void PlanChecks::cancel_deposits(InvestorId investor) {
   for (auto& [key, deposit] : deposits_)
-    if (key.first == investor) deposit.is_due = false;
+    if (key.first == investor) deposit.awaits_investment = false;
 }
 
-void PlanChecks::take_membership(const Message& event) {
+void PlanChecks::track_membership(const Message& event) {
   const auto leave = [&](InvestorId investor) {
     followers_.erase(investor);
     cancel_deposits(investor);
@@ -77,31 +75,31 @@ void PlanChecks::take_membership(const Message& event) {
   if (followed->plan.name.empty()) return leave(followed->investor);
   followers_[followed->investor] = followed->plan.name;
   for (auto& [key, deposit] : deposits_)
-    if (key.first == followed->investor && !deposit.is_posted && !kept_.contains(key)) deposit.is_due = true;
+    if (key.first == followed->investor && !deposit.has_arrived && !kept_as_cash_.contains(key)) deposit.awaits_investment = true;
 }
 
-void PlanChecks::take_deposits(const Message& event) {
+void PlanChecks::track_deposits(const Message& event) {
   const auto* booked = std::get_if<InvestorLedgerUpdated>(&event);
   if (booked && booked->reason == LedgerReason::deposit && booked->amount > Money{}) {
     const DepositKey key{booked->investor, booked->key};
     deposits_[key] = {booked->amount, !scenario_.reports_cash || transfer_of_deposit_key(booked->key) != 0,
-                      followers_.contains(booked->investor) && !kept_.contains(key)};
+                      followers_.contains(booked->investor) && !kept_as_cash_.contains(key)};
   }
   if (const auto* kept = std::get_if<CashKept>(&event)) {
-    kept_.insert({kept->investor, kept->deposit});
+    kept_as_cash_.insert({kept->investor, kept->deposit});
     for (auto& [key, deposit] : deposits_) {
       if (key.first != kept->investor || (!kept->deposit.empty() && key.second != kept->deposit)) continue;
-      kept_.insert(key);
-      deposit.is_due = false;
+      kept_as_cash_.insert(key);
+      deposit.awaits_investment = false;
     }
   }
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->range)
-    for (const PendingTransfer& posted : completed->range->posted) deposits_[{posted.investor, posted.key}].is_posted = true;
+    for (const PendingTransfer& posted : completed->range->posted) deposits_[{posted.investor, posted.key}].has_arrived = true;
   if (const auto* step = std::get_if<TransferUpdated>(&event)) {
     const Transfer& transfer = step->transfer;
     const DepositKey key{transfer.investor,
                          transfer.is_recorded_deposit() ? transfer.key : deposit_key_of(transfer.number, false)};
-    if (transfer.status == TransferStatus::confirmed) deposits_[key].is_posted = true;
+    if (transfer.status == TransferStatus::confirmed) deposits_[key].has_arrived = true;
     if (transfer.status == TransferStatus::reversed) deposits_.erase(key);
   }
   if (const auto* undone = std::get_if<BookingReversed>(&event); undone && undone->booking.kind == BookingKind::deposit)
@@ -109,7 +107,7 @@ void PlanChecks::take_deposits(const Message& event) {
                   [&](const auto& one) { return one.first.first == undone->investor && one.second.amount == -undone->amount; });
 }
 
-void PlanChecks::take_investment(const InvestmentDue& due) {
+void PlanChecks::on_investment(const InvestmentDue& due) {
   log_.coverage.count(sentence("investment:", boost::describe::enum_to_string(due.step, "")));
   for (const InvestmentRow& row : due.rows) {
     investments_.insert({row.investor, due.key});
@@ -122,14 +120,15 @@ void PlanChecks::take_investment(const InvestmentDue& due) {
   if (due.step != InvestmentStep::deposit) return;
   const InvestmentRow& row = due.rows.front();
   Deposit& deposit = deposits_[{row.investor, due.key}];
-  if (!deposit.is_posted) violate("a deposit is invested only when it is posted", due.key);
-  if (!std::exchange(deposit.is_due, false) || deposit.amount != row.amount || followers_.at(row.investor) != due.plan.name)
+  if (!deposit.has_arrived) violate("a deposit is invested only when it is posted", due.key);
+  if (!std::exchange(deposit.awaits_investment, false) || deposit.amount != row.amount ||
+      followers_.at(row.investor) != due.plan.name)
     violate("a follower's deposit is invested once, unless it is kept as cash", due.key, row.amount);
-  Division& division = divisions_[plan_step_key(due.number)] = {row.investor, row.amount};
+  DepositAllocation& allocation = allocations_[plan_step_key(due.number)] = {row.investor, row.amount};
   for (const auto& [key, other] : deposits_)
-    if (key.first == row.investor && (other.is_due || !other.is_posted)) division.reserved += other.amount;
-  for (const PlanPart& part : due.plan.parts) division.shares.push_back({part});
-  value(division);
+    if (key.first == row.investor && (other.awaits_investment || !other.has_arrived)) allocation.reserved += other.amount;
+  for (const PlanPart& part : due.plan.parts) allocation.shares.push_back({part});
+  record_starting_equities(allocation);
 }
 
 // ---- where a deposit goes
@@ -141,7 +140,7 @@ std::optional<std::vector<SubscriptionId>> PlanChecks::members_of(InvestorId inv
     if (held.investor != investor || held.group.has_value() != (part.slots > 0)) continue;
     if (held.group && held.source == delivery_source()) return std::nullopt;
     if (held.source != part.source) continue;
-    if (holding.has_moved) return std::nullopt;
+    if (holding.has_rolled) return std::nullopt;
     if (!held.group && held.product != part.products.front()) continue;
     const bool is_second = !members.empty() && (!held.group || held.group != holdings_.at(members.front()).terms.group);
     if (is_second || !held.terms.active) return std::nullopt;
@@ -158,19 +157,19 @@ Money PlanChecks::unpooled_cash(InvestorId investor) const {
 }
 
 // Records the investor's free cash and each part's equity before the deposit is divided. An unknown figure is left empty.
-void PlanChecks::value(Division& division) const {
-  division.cash = unpooled_cash(division.investor) - division.reserved;
+void PlanChecks::record_starting_equities(DepositAllocation& allocation) const {
+  allocation.cash = unpooled_cash(allocation.investor) - allocation.reserved;
   for (const auto& [group, pool] : pools_)
-    if (pool.investor == division.investor && !pool.is_known) division.cash.reset();
+    if (pool.investor == allocation.investor && !pool.is_known) allocation.cash.reset();
   for (const auto& [subscription, holding] : holdings_)
-    if (holding.terms.investor == division.investor &&
+    if (holding.terms.investor == allocation.investor &&
         (ledger_.equity(subscription) < Money{} || holding.terms.source == delivery_source()))
-      division.cash.reset();
-  for (Share& share : division.shares) {
-    const auto members = members_of(division.investor, share.part);
+      allocation.cash.reset();
+  for (PartAllocation& share : allocation.shares) {
+    const auto members = members_of(allocation.investor, share.part);
     const auto group = members && !members->empty() ? holdings_.at(members->front()).terms.group : std::nullopt;
     if (!members || (group && !pools_.at(*group).is_known)) {
-      division.cash.reset();
+      allocation.cash.reset();
       share.equity.reset();
       continue;
     }
@@ -182,20 +181,20 @@ void PlanChecks::value(Division& division) const {
 
 // Records that a part received `amount` of a deposit. `product` is empty for a group. The equities are read again at the first
 // allotment, because an earlier deposit of the same journal entry may have changed them.
-void PlanChecks::add(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount) {
-  const auto found = divisions_.find(step);
-  if (found == divisions_.end()) return;
-  Division& division = found->second;
-  if (division.added == Money{}) value(division);
-  division.added += amount;
-  for (Share& share : division.shares)
+void PlanChecks::record_allotment(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount) {
+  const auto found = allocations_.find(step);
+  if (found == allocations_.end()) return;
+  DepositAllocation& allocation = found->second;
+  if (allocation.added == Money{}) record_starting_equities(allocation);
+  allocation.added += amount;
+  for (PartAllocation& share : allocation.shares)
     if (share.part.source == source && product == (share.part.slots > 0 ? ProductId{} : share.part.products.front()))
       share.added += amount;
-  for (auto& [key, other] : divisions_)
-    if (other.investor == division.investor && other.added == Money{}) other.cash.reset();
+  for (auto& [key, other] : allocations_)
+    if (other.investor == allocation.investor && other.added == Money{}) other.cash.reset();
 }
 
-void PlanChecks::take_capital(const Message& event) {
+void PlanChecks::track_capital(const Message& event) {
   const auto* withdrawal = std::get_if<WithdrawalRequested>(&event);
   const auto* closing = std::get_if<InvestorClosingStarted>(&event);
   for (auto& [group, pool] : pools_)
@@ -203,7 +202,7 @@ void PlanChecks::take_capital(const Message& event) {
                           (closing && closing->investor == pool.investor) || unpooled_cash(pool.investor) < Money{}))
       pool.is_known = false;
   if (const auto* group = std::get_if<GroupUpdated>(&event)) {
-    add(group->key, group->source, {}, group->capital);
+    record_allotment(group->key, group->source, {}, group->capital);
     pools_.try_emplace(group->group, Pool{group->investor}).first->second.cash += group->capital;
   }
   if (const auto* in = std::get_if<CapitalAllotted>(&event)) {
@@ -211,35 +210,39 @@ void PlanChecks::take_capital(const Message& event) {
     if (held.group)
       pools_.at(*held.group).cash -= std::min(pools_.at(*held.group).cash, in->amount);
     else
-      add(in->key, held.source, held.product, in->amount);
+      record_allotment(in->key, held.source, held.product, in->amount);
   }
   if (const auto* out = std::get_if<CapitalReleased>(&event); out && out->amount != Money{})
     if (const auto& group = holdings_.at(out->subscription).terms.group) pools_.at(*group).cash += out->amount;
 }
 
-// No part that got money may end with more equity for its weight than another. The cash is a part too.
-void PlanChecks::check_division(const Division& division) const {
+// A part that received money must not end with a higher ratio of equity to weight than any other part. Free cash counts as a part
+// with the remaining weight.
+void PlanChecks::check_allocation(const DepositAllocation& allocation) const {
   constexpr std::string_view invariant = "a deposit goes to the parts that are furthest below their weight";
   constexpr Money rounding = Money::whole(1);  // the oracle's figures include the buffer, which is below a cent for each booking
-  if (division.added > division.amount) violate(invariant, division.investor, "invests", division.added, "of", division.amount);
+  if (allocation.added > allocation.amount)
+    violate(invariant, allocation.investor, "invests", allocation.added, "of", allocation.amount);
   if (entity_has_stopped_) return;
-  std::vector<Share> shares = division.shares;
-  if (division.cash) {
-    const Money amount = std::clamp(*division.cash, Money{}, division.amount);
-    if (division.added > amount + rounding) violate(invariant, division.investor, "invests", division.added, "but has", amount);
-    Share cash{
-        {SignalSourceId("cash"), {}, Ratio::whole(1), {}}, std::max(*division.cash - amount, Money{}), amount - division.added};
-    for (const Share& share : shares) cash.part.weight -= share.part.weight;
+  std::vector<PartAllocation> shares = allocation.shares;
+  if (allocation.cash) {
+    const Money amount = std::clamp(*allocation.cash, Money{}, allocation.amount);
+    if (allocation.added > amount + rounding)
+      violate(invariant, allocation.investor, "invests", allocation.added, "but has", amount);
+    PartAllocation cash{{SignalSourceId("cash"), {}, Ratio::whole(1), {}},
+                        std::max(*allocation.cash - amount, Money{}),
+                        amount - allocation.added};
+    for (const PartAllocation& share : shares) cash.part.weight -= share.part.weight;
     shares.push_back(cash);
     log_.coverage.count("whole division checked");
   }
-  for (const Share& raised : shares)
-    for (const Share& other : shares) {
-      if (!raised.equity || !other.equity || raised.added <= rounding || other.part.weight == Ratio{}) continue;
-      const Money most =
-          fraction_of(*other.equity + other.added + rounding, raised.part.weight.units(), other.part.weight.units());
-      if (*raised.equity + raised.added > most + rounding)
-        violate(invariant, division.investor, "adds", raised.added, "to", *raised.equity, "in", raised.part.source, "but",
+  for (const PartAllocation& funded : shares)
+    for (const PartAllocation& other : shares) {
+      if (!funded.equity || !other.equity || funded.added <= rounding || other.part.weight == Ratio{}) continue;
+      const Money equity_max =
+          fraction_of(*other.equity + other.added + rounding, funded.part.weight.units(), other.part.weight.units());
+      if (*funded.equity + funded.added > equity_max + rounding)
+        violate(invariant, allocation.investor, "adds", funded.added, "to", *funded.equity, "in", funded.part.source, "but",
                 other.added, "to", *other.equity, "in", other.part.source);
     }
 }
@@ -247,7 +250,7 @@ void PlanChecks::check_division(const Division& division) const {
 // ---- trades
 
 int PlanChecks::side_of(SubscriptionId subscription) const {
-  return sign(multiple_of(ledger_.position(subscription), names_.definition(holdings_.at(subscription).terms.product).lot));
+  return sign(multiple_of(ledger_.position(subscription), universe_.definition(holdings_.at(subscription).terms.product).lot));
 }
 
 void PlanChecks::hold_flat(SubscriptionId subscription) {
@@ -256,47 +259,48 @@ void PlanChecks::hold_flat(SubscriptionId subscription) {
   holding.exit_side = side_of(subscription);
 }
 
-void PlanChecks::take_signal(const SignalReceived& signal, SubscriptionId subscription) {
+void PlanChecks::on_signal(const SignalReceived& signal, SubscriptionId subscription) {
   Holding& holding = holdings_.at(subscription);
   if (holding.terms.product != signal.product || (signal.roll && signal.direction.value != 0)) return;
   holding.direction = signal.direction.value;
   holding.exit_side = side_of(subscription) == holding.direction ? 0 : side_of(subscription);
   if (!signal.roll) holding.stays_flat = false;
-  if (side_of(subscription) != holding.direction) holding.keeps_level = false;
+  if (side_of(subscription) != holding.direction) holding.must_keep_stop_level = false;
 }
 
-void PlanChecks::take_signals(const Message& event) {
+void PlanChecks::track_signals(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
     if (holding.terms.investor != updated->investor) return;  // another investor owns this subscription name
     if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;  // it joins a plan again
-    holding.has_moved = holding.has_moved || updated->previous_product;
+    holding.has_rolled = holding.has_rolled || updated->previous_product;
     holding.terms = *updated;
   }
   if (const auto* signal = std::get_if<SignalReceived>(&event)) {
-    stopped_.erase({signal->source, signal->product});
+    stopped_out_.erase({signal->source, signal->product});
     for (const SubscriptionId subscription : signal->subscriptions) {
-      take_signal(*signal, subscription);
-      holdings_.at(subscription).keeps_level = false;
+      on_signal(*signal, subscription);
+      holdings_.at(subscription).must_keep_stop_level = false;
     }
   }
-  if (const auto* late = std::get_if<LateEntryGranted>(&event)) take_signal(late->signal, late->subscription);
+  if (const auto* late = std::get_if<LateEntryGranted>(&event)) on_signal(late->signal, late->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
     for (const SubscriptionId subscription : flatten->subscriptions) hold_flat(subscription);
   if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event); accepted && side_of(accepted->subscription) == 0)
     hold_flat(accepted->subscription);
 }
 
-void PlanChecks::take_stops(const Message& event) {
+void PlanChecks::track_stops(const Message& event) {
   if (const auto* trigger = std::get_if<StopTriggered>(&event))
     for (const SubscriptionId subscription : trigger->subscriptions) {
       if (holdings_.at(subscription).direction != trigger->direction.value) continue;
       hold_flat(subscription);
-      stopped_.emplace(trigger->source, trigger->product);
+      stopped_out_.emplace(trigger->source, trigger->product);
     }
   if (std::holds_alternative<InstructionsApplied>(event) || std::holds_alternative<PositionsConverted>(event))
-    for (auto& [subscription, holding] : holdings_) holding.keeps_level = false;
-  // These may begin a position that no entry has sized.
+    for (auto& [subscription, holding] : holdings_) holding.must_keep_stop_level = false;
+  // An assigned reconciliation break or a corrected fill can open a position without an entry order, so its stop ratio is
+  // unknown.
   if (const auto* drift = std::get_if<DriftResolved>(&event); drift && drift->subscription && drift->kind == DriftKind::position)
     holdings_.at(*drift->subscription).stop_ratio.reset();
   if (const auto* corrected = std::get_if<FillCorrected>(&event))
@@ -306,10 +310,10 @@ void PlanChecks::take_stops(const Message& event) {
   if (!stop) return;
   Holding& holding = holdings_.at(stop->subscription);
   const std::optional<Price> level = stop->terms ? stop->terms->level : std::nullopt;
-  if (holding.keeps_level && side_of(stop->subscription) != 0 && level != holding.stop_level)
+  if (holding.must_keep_stop_level && side_of(stop->subscription) != 0 && level != holding.stop_level)
     violate("a position that grows keeps its stop ratio and level", stop->subscription, "had a stop at", *holding.stop_level);
   holding.stop_level = level;
-  holding.keeps_level = level.has_value();
+  holding.must_keep_stop_level = level.has_value();
 }
 
 void PlanChecks::check_sale(const IntentCreated& intent) const {
@@ -333,8 +337,8 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   holding.direction = static_cast<std::int8_t>(sign(intent.open));
   if (!grows) holding.stop_ratio = side_of(subscription) == 0 ? intent.stop_loss_ratio : std::nullopt;
   if (!investments_.contains({intent.investor, intent.signal})) return;
-  log_.coverage.count(!grows ? "position joined" : holding.keeps_level ? "protected position grown" : "position grown");
-  if (!grows && (holding.stays_flat || stopped_.contains({intent.source, intent.product})))
+  log_.coverage.count(!grows ? "position joined" : holding.must_keep_stop_level ? "protected position grown" : "position grown");
+  if (!grows && (holding.stays_flat || stopped_out_.contains({intent.source, intent.product})))
     violate("no plan enters for a subscription that is flat by choice or after a stop", subscription, intent.signal);
   if (grows && holding.stop_ratio && intent.stop_loss_ratio != holding.stop_ratio)
     violate("a position that grows keeps its stop ratio and level", subscription, "had a ratio of", *holding.stop_ratio);

@@ -24,21 +24,21 @@ class PlanChecks {
     std::int8_t direction = 0;  // the direction of the last signal
     int exit_side = 0;          // the side of a position that has to be closed
     bool stays_flat = false;    // after a flatten, a stop or an accepted missed entry, a plan must not open a position
-    bool has_moved = false;     // has rolled to another contract
-    bool keeps_level = false;   // only purchases have happened since its stop was reported
+    bool has_rolled = false;
+    bool must_keep_stop_level = false;  // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
   };
 
   PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, HistoryLog& log)
-      : scenario_(scenario), names_(names), ledger_(std::move(ledger)), log_(log) {}
+      : scenario_(scenario), universe_(names), ledger_(std::move(ledger)), log_(log) {}
 
-  // Call before the oracle takes the event.
-  void take(const Message& event);
+  // Call before the oracle applies the event.
+  void on_event(const Message& event);
   // Call between inputs, while no entity is stopped.
-  void check_at_rest();
+  void check_between_inputs();
   // A deposit, resize, rebalance or exit that has not ended; empty if there is none.
-  std::string unfinished(SimulatedNode& node) const;
+  std::string first_unfinished_work(SimulatedNode& node) const;
 
   const std::map<PlanId, InvestmentPlan>& plans() const { return plans_; }
   const std::map<InvestorId, PlanId>& followers() const { return followers_; }
@@ -50,20 +50,20 @@ class PlanChecks {
   using DepositKey = std::pair<InvestorId, IdempotencyKey>;
   struct Deposit {
     Money amount;
-    bool is_posted = false;  // its arrival is confirmed
-    bool is_due = false;     // it still has to be invested
+    bool has_arrived = false;
+    bool awaits_investment = false;
   };
-  struct Share {
+  struct PartAllocation {
     PlanPart part;
     std::optional<Money> equity{};  // before the deposit; none: unknown
     Money added{};
   };
   // How one deposit is spread over the parts of a plan.
-  struct Division {
+  struct DepositAllocation {
     InvestorId investor;
     Money amount;
     Money reserved{};  // the investor's other deposits that are not posted or not invested yet
-    std::vector<Share> shares{};
+    std::vector<PartAllocation> shares{};
     std::optional<Money> cash{};  // includes the deposit; empty if a debt or an unknown part has a claim on it
     Money added{};
   };
@@ -74,25 +74,25 @@ class PlanChecks {
     bool is_known = true;  // until a payout or a charge draws on it
   };
 
-  void take_membership(const Message& event);
-  void take_deposits(const Message& event);
-  void take_investment(const InvestmentDue& due);
-  void take_capital(const Message& event);
-  void take_signals(const Message& event);
-  void take_signal(const SignalReceived& signal, SubscriptionId subscription);
-  void take_stops(const Message& event);
+  void track_membership(const Message& event);
+  void track_deposits(const Message& event);
+  void on_investment(const InvestmentDue& due);
+  void track_capital(const Message& event);
+  void track_signals(const Message& event);
+  void on_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void track_stops(const Message& event);
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
-  void value(Division& division) const;
-  void add(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount);
-  void check_division(const Division& division) const;
+  void record_starting_equities(DepositAllocation& allocation) const;
+  void record_allotment(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount);
+  void check_allocation(const DepositAllocation& allocation) const;
   void check_sale(const IntentCreated& intent) const;
   void check_purchase(const IntentCreated& intent);
   Money unpooled_cash(InvestorId investor) const;
   int side_of(SubscriptionId subscription) const;  // less than one lot counts as flat
 
   const Scenario& scenario_;
-  const Universe& names_;
+  const Universe& universe_;
   PlanLedger ledger_;
   HistoryLog& log_;
   std::map<PlanId, InvestmentPlan> plans_;
@@ -100,13 +100,13 @@ class PlanChecks {
   std::map<SubscriptionId, Holding> holdings_;
   std::map<GroupId, Pool> pools_;
   std::map<DepositKey, Deposit> deposits_;
-  std::set<DepositKey> kept_;
-  std::map<IdempotencyKey, Division> divisions_;  // by the key of their allotments
+  std::set<DepositKey> kept_as_cash_;
+  std::map<IdempotencyKey, DepositAllocation> allocations_;  // by the key of their allotments
   std::map<IdempotencyKey, RebalanceInvestors> rebalances_;
   std::set<DepositKey> rebalanced_;
   std::set<DepositKey> investments_;  // deposits, recalls and rebalances
   std::set<IdempotencyKey> flattens_;
-  std::set<std::pair<SignalSourceId, ProductId>> stopped_;
+  std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
   bool entity_has_stopped_ = false;
 };
 

@@ -24,14 +24,14 @@ std::vector<ProductId> plan_products(const AccountingWorld&) {
   return {acme, acme, acme, euro_share, euro_share, newco, fee_coin, future, perpetual, beta_call};
 }
 
-void show_prices(AccountingWorld& world) { world.show_all_prices(); }
-void show_prices(World& world) {
+void publish_prices(AccountingWorld& world) { world.publish_all_prices(); }
+void publish_prices(World& world) {
   for (const ProductDefined& product : universe().products)
     world.set_price(product.product, world.broker().price(product.product));
 }
 
-void post_deposits(AccountingWorld& world) { world.reconcile(); }
-void post_deposits(World& world) { world.command(RequestReconciliation{world.next_key(), "operator"}); }
+void confirm_deposits(AccountingWorld& world) { world.reconcile(); }
+void confirm_deposits(World& world) { world.command(RequestReconciliation{world.next_key(), "operator"}); }
 
 // ---- steps for both kinds of history
 
@@ -105,10 +105,10 @@ void follow_plan(AnyWorld& world, Random& random) {
   FollowPlan command{world.next_key(), universe().operator_name, some_member(random)};
   if (random.chance(90)) command.plan = some_plan(random);
   if (random.chance(world.oracle().equity(command.investor) == Money{} ? 95 : 5)) command.deposit = some_amount(random, 60'000);
-  show_prices(world);
+  publish_prices(world);
   world.command(command);
   if (random.chance(20)) world.command(command);
-  if (random.chance(60)) post_deposits(world);
+  if (random.chance(60)) confirm_deposits(world);
 }
 
 template <class AnyWorld>
@@ -116,10 +116,10 @@ void top_up(AnyWorld& world, Random& random) {
   const InvestorId investor = some_follower(world.plans(), random);
   const DepositFunds deposit{world.next_key(), investor, some_amount(random, random.chance(85) ? 30'000 : 100)};
   if (random.chance(10)) world.command(KeepCash{world.next_key(), universe().operator_name, investor, deposit.key});
-  if (random.chance(85)) show_prices(world);
+  if (random.chance(85)) publish_prices(world);
   world.command(deposit);
   if (random.chance(7)) world.command(KeepCash{world.next_key(), universe().operator_name, investor});
-  if (random.chance(70)) post_deposits(world);
+  if (random.chance(70)) confirm_deposits(world);
 }
 
 template <class AnyWorld>
@@ -127,7 +127,7 @@ void rebalance(AnyWorld& world, Random& random) {
   RebalanceInvestors command{world.next_key(), OperatorId("rebalancer")};
   if (random.chance(50)) command.plan = some_plan(random);
   if (random.chance(command.plan.empty() ? 97 : 3)) command.investor = some_member(random);
-  if (random.chance(90)) show_prices(world);
+  if (random.chance(90)) publish_prices(world);
   world.command(command);
   if (random.chance(20)) world.command(command);
 }
@@ -136,7 +136,7 @@ template <class AnyWorld>
 void signal_parts(AnyWorld& world, Random& random) {
   const PlanId name = some_plan(random);
   if (!world.plans().plans().contains(name)) return;
-  show_prices(world);
+  publish_prices(world);
   for (const PlanPart& part : std::vector(world.plans().plans().at(name).parts))
     for (const ProductId product : part.products) {
       const Direction direction{std::array<std::int8_t, 6>{1, 1, 1, 1, -1, 0}[static_cast<std::size_t>(random.below(6))]};
@@ -146,11 +146,11 @@ void signal_parts(AnyWorld& world, Random& random) {
 }
 
 template <class AnyWorld>
-void grow_by_hand(AnyWorld& world, Random& random) {
+void increase_position_manually(AnyWorld& world, Random& random) {
   const auto& all = world.oracle().subscriptions();
   if (all.empty()) return;
   const auto& [subscription, book] = *std::next(all.begin(), random.below(std::ssize(all)));
-  show_prices(world);
+  publish_prices(world);
   world.command(AllotCapital{world.next_key(), book.investor, subscription, some_amount(random, 3'000)});
   world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 60'000, random.chance(15)});
 }
@@ -165,7 +165,7 @@ void crash_while_investing(World& world, Random& random) {
 void rebalance_undisturbed(AccountingWorld& world, Random& random) { check_undisturbed_rebalance(world, some_plan(random)); }
 
 // Invests while protective stop orders rest at the broker. Then the stops fill, and more money is invested.
-void invest_beside_stops(AccountingWorld& world, Random& random) {
+void invest_with_resting_stops(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
   if (std::ranges::any_of(world.commands(), is_policy)) return;  // removing the stops could need an approval
   const auto set_stops = [&, source = random.one_of(universe().sources)](Ratio multiple) {
@@ -235,7 +235,7 @@ std::vector<Row> common_rows() {
           {.name = "top up", .weight = 0, .produces = {"KeepCash"}, .generate = top_up<AnyWorld>},
           {.name = "rebalance", .weight = 0, .produces = {"RebalanceInvestors"}, .generate = rebalance<AnyWorld>},
           {.name = "signal the parts", .weight = 0, .produces = {}, .generate = signal_parts<AnyWorld>},
-          {.name = "grow by hand", .weight = 0, .produces = {"EnterLate"}, .generate = grow_by_hand<AnyWorld>}};
+          {.name = "grow by hand", .weight = 0, .produces = {"EnterLate"}, .generate = increase_position_manually<AnyWorld>}};
 }
 
 }  // namespace
@@ -250,7 +250,7 @@ std::vector<Generator> plan_generators() {
 std::vector<AccountingGenerator> accounting_plan_generators() {
   std::vector<AccountingGenerator> rows = plan_steps::common_rows<AccountingGenerator, AccountingWorld>();
   rows.push_back({"undisturbed rebalance", 0, {}, plan_steps::rebalance_undisturbed});
-  rows.push_back({"invest beside stops", 0, {}, plan_steps::invest_beside_stops});
+  rows.push_back({"invest beside stops", 0, {}, plan_steps::invest_with_resting_stops});
   rows.push_back({"undo a top-up", 0, {}, plan_steps::undo_top_up});
   return rows;
 }
@@ -269,8 +269,8 @@ Scenario accounting_plan_scenario_of(std::uint64_t seed) {
 void finish_plans(World& world) {
   if (world.oracle().input_was_quarantined()) return;
   const OperatorId by = universe().operator_name;
-  for (int round = 0; !world.plans().unfinished(world.node()).empty(); ++round) {
-    if (round == 50) violate(plan_steps::ending_invariant, world.plans().unfinished(world.node()), "is left");
+  for (int round = 0; !world.plans().first_unfinished_work(world.node()).empty(); ++round) {
+    if (round == 50) violate(plan_steps::ending_invariant, world.plans().first_unfinished_work(world.node()), "is left");
     if (round == 0) {
       world.node().set_quote_status(QuoteStatus::current);
       world.command(ChangeLimits{world.next_key(), by, generous_limits()});
@@ -287,7 +287,7 @@ void finish_plans(World& world) {
       world.command(RequestRearm{world.next_key(), by, "drill", scope, round % 2 == 1});
       world.command(ConfirmRearm{world.next_key(), by, world.last_resume_request()});
     }
-    plan_steps::show_prices(world);
+    plan_steps::publish_prices(world);
     world.advance((round < 4 ? 2 : 55) * ns_per_s);
     world.let_broker_catch_up();
     assign_every_drift(world);
@@ -299,9 +299,9 @@ void finish_plans(AccountingWorld& world) {
   for (const auto& [subscription, holding] : std::map(world.plans().holdings()))
     if (world.oracle().has_ended(holding.terms.product) && !world.node().state<Subscription>(subscription.symbol()).ended)
       world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 0, true});
-  for (int round = 0; !world.plans().unfinished(world.node()).empty(); ++round) {
-    if (round == 12) violate(plan_steps::ending_invariant, world.plans().unfinished(world.node()), "is left");
-    world.show_all_prices();
+  for (int round = 0; !world.plans().first_unfinished_work(world.node()).empty(); ++round) {
+    if (round == 12) violate(plan_steps::ending_invariant, world.plans().first_unfinished_work(world.node()), "is left");
+    world.publish_all_prices();
     world.advance(300 * ns_per_s);
     world.fill_and_deliver();
     world.reconcile();

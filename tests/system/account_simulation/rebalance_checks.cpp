@@ -16,7 +16,7 @@ bool comes_to_rest(AccountingWorld& world) {
   };
   for (int round = 0; round < 3; ++round) {
     world.fill_and_deliver();
-    if (world.is_quiet() && world.plans().unfinished(world.node()).empty() &&
+    if (world.is_idle() && world.plans().first_unfinished_work(world.node()).empty() &&
         std::ranges::none_of(world.plans().holdings(), waits))
       return true;
   }
@@ -100,7 +100,7 @@ void check_rebalance_orders(const AccountingWorld& world, Offset from) {
 }  // namespace
 
 void check_undisturbed_rebalance(AccountingWorld& world, PlanId plan) {
-  world.show_all_prices();
+  world.publish_all_prices();
   world.reconcile();
   if (!comes_to_rest(world)) return;
   const AccountingOracle before = world.oracle();

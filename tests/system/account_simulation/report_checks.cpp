@@ -44,10 +44,10 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     Money final_equity = oracle.equity(statement.investor);
     for (const StatementLine& line : statement.lines)
       if (line.key.ends_with("_earned")) final_equity -= line.amount;  // fee income does not count as return
-    const long double net = approximately(final_equity) - fees.unassessed(statement.investor);
-    const long double expected = net / approximately(own->second.front()) - 1;
+    const long double net = as_long_double(final_equity) - fees.unassessed_performance_fee(statement.investor);
+    const long double expected = net / as_long_double(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
-    if (std::abs(approximately(shown) - expected) > 1e-5L)
+    if (std::abs(as_long_double(shown) - expected) > 1e-5L)
       violate("the returns agree with the oracle", statement.investor, "has", shown, "instead of", std::to_string(expected));
   });
 }

@@ -1,5 +1,5 @@
 // A single-threaded node for the account simulation. It runs the account's real entities (its state machines) on an in-memory
-// journal, and can crash, restart, or make an entity fail. To "capture" a price is to record it with the input that needs it.
+// journal, and can crash, restart, or make an entity fail.
 #include "tests/system/account_simulation/simulated_node.hpp"
 
 #include "actors/entry_obstacles.hpp"
@@ -33,7 +33,7 @@ std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
 }
 
 // Validates the input and fills in the fields that a real node adds on admission. Returns false if the input is refused.
-bool SimulatedNode::complete(Message& input) {
+bool SimulatedNode::admit_input(Message& input) {
   AdmissionContext context{&journal_, shard(), clock_, one_cent, universe_.products, &market_, &names_};
   if (!is_command(input)) return admit_report(input, context);
   if (admit(input, context)) return false;
@@ -42,20 +42,20 @@ bool SimulatedNode::complete(Message& input) {
 }
 
 // The ask is 2 % above the mark.
-void SimulatedNode::capture_quote(ProductId product, std::vector<Message>& captured) const {
+void SimulatedNode::append_quote(ProductId product, std::vector<Message>& messages) const {
   const std::optional<MarkCaptured> mark = market_.mark(product);
   if (!quote_status_ || !mark) return;
   const Price ask = quote_status_ == QuoteStatus::current ? Price::from_units(mark->price.units() / 50 * 51) : Price{};
-  captured.emplace_back(QuoteCaptured{product, {*quote_status_, ask, Ratio::parse("0.012"), clock_ + 20 * ns_per_s}});
+  messages.emplace_back(QuoteCaptured{product, {*quote_status_, ask, Ratio::parse("0.012"), clock_ + 20 * ns_per_s}});
 }
 
 // Submits the input together with the prices that it needs. Then crashes and recovers if a scheduled crash is due.
-void SimulatedNode::sequence(Message input) {
+void SimulatedNode::submit_with_prices(Message input) {
   std::vector<Message> messages;
   market_.capture(input, messages);
   for (const ProductDefined& product : universe_.products)
     if (product_to_quote(input) == product.product || std::holds_alternative<EnterLate>(input))
-      capture_quote(product.product, messages);
+      append_quote(product.product, messages);
   host_->watches().complete(input, messages);
   messages.push_back(std::move(input));
   may_crash_ = entries_until_crash_ && !has_injected_failure_ && stopped().empty();
@@ -67,7 +67,7 @@ void SimulatedNode::sequence(Message input) {
 }
 
 void SimulatedNode::submit(Message input) {
-  sequence(std::move(input));
+  submit_with_prices(std::move(input));
   run_due_inputs();
 }
 
@@ -89,12 +89,12 @@ void SimulatedNode::run_due_inputs() {
     }
     const std::optional<Deadline> deadline = next_deadline();
     if (!deadline || deadline->at > clock_) return;
-    sequence(DeadlineReached{deadline->target, deadline->name, deadline->at});
+    submit_with_prices(DeadlineReached{deadline->target, deadline->name, deadline->at});
   }
   violate("the account comes to rest", "deadlines or price watches keep firing at one moment");
 }
 
-void SimulatedNode::show_price(ProductId product, Price price, BookState book) {
+void SimulatedNode::publish_price(ProductId product, Price price, BookState book) {
   const MarkCaptured mark{product, price, "feed", clock_, {}};
   const Price tick = universe_.definition(product).tick;
   market_.set(mark);

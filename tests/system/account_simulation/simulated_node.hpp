@@ -22,10 +22,10 @@ class SimulatedNode {
 
   // Fills in the fields that a node's command queue adds, and turns a broker's report of a trade revision, corporate action or
   // payment into a command. Returns false if the node refuses the input.
-  bool complete(Message& input);
+  bool admit_input(Message& input);
   // Processes the input and all events that follow from it, and then everything that falls due at the same moment.
   void submit(Message input);
-  void show_price(ProductId product, Price price, BookState book);
+  void publish_price(ProductId product, Price price, BookState book);
   // From now on, the prices of entry orders are capped as at a broker whose quotes have this status.
   void set_quote_status(QuoteStatus status) { quote_status_ = status; }
   void run_due_inputs();
@@ -34,9 +34,9 @@ class SimulatedNode {
   // Replaces the host with one that recovers from the journal, and checks that it has the same state.
   void restart(bool from_new_snapshot);
   // The node crashes after this many more journal entries, even in the middle of an input, and recovers from the journal. An
-  // injected failure postpones the crash. If take_crash() returns true, the caller must submit ShardStarted.
+  // injected failure postpones the crash. If consume_crash_flag() returns true, the caller must submit ShardStarted.
   void crash_after(std::int64_t entries) { entries_until_crash_ = entries; }
-  bool take_crash() { return std::exchange(has_crashed_, false); }
+  bool consume_crash_flag() { return std::exchange(has_crashed_, false); }
   // Starts with a clock that is ahead. Its timers fire until the broker corrects it.
   void start_with_wrong_clock(std::int64_t ahead_ns);
   // The entity throws this many times on its next input. Three failures stop it.
@@ -58,8 +58,8 @@ class SimulatedNode {
  private:
   std::unique_ptr<DeterministicHost> make_host();
   void recover();
-  void sequence(Message input);
-  void capture_quote(ProductId product, std::vector<Message>& captured) const;
+  void submit_with_prices(Message input);
+  void append_quote(ProductId product, std::vector<Message>& messages) const;
 
   const Time& clock_;
   const Universe& universe_;

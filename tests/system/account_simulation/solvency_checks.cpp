@@ -1,8 +1,6 @@
-// Account simulation checks that nobody can withdraw another investor's money. The take*() functions consume journal events and
-// broker actions. Each payout and each statement is compared with the model broker and with the oracle, an independent ledger.
-//
-// A drift is a reconciliation break. A fact is a broker's report of a change without an order. A "request" is the sequence number
-// of a reconciliation query to the broker.
+// Account simulation checks that nobody can withdraw another investor's money. Each payout and each statement is compared with
+// the model broker and with the oracle, an independent ledger. Unassigned drifts (reconciliation breaks) must be held back from
+// payouts.
 #include "tests/system/account_simulation/solvency_checks.hpp"
 
 #include <algorithm>
@@ -15,34 +13,34 @@ constexpr Money rounding_tolerance = Money::from_units(5 * one_cent.units());
 
 }  // namespace
 
-void SolvencyChecks::take(const Message& event) {
+void SolvencyChecks::on_event(const Message& event) {
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
     if (transfer->amount < Money{}) return check_payout(transfer->investor, transfer->key, -transfer->amount);
-    request_before_booking_ = last_request_;
+    last_query_before_booking_ = last_query_number_;
   }
   if (const auto* step = std::get_if<TransferUpdated>(&event);
       step && !step->by.empty() && step->transfer.is_recorded_deposit()) {
     books_unverified_ = true;
-    request_before_booking_ = last_request_;
+    last_query_before_booking_ = last_query_number_;
   }
   if (const auto* payout = std::get_if<PayoutRequested>(&event))
-    request_before_payout_.try_emplace({payout->investor, payout->key}, last_request_);
+    last_query_before_payout_.try_emplace({payout->investor, payout->key}, last_query_number_);
   if (const auto* settled = std::get_if<WithdrawalSettled>(&event))
-    request_before_payout_.erase({settled->investor, settled->key});
+    last_query_before_payout_.erase({settled->investor, settled->key});
   if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
-    request_before_payout_.erase({held->investor, held->key});
-  if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
-  if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_request_ = request->request;
+    last_query_before_payout_.erase({held->investor, held->key});
+  if (const auto* split = std::get_if<FillSplit>(&event)) on_fill(*split);
+  if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_query_number_ = request->request;
   if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
-    std::erase_if(jumps_, [&](const auto& jump) { return jump.second.last_request < completed->request; });
-    reported_request_ = completed->request;
-    cash_compared_ = cash_compared_ || completed->cash;
+    std::erase_if(jumps_, [&](const auto& jump) { return jump.second.last_query_number < completed->request; });
+    last_completed_query_ = completed->request;
+    cash_was_reconciled_ = cash_was_reconciled_ || completed->cash;
     if (completed->cash) cash_missing_ = false;
   }
   if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->resolution == DriftResolution::assigned) {
     books_unverified_ = true;
-    request_before_booking_ = last_request_;
+    last_query_before_booking_ = last_query_number_;
     if (resolved->kind == DriftKind::cash && resolved->product.empty()) cash_missing_ = false;
     if (resolved->kind == DriftKind::cash)
       std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.product == resolved->product; });
@@ -52,34 +50,34 @@ void SolvencyChecks::take(const Message& event) {
       drift && drift->kind == DriftKind::position && !drift->origin.value_or(DriftOrigin{}).cash)
     unpriced_drifts_.insert(drift->drift);
   if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->kind == DriftKind::position) {
-    const bool unpriced = unpriced_drifts_.erase(resolved->drift) > 0 || comparing_;
+    const bool unpriced = unpriced_drifts_.erase(resolved->drift) > 0 || is_reconciling_;
     if (unpriced && resolved->resolution == DriftResolution::explained_by_fills) books_unverified_ = true;
   }
-  if (std::holds_alternative<VenueStateFolded>(event)) comparing_ = true;
+  if (std::holds_alternative<VenueStateFolded>(event)) is_reconciling_ = true;
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CASH_MISSING")
     cash_alerted_ = true;
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "NEGATIVE_EQUITY")
-    alerted_[InvestorId(alert->subject)] = alert->severity;
+    negative_equity_alerts_[InvestorId(alert->subject)] = alert->severity;
   if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount == Money{})
-    alerted_.erase(shortfall->investor);
+    negative_equity_alerts_.erase(shortfall->investor);
 }
 
 // ---- costs that are known but not assigned
 
-void SolvencyChecks::take_new_fact(const VenueFactReported& fact) {
+void SolvencyChecks::on_unassigned_payment(const VenueFactReported& fact) {
   if (fact.quantity != Quantity{} || oracle_.entity_has_stopped()) return;
   for (const auto& [subscription, amount] : oracle_.shares_of(fact))
     unassigned_.push_back({oracle_.subscriptions().at(subscription).investor, fact.product, false, amount, fact});
 }
 
-void SolvencyChecks::take_fill(const FillSplit& split) {
+void SolvencyChecks::on_fill(const FillSplit& split) {
   // A late report of an earlier fill changes who held the product at the time of a cost.
   std::map<ExecutionId, VenueFactReported> later;
   for (const UnassignedShare& share : unassigned_)
     if (share.fact && share.product == split.batch.product && split.at < share.fact->at)
       later.emplace(share.fact->execution, *share.fact);
   std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.fact && later.contains(share.fact->execution); });
-  for (const auto& [id, fact] : later) take_new_fact(fact);
+  for (const auto& [id, fact] : later) on_unassigned_payment(fact);
 
   const BrokerTrade& trade = *broker_.trade(split.execution);
   prices_[trade.report.product].insert(trade.report.last_price);
@@ -90,7 +88,7 @@ void SolvencyChecks::take_fill(const FillSplit& split) {
   }
 }
 
-Money SolvencyChecks::own_equity(InvestorId investor) const {
+Money SolvencyChecks::equity_after_unassigned_costs(InvestorId investor) const {
   Money pending;
   for (const UnassignedShare& share : unassigned_)
     if (share.investor == investor) pending += share.amount;
@@ -106,9 +104,9 @@ Money SolvencyChecks::account_equity() const {
 
 // ---- payouts
 
-void SolvencyChecks::take_price_jump(ProductId product, Price before) {
+void SolvencyChecks::on_price_jump(ProductId product, Price before) {
   if (jumps_.erase(product) > 0) return;  // a second jump may undo the first before the account records either
-  PriceJump& jump = jumps_[product] = {before, {}, last_request_};
+  PriceJump& jump = jumps_[product] = {before, {}, last_query_number_};
   for (const auto& [investor, book] : oracle_.investors())
     if (oracle_.holds(investor, product)) jump.holders.insert(investor);
 }
@@ -120,12 +118,14 @@ void SolvencyChecks::check_payout(InvestorId investor, const IdempotencyKey& key
     const Price slippage = fraction_of(universe().definition(book.product).tick, ModelBroker::slippage_ticks_max, 1);
     tolerance += abs(market_value(book.product, slippage, book.balances.position(book.product)));
   }
-  if (own_equity(investor) < -tolerance)
-    violate("nobody is paid more than their own equity", investor, "was paid", amount, "and is left with", own_equity(investor));
+  if (equity_after_unassigned_costs(investor) < -tolerance)
+    violate("nobody is paid more than their own equity", investor, "was paid", amount, "and is left with",
+            equity_after_unassigned_costs(investor));
   if (account_equity() < -tolerance)
     violate("nobody is paid more than the account's equity at the broker", investor, "was paid", amount, "which leaves",
             account_equity());
-  if (cash_compared_ && reported_request_ <= std::max(request_before_booking_, request_before_payout_.at({investor, key})))
+  if (cash_was_reconciled_ &&
+      last_completed_query_ <= std::max(last_query_before_booking_, last_query_before_payout_.at({investor, key})))
     violate("a payout follows a reconciliation that began after its request and the last booking", investor, "was paid", amount);
   if (cash_missing_) violate("nobody is paid while more than 1 % is missing", investor, "was paid", amount);
   for (const ProductDefined& definition : universe().products)
@@ -165,7 +165,7 @@ void SolvencyChecks::note_peak_equity() {
 }
 
 void SolvencyChecks::check_statement(const AccountStatement& statement) {
-  comparing_ = false;
+  is_reconciling_ = false;
   note_peak_equity();
   std::erase_if(unassigned_, [&](const UnassignedShare& share) {
     return std::ranges::none_of(oracle_.open_drifts(), [&](const auto& open) {
@@ -179,18 +179,19 @@ void SolvencyChecks::check_statement(const AccountStatement& statement) {
     const Money shortfall = std::max(-oracle_.equity(line.investor), Money{});
     if (line.shortfall != shortfall)
       violate("a shortfall appears on the statement", line.investor, "shows", line.shortfall, "instead of", shortfall);
-    const auto alert = alerted_.find(line.investor);
-    const bool is_alerted = alert != alerted_.end() && (alert->second == Severity::critical || shortfall < Money::whole(1));
+    const auto alert = negative_equity_alerts_.find(line.investor);
+    const bool is_alerted =
+        alert != negative_equity_alerts_.end() && (alert->second == Severity::critical || shortfall < Money::whole(1));
     if (shortfall > Money{} && !is_alerted && !oracle_.input_was_quarantined())
       violate("negative equity raises an alert at once", line.investor, "owes", shortfall);
 
     // The most that an immediate withdrawal could pay.
     const Money claim = line.withdrawal_hold.empty() ? std::max(line.virtual_capital - line.held_back, Money{}) : Money{};
-    const Money most = std::max(claim, line.withdrawable);
-    if (most > std::max(own_equity(line.investor), Money{}) + rounding_tolerance)
-      violate("nobody could withdraw more than their own equity", line.investor, "could withdraw", most, "of",
-              own_equity(line.investor));
-    claims += most;
+    const Money withdrawable_max = std::max(claim, line.withdrawable);
+    if (withdrawable_max > std::max(equity_after_unassigned_costs(line.investor), Money{}) + rounding_tolerance)
+      violate("nobody could withdraw more than their own equity", line.investor, "could withdraw", withdrawable_max, "of",
+              equity_after_unassigned_costs(line.investor));
+    claims += withdrawable_max;
   }
   if (const Money equity = account_equity(); claims > std::max(equity, Money{}) + rounding_tolerance)
     violate("the sum that could be withdrawn is covered at the broker", "investors could withdraw", claims, "of", equity);

@@ -13,10 +13,10 @@ class SolvencyChecks {
       : broker_(broker), oracle_(oracle), transfers_(transfers) {}
 
   // Consumes the next journal event. Call it after the oracle (the independent ledger) and the broker have consumed the event.
-  void take(const Message& event);
+  void on_event(const Message& event);
   // Records the investors' shares of a cost or income that the broker has reported and nobody has assigned yet.
-  void take_new_fact(const VenueFactReported& fact);
-  void take_price_jump(ProductId product, Price before);
+  void on_unassigned_payment(const VenueFactReported& fact);
+  void on_price_jump(ProductId product, Price before);
   // The books contain a figure that the broker has not confirmed, such as an operator's price.
   void mark_books_unverified() { books_unverified_ = true; }
   // A reconciliation has compared the cash with the broker's current balance.
@@ -28,7 +28,7 @@ class SolvencyChecks {
   struct PriceJump {
     Price before;
     std::set<InvestorId> holders;
-    std::uint64_t last_request = 0;  // only a later request to the broker can clear it
+    std::uint64_t last_query_number = 0;  // only a later request to the broker can clear it
   };
   struct UnassignedShare {
     InvestorId investor;
@@ -38,10 +38,10 @@ class SolvencyChecks {
     std::optional<VenueFactReported> fact{};
   };
 
-  void take_fill(const FillSplit& split);
+  void on_fill(const FillSplit& split);
   void note_peak_equity();
   void check_payout(InvestorId investor, const IdempotencyKey& key, Money amount) const;
-  Money own_equity(InvestorId investor) const;  // less the investor's share of unassigned costs
+  Money equity_after_unassigned_costs(InvestorId investor) const;  // less the investor's share of unassigned costs
   Money account_equity() const;
 
   const ModelBroker& broker_;
@@ -49,17 +49,17 @@ class SolvencyChecks {
   const TransferChecks& transfers_;
   std::map<ProductId, PriceJump> jumps_;
   std::vector<UnassignedShare> unassigned_;
-  std::map<InvestorId, Severity> alerted_;  // the alerts about negative equity
-  std::uint64_t last_request_ = 0;          // the number of the newest reconciliation request to the broker
-  std::uint64_t reported_request_ = 0;      // the newest request that the broker has responded to
-  std::uint64_t request_before_booking_ = 0;
-  std::map<BookingKey, std::uint64_t> request_before_payout_;
-  bool cash_compared_ = false;
+  std::map<InvestorId, Severity> negative_equity_alerts_;  // the alerts about negative equity
+  std::uint64_t last_query_number_ = 0;                    // the number of the newest reconciliation request to the broker
+  std::uint64_t last_completed_query_ = 0;                 // the newest request that the broker has responded to
+  std::uint64_t last_query_before_booking_ = 0;
+  std::map<BookingKey, std::uint64_t> last_query_before_payout_;
+  bool cash_was_reconciled_ = false;
   std::map<ProductId, std::set<Price>> prices_;  // all prices seen so far
   Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
-  bool comparing_ = false;     // the current input is the broker's response to such a request
-  bool cash_missing_ = false;  // more than 1 % of the equity
+  bool is_reconciling_ = false;  // the current input is the broker's response to a reconciliation query
+  bool cash_missing_ = false;    // more than 1 % of the equity
   bool cash_alerted_ = false;
   bool books_unverified_ = false;
 };

@@ -4,14 +4,14 @@
 
 namespace tally::account_simulation {
 
-void TransferChecks::take(const Message& event) {
+void TransferChecks::on_event(const Message& event) {
   if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) {
     pending_[{booked->investor, booked->key}] = booked->amount;
-    if (booked->amount < Money{} && has_balance_) unlisted_payouts_.insert({booked->investor, booked->key});
+    if (booked->amount < Money{} && has_balance_) payouts_without_transfer_.insert({booked->investor, booked->key});
   }
   if (const auto* step = std::get_if<TransferUpdated>(&event)) {
     const BookingKey booking{step->investor, step->transfer.key};
-    if (step->transfer.status == TransferStatus::collected) unlisted_payouts_.erase(booking);
+    if (step->transfer.status == TransferStatus::collected) payouts_without_transfer_.erase(booking);
     if (step->transfer.status == TransferStatus::confirmed && !step->by.empty()) pending_.erase(booking);
     if (!step->transfer.is_open() && pending_.contains(booking) && !oracle_.input_was_quarantined())
       violate("a transfer is pending until it is posted", booking.second, "has ended without evidence");
@@ -19,24 +19,25 @@ void TransferChecks::take(const Message& event) {
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash) {
     has_balance_ = true;
     is_unexplained_ = completed->range->match == BalanceMatch::none;
-    for (const PendingTransfer& posted : completed->range->posted) take_posting(posted);
+    for (const PendingTransfer& posted : completed->range->posted) on_posting(posted);
   }
   const auto* resolved = std::get_if<DriftResolved>(&event);
   // After an operator assigns an unexplained cash difference, the rest may match any pending transfer, so those are exempt.
   if (resolved && resolved->kind == DriftKind::cash && resolved->resolution == DriftResolution::assigned && is_unexplained_)
-    for (const auto& [booking, amount] : pending_) fitted_.insert(booking);
+    for (const auto& [booking, amount] : pending_) exempt_from_transit_check_.insert(booking);
 }
 
-void TransferChecks::take_posting(const PendingTransfer& posted) {
+void TransferChecks::on_posting(const PendingTransfer& posted) {
   const BookingKey booking{posted.investor, posted.key};
   pending_.erase(booking);
-  if (broker_.in_transit().contains(booking) && !broker_.has_change_like(booking) && !fitted_.contains(booking))
+  if (broker_.in_transit().contains(booking) && !broker_.has_unreported_change_of_same_amount(booking) &&
+      !exempt_from_transit_check_.contains(booking))
     violate("the balance posts only transfers that have moved", posted.key, "is still in transit");
 }
 
-void TransferChecks::check_at_rest() const {
-  if (!unlisted_payouts_.empty() && !oracle_.input_was_quarantined())
-    violate("every booked payout has a transfer", unlisted_payouts_.begin()->second, "has none");
+void TransferChecks::check_between_inputs() const {
+  if (!payouts_without_transfer_.empty() && !oracle_.input_was_quarantined())
+    violate("every booked payout has a transfer", payouts_without_transfer_.begin()->second, "has none");
 }
 
 Money TransferChecks::pending_total(int direction) const {

@@ -10,24 +10,25 @@ class TransferChecks {
   TransferChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
 
   // Consumes the next journal event.
-  void take(const Message& event);
+  void on_event(const Message& event);
   // Call between inputs, while no entity is stopped.
-  void check_at_rest() const;
+  void check_between_inputs() const;
 
   Money pending_deposits() const { return pending_total(1); }
   Money pending_payouts() const { return pending_total(-1); }
 
  private:
   Money pending_total(int direction) const;
-  void take_posting(const PendingTransfer& posted);
+  void on_posting(const PendingTransfer& posted);
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
-  std::map<BookingKey, Money> pending_;    // a payout is negative
-  std::set<BookingKey> unlisted_payouts_;  // booked payouts for which the account lists no transfer yet
-  std::set<BookingKey> fitted_;            // transfers that match the remainder after an operator assigned an inexact difference
-  bool is_unexplained_ = false;            // pending transfers did not explain the balance at the last reconciliation
-  bool has_balance_ = false;               // the broker has reported a cash balance
+  std::map<BookingKey, Money> pending_;            // a payout is negative
+  std::set<BookingKey> payouts_without_transfer_;  // booked payouts for which the account lists no transfer yet
+  std::set<BookingKey>
+      exempt_from_transit_check_;  // transfers that match the remainder after an operator assigned an inexact difference
+  bool is_unexplained_ = false;    // pending transfers did not explain the balance at the last reconciliation
+  bool has_balance_ = false;       // the broker has reported a cash balance
 };
 
 }  // namespace tally::account_simulation

@@ -1,8 +1,7 @@
 // Random steps of the accounting simulation that correct the books: backdated transfers, postings of accrued costs, and undos.
 //
 // To check an undo, two copies of the account run through the same days. In one, an operator makes a mistake at the start and
-// undoes it at the end. The other is the control. A fact is a corporate action or cash posting, and a drift is a reconciliation
-// break.
+// undoes it at the end. The other is the control.
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 #include "actors/subscription/subscription.hpp"
@@ -33,7 +32,7 @@ class AccountCopy {
   ShardReading& states() { return reading_; }
   IdempotencyKey key() { return world_.next_key(); }
   Time now() const { return now_; }
-  const CostTrail& costs() const { return costs_; }
+  const CostHistory& costs() const { return costs_; }
 
   // Approves the input if necessary, and returns its denial.
   std::optional<CommandDenied> submit(Message input) {
@@ -41,7 +40,7 @@ class AccountCopy {
     for (std::vector<Message> inputs{std::move(input)}; !inputs.empty();)
       for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
         for (const Event& event : entry.events) {
-          costs_.take(event.body);
+          costs_.on_event(event.body);
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
           if (const auto* check = std::get_if<VenueStateRequested>(&event.body); check && check->cause == "withdrawal")
             inputs.emplace_back(ReconciliationCompleted{check->request, true});  // a copy has no broker
@@ -64,7 +63,7 @@ class AccountCopy {
   AccountingWorld& world_;
   ShardReading reading_;
   Time now_;
-  CostTrail costs_;
+  CostHistory costs_;
 };
 
 AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random) {
@@ -81,7 +80,7 @@ AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random
   return fact;
 }
 
-// Both copies get the drift, because only its assignment is the mistake.
+// Creates a drift (reconciliation break) in both copies. Returns the command that assigns it, which is the mistake.
 Message mistaken_assignment(const SubscriptionBook& book, AccountCopy& mistaken, AccountCopy& control, Random& random) {
   const Quantity quantity = Quantity::whole(random.below(7) - 3);
   const Price price = mark_of(control.treasury(), book);
@@ -120,7 +119,8 @@ void compare_subscriptions(AccountCopy& undone, AccountCopy& control, const std:
   });
 }
 
-// Equity before the fees that are not paid yet, which depend on when they were last assessed, and the balances behind them.
+// Returns each investor's equity, high-water marks and hurdle, by description. The equity ignores accrued profit-based fees,
+// because they depend on the time of the last assessment.
 std::map<std::string, Money> investor_figures(AccountCopy& account) {
   const TreasuryState& treasury = account.treasury();
   std::map<std::string, Money> figures;
@@ -147,9 +147,9 @@ std::map<std::string, Money> investor_figures(AccountCopy& account) {
 
 void undo_a_mistake(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
-  world.show_all_prices();
+  world.publish_all_prices();
   world.reconcile();
-  if (!world.is_quiet() || world.oracle().subscriptions().empty()) return;
+  if (!world.is_idle() || world.oracle().subscriptions().empty()) return;
   AccountCopy mistaken(world), control(world);
   const std::uint64_t serial = mistaken.treasury().bookings.count + 1;
   if (mistaken.submit(some_mistake(mistaken, control, random)) || mistaken.treasury().bookings.count != serial) return;
@@ -163,8 +163,8 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   }
 
   const ReverseBooking undo{world.next_key(), universe().operator_name, id.kind, id.number, "a mistake"};
-  world.log().take_input(undo);
-  world.log().take_event({{}, 0, undo});
+  world.log().record_input(undo);
+  world.log().record_event({{}, 0, undo});
   if (const auto denied = mistaken.submit(undo)) {
     if (mistaken.treasury().bookings.count == serial) violate("the newest booking can be undone", name, denied->reason);
     return;
@@ -188,14 +188,15 @@ void transfer_with_value_date(AccountingWorld& world, Random& random) {
     return kept.second.at.ns < day * ns_per_day && kept.second.rows.contains({investor, {}});
   };
   if (std::ranges::none_of(copy.treasury().bookings.kept, is_earlier)) return;
-  // A withdrawal pays its fee at the next assessment. FeeChecks knows the equity at the day's end, so that must be the next.
+  // A backdated withdrawal pays its fee at the next fee assessment. FeeChecks models that only at the day's end, so days with an
+  // earlier assessment get no withdrawal.
   const auto is_within_day = [&](const auto& kept) {
     return kept.second.occasion != FeeOccasion::day_end && kept.second.effective_at.ns / ns_per_day == day &&
            std::ranges::count(kept.second.rows, investor, &FeeBasis::investor) > 0;
   };
   const bool withdraws = random.chance(60) && day + 1 < world.now().ns / ns_per_day &&
                          std::ranges::none_of(copy.treasury().fees.history.kept, is_within_day);
-  world.show_all_prices();
+  world.publish_all_prices();
   if (withdraws) world.reconcile();
   const BookingKind kind = withdraws ? BookingKind::withdrawal : BookingKind::deposit;
   world.command(
@@ -203,9 +204,9 @@ void transfer_with_value_date(AccountingWorld& world, Random& random) {
 }
 
 void post_accruals(AccountingWorld& world, Random& random) {
-  if (!world.accrues() || world.fees().day_waits()) return;
+  if (!world.accrues() || world.fees().awaits_closing_prices()) return;
   world.deliver_reports();
-  for (const AccrualOracle::Cost& cost : {AccrualOracle::Cost{}, {{}, euro}, {acme, ""}, {euro_share, euro}})
+  for (const AccrualOracle::AccrualKey& cost : {AccrualOracle::AccrualKey{}, {{}, euro}, {acme, ""}, {euro_share, euro}})
     for (const AccountFact& line : world.accruals().post(cost, 90 + random.below(21))) {
       world.command(FactReported{ExecutionId(world.next_key().text()), universe().account, line});
       world.log().coverage.count("accruals posted");
@@ -224,8 +225,8 @@ std::vector<AccountingGenerator> undo_generators() {
 }
 
 void approve_reversal(AccountingWorld& world) {
-  if (!world.newest_request()) return;
-  const Transfer& newest = *world.newest_request();
+  if (!world.newest_manual_transfer()) return;
+  const Transfer& newest = *world.newest_manual_transfer();
   if (newest.kind == TransferKind::reversal && newest.status == TransferStatus::requested && !newest.command.deposit)
     world.command(undo_steps::approval_of(newest, world.next_key()));
 }

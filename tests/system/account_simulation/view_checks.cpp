@@ -20,7 +20,7 @@ const TopicFilter& pnl_topic() {
 
 Rows api_rows(AccountMirror& mirror, std::string_view path, const Principal& principal) {
   static const RemoteJournal unconnected("", 0);
-  Named parameters;
+  RequestParameters parameters;
   parameters.set("limit", "1000");
   QueryContext query{mirror, unconnected, principal, parameters};
   const auto read = std::ranges::find(reads(), path, &Read::path);
@@ -58,7 +58,7 @@ std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::
 ViewChecks::ViewChecks(const Journal& journal, const Oracle& oracle)
     : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()), computed_(pnl_topic(), {}) {}
 
-bool ViewChecks::take(const Entry& entry) {
+bool ViewChecks::apply_entry(const Entry& entry) {
   bool changed = false;
   for (const tables::Change& change : tables_.fold(entry)) {
     if (const auto* row = std::get_if<tables::OpenPositionsRollup>(&change.row))

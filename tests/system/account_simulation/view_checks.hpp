@@ -18,7 +18,7 @@ class ViewChecks {
   ViewChecks(const Journal& journal, const Oracle& oracle);
 
   // Applies the next journal entry to the tables and topics. Returns whether a table changed, other than by an alert or a price.
-  bool take(const Entry& entry);
+  bool apply_entry(const Entry& entry);
   // Returns the account statement as of the journal's end, valued at these prices.
   const AccountStatement& statement(const std::vector<MarkCaptured>& marks);
 

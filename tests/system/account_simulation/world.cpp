@@ -1,8 +1,5 @@
 // The driver of the account simulation. It runs a scenario's random steps against a real account and an unreliable model broker.
 // After every input, it passes the new journal events to the oracle (an independent ledger) and to each invariant check.
-//
-// A drift is a reconciliation break. A revision is a trade bust or price correction. SimulatedNode::complete() validates a
-// command and fills in the fields that a node adds.
 #include "tests/system/account_simulation/world.hpp"
 
 #include <algorithm>
@@ -59,18 +56,18 @@ void World::run() {
       submit(RequestReconciliation{next_key(), reconciling::booking_cause});
     if (prompt) let_broker_catch_up();
   }
-  settle();
+  end_faults_and_settle();
   finish_plans(*this);
   check_exports();
   if (scenario_.seed % 8 != 0) return;
-  const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), observed_);
+  const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_);
   if (replay.first)
     violate("a replay makes the same decisions", replay.first->recorded, "was replayed as", replay.first->decided);
 }
 
 void World::start() {
   const std::size_t text_before = log_.text.size();
-  settling_ = true;
+  broker_is_reliable_ = true;
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
@@ -78,7 +75,7 @@ void World::start() {
   node_.submit(account);
   for (const ProductDefined& product : universe().products) {
     node_.submit(product);
-    node_.show_price(product.product, broker_.price(product.product), BookState::two_sided);
+    node_.publish_price(product.product, broker_.price(product.product), BookState::two_sided);
   }
   submit(ChangeLimits{next_key(), universe().operator_name, generous_limits()});
   if (scenario_.closes_out)
@@ -86,7 +83,7 @@ void World::start() {
         next_key(), universe().operator_name, {}, true, fraction_of(Ratio::whole(1), CloseOutChecks::level_percent, 100)});
   if (scenario_.spot) submit(VenuePermissionsReported{universe().account, false, false});
   let_broker_catch_up();
-  settling_ = false;
+  broker_is_reliable_ = false;
   log_.text.resize(text_before);  // the setup is the same in every history
 }
 
@@ -98,10 +95,10 @@ bool World::is_settled() {
          std::ranges::none_of(statement().investors, waits);
 }
 
-void World::settle() {
+void World::end_faults_and_settle() {
   constexpr int rounds_max = 30;
   log_.note("all faults end");
-  settling_ = true;
+  broker_is_reliable_ = true;
   random_ = Random(scenario_.seed);
   while (!node_.stopped().empty()) resume(EntityRef(node_.stopped().begin()->first));
   node_.end_injected_failure();
@@ -135,26 +132,28 @@ void World::check_exports() {
   statement();
   views_.check_ledger_export();
   views_.check_api();
-  entries_.check_mismatch_list(node_);
+  entry_checks_.check_mismatch_list(node_);
 }
 
 // ---- actions
 
-IdempotencyKey World::next_key(std::string_view prefix) { return IdempotencyKey(std::string(prefix) + std::to_string(++keys_)); }
+IdempotencyKey World::next_key(std::string_view prefix) {
+  return IdempotencyKey(std::string(prefix) + std::to_string(++key_count_));
+}
 
 void World::submit(const Message& input) {
   now_ = now_ + 1'000;
-  log_.take_input(input);
+  log_.record_input(input);
   node_.submit(input);
-  observe(&input);
+  check_new_entries(&input);
 }
 
 void World::command(Message command) {
   commands_.push_back(command);
-  if (node_.complete(command)) submit(command);
+  if (node_.admit_input(command)) submit(command);
 }
 
-void World::command_uncompleted(const Message& command) { submit(command); }
+void World::submit_without_admission(const Message& command) { submit(command); }
 
 void World::report(Message report) {
   broker_.outbox().push_back({std::move(report)});
@@ -163,44 +162,46 @@ void World::report(Message report) {
 
 void World::deliver(std::size_t outbox_index) {
   if (scenario_.confirms_early) confirm_payouts_early();
-  // Delivering a predecessor appends to the outbox, and may remove lost trades from it, so the report is found again by a mark.
-  const std::uint64_t mark = broker_.outbox()[outbox_index].delivery = ++deliveries_;
+  // Delivering an earlier report adds and removes outbox elements, so this report gets an id by which it is found again.
+  const std::uint64_t delivery_id = broker_.outbox()[outbox_index].delivery = ++deliveries_;
   while (const std::optional<std::size_t> earlier = broker_.predecessor_of(outbox_index)) {
     deliver(*earlier);
-    outbox_index =
-        static_cast<std::size_t>(std::ranges::find(broker_.outbox(), mark, &BrokerReport::delivery) - broker_.outbox().begin());
+    outbox_index = static_cast<std::size_t>(std::ranges::find(broker_.outbox(), delivery_id, &BrokerReport::delivery) -
+                                            broker_.outbox().begin());
   }
   const std::optional<std::size_t> change = broker_.outbox()[outbox_index].change;
-  const bool overtaken = change && broker_.is_verified(*change);
-  const BrokerReport report = broker_.take_report(outbox_index);
-  if (overtaken) solvency_.mark_books_unverified();
-  if (const auto* fact = std::get_if<VenueFactReported>(&report.body); fact && !overtaken) solvency_.take_new_fact(*fact);
+  const bool already_reconciled = change && broker_.is_verified(*change);
+  const BrokerReport report = broker_.pop_report(outbox_index);
+  if (already_reconciled) solvency_.mark_books_unverified();
+  if (const auto* fact = std::get_if<VenueFactReported>(&report.body); fact && !already_reconciled)
+    solvency_.on_unassigned_payment(*fact);
   delivered_.push_back(report);
   submit_report(report);
 }
 
 void World::submit_report(const BrokerReport& report) {
   if (const auto* state = std::get_if<VenueStateReported>(&report.body); state && state->complete)
-    answers_[state->request] = report.changes_before;
+    change_count_by_query_[state->request] = report.changes_before;
   const auto* revision = std::get_if<TradeRevisionReported>(&report.body);
   if (!revision && !std::holds_alternative<CorrectFill>(report.body)) return submit(report.body);
 
   const IdempotencyKey key = revision ? IdempotencyKey(revision->revision.text()) : command_key(report.body);
   revisions_[key] = *report.change;
   if (revision && !revision->price) revisions_[IdempotencyKey(revision->execution.text())] = *report.change;
-  if (revision) log_.take_input(report.body);
+  if (revision) log_.record_input(report.body);
   Message correction = report.body;
-  if (node_.complete(correction)) return submit(correction);
-  miss_revision(key);
+  if (node_.admit_input(correction)) return submit(correction);
+  on_unapplied_revision(key);
   command(RequestReconciliation{next_key(), "the venue revised an unknown trade"});
 }
 
-// Notifies the checks that the account could not apply this revision, so its books may differ from the broker's.
-void World::miss_revision(const IdempotencyKey& key) {
+// Notifies the checks that the account could not apply this trade bust or price correction, so its books may differ from the
+// broker's.
+void World::on_unapplied_revision(const IdempotencyKey& key) {
   const auto revision = revisions_.find(key);
   if (revision == revisions_.end()) return;
   log_.note("revision not applied", key);
-  balances_.miss_revision();
+  balances_.on_unapplied_revision();
   solvency_.mark_books_unverified();
   broker_.mark_unknown(revision->second);
 }
@@ -227,11 +228,11 @@ void World::let_broker_catch_up() {
   const auto deliverable = [](const BrokerReport& report) { return !report.lost; };
   for (int round = 0; round < rounds_max; ++round) {
     for (const ClientOrderId& id : broker_.open_orders()) broker_.fill(id, broker_.order(id).leaves(), random_);
-    while (broker_.has_queries()) broker_.answer_query(true, false);
+    while (broker_.has_queries()) broker_.respond_to_query(true, false);
     std::vector<BrokerReport>& outbox = broker_.outbox();
     const auto waiting = std::ranges::count_if(outbox, deliverable);
     if (waiting == 0) return;
-    for (auto left = waiting; left > 0; --left)
+    for (auto remaining = waiting; remaining > 0; --remaining)
       if (const auto next = std::ranges::find_if(outbox, deliverable); next != outbox.end())
         deliver(static_cast<std::size_t>(next - outbox.begin()));
   }
@@ -241,12 +242,12 @@ void World::set_price(ProductId product, Price price, BookState book) {
   now_ = now_ + 1'000;
   if (price != broker_.price(product)) log_.note("price", product, price);
   broker_.set_price(product, price);
-  node_.show_price(product, price, book);
-  observe(nullptr);
+  node_.publish_price(product, price, book);
+  check_new_entries(nullptr);
 }
 
 void World::jump_price(ProductId product, Price price) {
-  solvency_.take_price_jump(product, broker_.price(product));
+  solvency_.on_price_jump(product, broker_.price(product));
   set_price(product, price);
 }
 
@@ -256,7 +257,7 @@ void World::advance(std::int64_t ns) {
   for (auto deadline = node_.next_deadline(); deadline && deadline->at <= until; deadline = node_.next_deadline()) {
     now_ = std::max(now_, deadline->at);
     node_.run_due_inputs();
-    observe(nullptr);
+    check_new_entries(nullptr);
   }
   now_ = std::max(now_, until);
 }
@@ -274,64 +275,65 @@ void World::resume(const EntityRef& entity) {
 
 // ---- checks
 
-void World::observe(const Message* input) {
+void World::check_new_entries(const Message* input) {
   const std::size_t changes_before = broker_.change_count();
-  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), observed_ + 1, 1'000'000);
-  observed_ += entries.size();
+  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), checked_through_ + 1, 1'000'000);
+  checked_through_ += entries.size();
   std::vector<const Message*> events;
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) {
-      log_.take_event(event);
+      log_.record_event(event);
       events.push_back(&event.body);
     }
   bool tables_changed = false;
   for (const EntryPtr& entry : entries) {
-    for (const Event& event : entry->events) take_event(event.body, entry->at);
-    tables_changed = views_.take(*entry) || tables_changed;
+    for (const Event& event : entry->events) on_event(event.body, entry->at);
+    tables_changed = views_.apply_entry(*entry) || tables_changed;
   }
 
   if (node_.stopped().empty()) {
     const auto* state = input ? std::get_if<VenueStateReported>(input) : nullptr;
-    if (state && state->complete && answers_.at(state->request) == changes_before) check_reconciliation(*state, events);
+    if (state && state->complete && change_count_by_query_.at(state->request) == changes_before)
+      check_reconciliation(*state, events);
     const AccountStatement& current = statement();
     views_.check_statement(current);
     if (!entries.empty()) views_.check_tables_and_topics(current);
-    transfers_.check_at_rest();
+    transfers_.check_between_inputs();
     balances_.check_against_reports();
     solvency_.check_statement(current);
     mandates_.check_loss_limits();
-    if (scenario_.closes_out) close_outs_.check_at_rest();
-    entries_.check_at_rest(node_);
-    plans_.check_at_rest();
+    if (scenario_.closes_out) close_outs_.check_between_inputs();
+    entry_checks_.check_between_inputs(node_);
+    plans_.check_between_inputs();
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
     isolation_.check(input, events, current, tables_changed);
   } else {
     isolation_.skip();
   }
-  for (const Message* event : events) perform_effect(*event);
-  if (!node_.take_crash()) return;
+  for (const Message* event : events) forward_to_broker(*event);
+  if (!node_.consume_crash_flag()) return;
   log_.note("crash");
   submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
 }
 
-void World::take_event(const Message& event, Time at) {
+void World::on_event(const Message& event, Time at) {
   if (const auto* stopped = std::get_if<EntityStopped>(&event); stopped && stopped->cause != SimulatedNode::injected_failure)
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
-  plans_.take(event);
-  oracle_.take(event, at);
+  plans_.on_event(event);
+  oracle_.on_event(event, at);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)
-    broker_.mark_verified(answers_.at(completed->request));
+    broker_.mark_verified(change_count_by_query_.at(completed->request));
   if (std::holds_alternative<InputQuarantined>(event)) broker_.forget_unverified();
-  if (const auto* denial = std::get_if<CommandDenied>(&event)) miss_revision(denial->key);
+  if (const auto* denial = std::get_if<CommandDenied>(&event)) on_unapplied_revision(denial->key);
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
-    miss_revision(IdempotencyKey(alert->subject));
-  transfers_.take(event);
-  mandates_.take(event);
-  if (scenario_.closes_out) close_outs_.take(event);
-  entries_.take(event, at);
-  balances_.take(event);
-  solvency_.take(event);
+    on_unapplied_revision(IdempotencyKey(alert->subject));
+  transfers_.on_event(event);
+  mandates_.on_event(event);
+  if (scenario_.closes_out) close_outs_.on_event(event);
+  entry_checks_.on_event(event, at);
+  balances_.on_event(event);
+  solvency_.on_event(event);
 
   if (std::holds_alternative<DepositFunds>(event) || std::holds_alternative<AdvanceTransfer>(event)) cash_booked_ = true;
   if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == reconciling::booking_cause)
@@ -341,7 +343,7 @@ void World::take_event(const Message& event, Time at) {
   if (const auto* request = std::get_if<RearmRequested>(&event)) last_resume_request_ = request->request;
 }
 
-// The account state was current when it arrived, so a reconciliation that it completes must match the truth.
+// The broker's state report was still current when it arrived, so the reconciled books must match the broker's true balances.
 void World::check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events) {
   const ReconciliationCompleted* completed = nullptr;
   for (const Message* event : events) {
@@ -351,18 +353,18 @@ void World::check_reconciliation(const VenueStateReported& state, std::span<cons
   }
   if (!completed) return;
   log_.coverage.count("books compared with the true balances");
-  balances_.check_against_truth(completed->cash.has_value());
+  balances_.check_against_broker_balances(completed->cash.has_value());
   if (completed->cash) solvency_.check_cash_comparison(*completed);
   fully_reconciled_ = completed->cash || !scenario_.reports_cash;
 }
 
-void World::perform_effect(const Message& event) {
-  if (const auto* order = std::get_if<OrderCommanded>(&event)) broker_.place(*order, random_, settling_);
-  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&event)) broker_.cancel(*cancel, random_, settling_);
-  if (const auto* change = std::get_if<OrderChangeCommanded>(&event)) broker_.change(*change, random_, settling_);
+void World::forward_to_broker(const Message& event) {
+  if (const auto* order = std::get_if<OrderCommanded>(&event)) broker_.place(*order, random_, broker_is_reliable_);
+  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&event)) broker_.cancel(*cancel, random_, broker_is_reliable_);
+  if (const auto* change = std::get_if<OrderChangeCommanded>(&event)) broker_.change(*change, random_, broker_is_reliable_);
   if (const auto* request = std::get_if<VenueStateRequested>(&event)) broker_.query(*request);
   const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event);
-  if (transfer && scenario_.slow_transfers && !settling_ && random_.chance(25)) {
+  if (transfer && scenario_.slow_transfers && !broker_is_reliable_ && random_.chance(25)) {
     log_.note("transfer in transit", transfer->amount);
     broker_.delay_transfer({transfer->investor, transfer->key}, transfer->amount);
   }

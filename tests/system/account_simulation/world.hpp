@@ -26,7 +26,7 @@ class World {
   IdempotencyKey next_key(std::string_view prefix = "k");
   void command(Message command);
   // Submits a command without the node's admission checks, as if it had passed them just before a competing command was recorded.
-  void command_uncompleted(const Message& command);
+  void submit_without_admission(const Message& command);
   void report(Message report);
   void deliver(std::size_t outbox_index);
   void redeliver(const BrokerReport& report) { submit_report(report); }
@@ -57,23 +57,23 @@ class World {
 
  private:
   void start();
-  void settle();
+  void end_faults_and_settle();
   bool is_settled();
   void submit(const Message& input);
   void submit_report(const BrokerReport& report);
   // Reads the new journal entries, checks them, and passes their effects to the broker. `input` is null if there was none.
-  void observe(const Message* input);
-  void take_event(const Message& event, Time at);
+  void check_new_entries(const Message* input);
+  void on_event(const Message& event, Time at);
   void confirm_payouts_early();
   void check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events);
-  void perform_effect(const Message& event);
-  void miss_revision(const IdempotencyKey& key);
+  void forward_to_broker(const Message& event);
+  void on_unapplied_revision(const IdempotencyKey& key);
 
   const Scenario& scenario_;
   HistoryLog& log_;
   Time now_{1'704'153'600 * ns_per_s};
-  Random random_{0};       // the current step's generator, for the broker's responses
-  bool settling_ = false;  // the broker is reliable from now on
+  Random random_{0};                 // the current step's generator, for the broker's responses
+  bool broker_is_reliable_ = false;  // the broker is reliable from now on
   ModelBroker broker_;
   SimulatedNode node_;
   Oracle oracle_;
@@ -83,17 +83,17 @@ class World {
   SolvencyChecks solvency_;
   IsolationChecks isolation_;
   ViewChecks views_;
-  EntryChecks entries_{log_};
+  EntryChecks entry_checks_{log_};
   PlanChecks plans_;
   CloseOutChecks close_outs_{broker_, oracle_};
 
-  Offset observed_ = 0;
-  std::uint64_t keys_ = 0;
+  Offset checked_through_ = 0;
+  std::uint64_t key_count_ = 0;
   std::uint64_t deliveries_ = 0;
   std::vector<Message> commands_;
   std::vector<BrokerReport> delivered_;
-  std::map<IdempotencyKey, std::size_t> revisions_;  // the balance change, by key and by busted execution
-  std::map<std::uint64_t, std::size_t> answers_;     // by request: how many balance changes the account state includes
+  std::map<IdempotencyKey, std::size_t> revisions_;             // the balance change, by key and by busted execution
+  std::map<std::uint64_t, std::size_t> change_count_by_query_;  // by request: how many balance changes the account state includes
   std::set<TradingScope> halts_;
   std::uint64_t last_resume_request_ = 0;
   bool cash_booked_ = false;       // an operator booked cash during this step
