@@ -98,7 +98,8 @@ void MemoryDesk::note(std::string_view rule, Severity, std::string, std::string)
 void MemoryDesk::record(const OrderCommanded& order) {
   const std::lock_guard lock(mutex_);
   orders_[order.order].order.command = order;
-  if (fixes_placements) orders_[order.order].order.placements.push_back({std::string(order.order.text()), now() + ns_per_s, {}});
+  if (preassigns_placements)
+    orders_[order.order].order.placements.push_back({std::string(order.order.text()), now() + ns_per_s, {}});
 }
 
 void MemoryDesk::record(const OrderChangeCommanded& change) {
@@ -110,11 +111,11 @@ bool MemoryDesk::is_connected() const {
   const std::lock_guard lock(mutex_);
   return connected_;
 }
-std::string MemoryDesk::end_of(const ClientOrderId& order) const {
+std::string MemoryDesk::final_status_of(const ClientOrderId& order) const {
   const std::lock_guard lock(mutex_);
   return orders_.at(order).end;
 }
-std::string MemoryDesk::end_text_of(const ClientOrderId& order) const {
+std::string MemoryDesk::final_message_of(const ClientOrderId& order) const {
   const std::lock_guard lock(mutex_);
   return orders_.at(order).text;
 }
@@ -126,7 +127,7 @@ Quantity MemoryDesk::filled(const ClientOrderId& order) const {
   const std::lock_guard lock(mutex_);
   return orders_.at(order).order.filled;
 }
-std::size_t MemoryDesk::noted(std::string_view rule) const {
+std::size_t MemoryDesk::alert_count(std::string_view rule) const {
   const std::lock_guard lock(mutex_);
   return static_cast<std::size_t>(std::ranges::count(notes_, rule));
 }

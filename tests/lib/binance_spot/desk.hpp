@@ -32,18 +32,18 @@ class MemoryDesk : public BrokerDesk {
 
   // ---- Test interface ----
   // If true, each order gets its client id and deadline in advance, as it does from the account's journal.
-  bool fixes_placements = false;
+  bool preassigns_placements = false;
   void record(const OrderCommanded& order);  // call before placing the order
   void record(const OrderChangeCommanded& change);
   bool is_connected() const;
-  std::string end_of(const ClientOrderId& order) const;  // "filled", "canceled" and so on. Empty if open or unknown
-  std::string end_text_of(const ClientOrderId& order) const;
+  std::string final_status_of(const ClientOrderId& order) const;  // "filled", "canceled" and so on. Empty if open or unknown
+  std::string final_message_of(const ClientOrderId& order) const;
   bool accepted(const ClientOrderId& order) const;
   Quantity filled(const ClientOrderId& order) const;
   std::vector<OrderChangeReported> changes() const;
   std::optional<VenueStateReported> state() const;  // the latest state report
   // Counts the alerts with this rule code.
-  std::size_t noted(std::string_view rule) const;
+  std::size_t alert_count(std::string_view rule) const;
   std::size_t external_reports() const;  // the number of reports about external orders
   std::optional<InstrumentReported> instrument() const;
   std::size_t cancel_refusals() const;

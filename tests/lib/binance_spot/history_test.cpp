@@ -5,7 +5,7 @@
 #include "tests/support/catch.hpp"
 
 using namespace tally;
-using test::Misbehaviour;
+using test::VenueFaults;
 
 namespace {
 
@@ -14,16 +14,16 @@ class RandomSpotHistory {
   explicit RandomSpotHistory(unsigned seed) : dice_(seed), rig_(test::virtual_rig()) {}
 
   void live(int steps) {
-    REQUIRE(rig_->until([&] { return rig_->desk().is_connected(); }));
+    REQUIRE(rig_->run_until([&] { return rig_->desk().is_connected(); }));
     for (int i = 0; i < steps; ++i) {
-      if (one_in(3)) misbehave();
+      if (one_in(3)) inject_faults();
       act();
-      rig_->pass(static_cast<int>(dice_() % 400));
+      rig_->advance_ms(static_cast<int>(dice_() % 400));
     }
-    rig_->venue.misbehave([](Misbehaviour& bad) { bad = {}; });
-    REQUIRE(rig_->until([&] { return rig_->desk().is_connected(); }));
-    rig_->pass(5'000);
-    rig_->agree();
+    rig_->venue.inject_faults([](VenueFaults& bad) { bad = {}; });
+    REQUIRE(rig_->run_until([&] { return rig_->desk().is_connected(); }));
+    rig_->advance_ms(5'000);
+    rig_->check_books_match();
     CHECK(rig_->desk().open_orders().size() == rig_->venue.open());
   }
 
@@ -31,18 +31,18 @@ class RandomSpotHistory {
   bool one_in(unsigned n) { return dice_() % n == 0; }
   std::string quantity() { return "0.00" + std::to_string(1 + dice_() % 9); }
 
-  void misbehave() {
+  void inject_faults() {
     const unsigned action = static_cast<unsigned>(dice_() % 10);
-    rig_->venue.misbehave([&](Misbehaviour& bad) {
+    rig_->venue.inject_faults([&](VenueFaults& bad) {
       switch (action) {
         case 0:
           bad.fail_but_place = 1;
           break;
         case 1:
-          bad.lose_answers = 1;
+          bad.lose_responses = 1;
           break;
         case 2:
-          bad.cut_answers = 1;
+          bad.truncate_responses = 1;
           break;
         case 3:
           bad.lose_orders = 1;
@@ -63,7 +63,7 @@ class RandomSpotHistory {
           bad.fill_during_cancel = 1;
           break;
         default:
-          bad.market_parts = 1 + static_cast<int>(dice_() % 4);
+          bad.fills_per_market_order = 1 + static_cast<int>(dice_() % 4);
       }
     });
   }

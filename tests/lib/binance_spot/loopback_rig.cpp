@@ -54,7 +54,7 @@ class LoopbackRig : public Rig {
     adapter_ = std::make_unique<BinanceSpot>(settings_, read_binance_key(key_.file()), std::vector<ProductDefined>{});
     adapter_->start(desk_);
   }
-  bool until(const std::function<bool()>& condition, int seconds) override {
+  bool run_until(const std::function<bool()>& condition, int seconds) override {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(3 * seconds);  // the machine may be busy
     while (!condition()) {
       if (std::chrono::steady_clock::now() >= end) return false;

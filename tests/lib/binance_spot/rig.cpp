@@ -73,32 +73,32 @@ void Rig::change(const ClientOrderId& order, std::uint32_t number, const std::st
   send(change, tracked);
 }
 
-void Rig::pass(int ms) {
+void Rig::advance_ms(int ms) {
   const Time end = desk().now() + ms * ns_per_ms;
-  until([&] { return desk().now() >= end; }, ms / 1'000 + 5);
+  run_until([&] { return desk().now() >= end; }, ms / 1'000 + 5);
 }
 
 // Waits for the order to end, and checks its final status.
-bool Rig::ends(const ClientOrderId& order, const std::string& expected_status) {
-  const bool ended = until([&] { return !desk().end_of(order).empty(); });
-  CAPTURE(desk().end_text_of(order));
-  CHECK(desk().end_of(order) == expected_status);
+bool Rig::ends_with_status(const ClientOrderId& order, const std::string& expected_status) {
+  const bool ended = run_until([&] { return !desk().final_status_of(order).empty(); });
+  CAPTURE(desk().final_message_of(order));
+  CHECK(desk().final_status_of(order) == expected_status);
   return ended;
 }
 
 // Queries the account's state at the venue through the adapter.
-VenueStateReported Rig::ask() {
+VenueStateReported Rig::query_state() {
   const std::uint64_t request = ++state_requests_;
   VenueStateRequested state_request;
   state_request.request = request;
   send(state_request);
-  REQUIRE(until([&] { return desk().state() && desk().state()->request == request; }, 30));
+  REQUIRE(run_until([&] { return desk().state() && desk().state()->request == request; }, 30));
   return *desk().state();
 }
 
 // Checks that the adapter's reports add up to the venue's balances, which start at 2 BTC and 100,000 USDT.
-void Rig::agree() {
-  const VenueStateReported state = ask();
+void Rig::check_books_match() {
+  const VenueStateReported state = query_state();
   REQUIRE(state.complete);
   CHECK(state.positions.at(0).quantity == Quantity::whole(2) + desk().bought());
   CHECK(*state.cash == Money::whole(100'000) + desk().cash());
@@ -118,7 +118,7 @@ class VirtualRig : public Rig {
 
   MemoryDesk& desk() override { return desk_; }
   void restart() override {
-    for (const unsigned link : links_) venue.gone(link);
+    for (const unsigned link : links_) venue.on_disconnect(link);
     links_.clear();
     link_offset_ += 1'000;
     desk_.connected(false, "");
@@ -127,7 +127,7 @@ class VirtualRig : public Rig {
     session_->start(now_);
     deliver();
   }
-  bool until(const std::function<bool()>& condition, int seconds) override {
+  bool run_until(const std::function<bool()>& condition, int seconds) override {
     for (const Time end = now_ + seconds * ns_per_s; !condition();) {
       if (now_ >= end) return false;
       now_ = now_ + 10 * ns_per_ms;
@@ -147,7 +147,7 @@ class VirtualRig : public Rig {
         moved = true;
         std::visit([&](auto& one) { perform(one); }, action);
       }
-      for (const VenueText& text : venue.due(now_ms())) {
+      for (const OutgoingFrame& text : venue.due(now_ms())) {
         moved = true;
         if (!links_.contains(text.connection)) continue;
         if (text.half || text.end)
@@ -170,14 +170,14 @@ class VirtualRig : public Rig {
     if (links_.contains(text.link + link_offset_)) venue.receive(text.link + link_offset_, text.text, now_ms());
   }
   void perform(const Fetch& fetch) {
-    const VenueAnswer answer = venue.http(fetch.request.verb, fetch.request.target, fetch.request.key_name, now_ms());
-    const auto wait = answer.headers.find("Retry-After");
-    session_->fetched(fetch.id, {answer.status, answer.body, wait == answer.headers.end() ? 0 : std::stoll(wait->second), 20},
-                      now_);
+    const VenueHttpResponse response = venue.http(fetch.request.verb, fetch.request.target, fetch.request.key_name, now_ms());
+    const auto wait = response.headers.find("Retry-After");
+    session_->fetched(fetch.id,
+                      {response.status, response.body, wait == response.headers.end() ? 0 : std::stoll(wait->second), 20}, now_);
   }
   void end(unsigned link, const std::string& why) {
     if (links_.erase(link) == 0) return;
-    venue.gone(link);
+    venue.on_disconnect(link);
     session_->lost(link - link_offset_, why, now_);
   }
 

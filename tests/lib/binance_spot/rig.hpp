@@ -19,27 +19,25 @@ class Rig {
 
   SpotVenue venue;
 
-  // The recorder of the adapter's reports.
   virtual MemoryDesk& desk() = 0;
   // Simulates a crash and restart of the broker process, which keeps its order records.
   virtual void restart() = 0;
   // Runs until the condition holds. Returns false if it does not within `seconds`.
-  virtual bool until(const std::function<bool()>& condition, int seconds = 15) = 0;
+  virtual bool run_until(const std::function<bool()>& condition, int seconds = 15) = 0;
 
   ClientOrderId place(const OrderCommanded& order);
   ClientOrderId buy(const std::string& quantity, const std::string& limit = {});
   ClientOrderId sell(const std::string& quantity, const std::string& limit = {});
   void cancel(const ClientOrderId& order);
   void change(const ClientOrderId& order, std::uint32_t number, const std::string& limit);  // an empty limit means a market order
-  // Lets `ms` milliseconds pass.
-  void pass(int ms);
+  void advance_ms(int ms);
   // Waits for the order to end, and checks its final status.
-  bool ends(const ClientOrderId& order, const std::string& expected_status);
+  bool ends_with_status(const ClientOrderId& order, const std::string& expected_status);
   // Queries the venue's state and checks that it is complete and exactly matches the totals of the adapter's reports. Also checks
   // that no order was placed twice, and that both sides have the same open orders.
-  void agree();
+  void check_books_match();
   // Queries the account's state at the venue through the adapter.
-  VenueStateReported ask();
+  VenueStateReported query_state();
   virtual HoursReply hours() { return {}; }
 
  protected:

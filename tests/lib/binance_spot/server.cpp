@@ -44,7 +44,7 @@ struct Client {
   }
   TlsStream stream;
   websocket::stream<TlsStream&> web;
-  std::deque<VenueText> to_write;
+  std::deque<OutgoingFrame> to_write;
   bool writing = false;
 };
 
@@ -100,12 +100,12 @@ struct SpotServer::State {
     }
     if (number == 0) co_return;
     clients.erase(number);
-    venue.gone(number);
+    venue.on_disconnect(number);
   }
 
   asio::awaitable<void> serve_rest_request(Client& client, const http::request<http::string_body>& request) {
-    const VenueAnswer venue_response = venue.http(std::string(request.method_string()), std::string(request.target()),
-                                                  std::string(request["X-MBX-APIKEY"]), wall_ms());
+    const VenueHttpResponse venue_response = venue.http(std::string(request.method_string()), std::string(request.target()),
+                                                        std::string(request["X-MBX-APIKEY"]), wall_ms());
     http::response<http::string_body> response{static_cast<http::status>(venue_response.status), 11};
     for (const auto& [name, value] : venue_response.headers) response.set(name, value);
     response.body() = venue_response.body;
@@ -118,7 +118,7 @@ struct SpotServer::State {
     for (;;) {
       timer.expires_after(std::chrono::milliseconds(2));
       co_await timer.async_wait(use_awaitable);
-      for (VenueText& text : venue.due(wall_ms())) {
+      for (OutgoingFrame& text : venue.due(wall_ms())) {
         const auto found = clients.find(text.connection);
         if (found == clients.end()) continue;
         found->second->to_write.push_back(std::move(text));
@@ -130,7 +130,7 @@ struct SpotServer::State {
   asio::awaitable<void> write(std::shared_ptr<Client> client) {
     boost::system::error_code error;
     while (!error && !client->to_write.empty()) {
-      const VenueText text = std::move(client->to_write.front());
+      const OutgoingFrame text = std::move(client->to_write.front());
       client->to_write.pop_front();
       const std::string half = text.half ? half_frame(text.text) : std::string();
       if (text.half)

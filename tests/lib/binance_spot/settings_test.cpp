@@ -81,7 +81,7 @@ TEST_CASE("The check reports what is missing and how to fix it, and leaves no or
   venue.verify = [&](const std::string& payload, const std::string& signature) {
     return key.is_valid_signature(payload, signature);
   };
-  venue.misbehave([](test::Misbehaviour& bad) {
+  venue.inject_faults([](test::VenueFaults& bad) {
     bad.clock_ahead_ms = 90'000;
     bad.fees_in_bnb = true;
   });
@@ -104,7 +104,7 @@ TEST_CASE("The check reports what is missing and how to fix it, and leaves no or
   CHECK(found.at("BTC-USDT test order").verdict == Verdict::good);
   CHECK(found.at("account events").verdict == Verdict::good);
   CHECK(venue.orders() == 0);
-  venue.misbehave([](test::Misbehaviour& bad) { bad.refuse_key = true; });
+  venue.inject_faults([](test::VenueFaults& bad) { bad.refuse_key = true; });
   CHECK(broker.check().back().what == "key");
   CHECK(broker.check().back().verdict == Verdict::missing);
 }

@@ -58,7 +58,7 @@ bool SpotVenue::connected(unsigned connection) {
 }
 
 // Handles a closed connection.
-void SpotVenue::gone(unsigned connection) {
+void SpotVenue::on_disconnect(unsigned connection) {
   const std::lock_guard lock(mutex_);
   open_.erase(connection);
   subscribed_.erase(connection);
@@ -66,7 +66,7 @@ void SpotVenue::gone(unsigned connection) {
 }
 
 // Places the delayed orders that have arrived by now, and returns the messages that are due for delivery.
-std::vector<VenueText> SpotVenue::due(std::int64_t now_ms) {
+std::vector<OutgoingFrame> SpotVenue::due(std::int64_t now_ms) {
   const std::lock_guard lock(mutex_);
   now_ms_ = now_ms;
   for (const DelayedOrder& late : std::exchange(delayed_orders_, {})) {
@@ -80,8 +80,8 @@ std::vector<VenueText> SpotVenue::due(std::int64_t now_ms) {
     } catch (const Problem&) {
     }
   }
-  std::vector<VenueText> out;
-  std::erase_if(outgoing_, [&](const VenueText& text) {
+  std::vector<OutgoingFrame> out;
+  std::erase_if(outgoing_, [&](const OutgoingFrame& text) {
     if (text.at_ms > now_ms) return false;
     if (open_.contains(text.connection)) out.push_back(text);
     return true;
@@ -104,8 +104,8 @@ void SpotVenue::receive(unsigned connection, const std::string& text, std::int64
 
   const bool is_order = method == "order.place";
   const bool fail = is_order && faults_.fail_but_place > 0 && faults_.fail_but_place--;
-  const bool lose = is_order && faults_.lose_answers > 0 && faults_.lose_answers--;
-  const bool cut = is_order && faults_.cut_answers > 0 && faults_.cut_answers--;
+  const bool lose = is_order && faults_.lose_responses > 0 && faults_.lose_responses--;
+  const bool cut = is_order && faults_.truncate_responses > 0 && faults_.truncate_responses--;
   if (is_order && faults_.lose_orders > 0 && faults_.lose_orders--) return;
   if (is_order && faults_.late_orders > 0 && faults_.late_orders--) {
     delayed_orders_.push_back({now_ms + std::stoll(fields.at("recvWindow")) + faults_.late_by_ms, fields});
@@ -146,7 +146,8 @@ void SpotVenue::receive(unsigned connection, const std::string& text, std::int64
   for (const std::string& one : std::exchange(late_events_, {})) send_event(one, now_ms);
 }
 
-VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms) {
+VenueHttpResponse SpotVenue::http(const std::string& verb, const std::string& target, const std::string& key,
+                                  std::int64_t now_ms) {
   const std::lock_guard lock(mutex_);
   now_ms_ = now_ms;
   const auto mark = target.find('?');
@@ -180,11 +181,11 @@ VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, 
       if (verify && !verify(payload, fields.at("signature")))
         throw Problem{400, -1022, "Signature for this request is not valid."};
     }
-    VenueAnswer response{200, json::serialize(perform(method->second, fields, now_ms)), {{"X-MBX-USED-WEIGHT-1M", "20"}}};
+    VenueHttpResponse response{200, json::serialize(perform(method->second, fields, now_ms)), {{"X-MBX-USED-WEIGHT-1M", "20"}}};
     for (const std::string& one : std::exchange(late_events_, {})) send_event(one, now_ms);
     return response;
   } catch (const Problem& problem) {
-    VenueAnswer response{problem.status, json::serialize(json::object{{"code", problem.code}, {"msg", problem.text}}), {}};
+    VenueHttpResponse response{problem.status, json::serialize(json::object{{"code", problem.code}, {"msg", problem.text}}), {}};
     if (problem.status == 429 || problem.status == 418)
       response.headers["Retry-After"] = std::to_string(std::max<std::int64_t>(1, (forbidden_until_ms_ - now_ms) / 1'000));
     return response;
@@ -251,8 +252,8 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   return json::object{{"accountType", "SPOT"}, {"canTrade", true}, {"canWithdraw", true}, {"balances", balances}};
 }
 
-json::value SpotVenue::exchange_info(const std::string& asked) const {
-  if (asked != symbol || faults_.delisted) throw Problem{400, -1121, "Invalid symbol."};
+json::value SpotVenue::exchange_info(const std::string& requested_symbol) const {
+  if (requested_symbol != symbol || faults_.delisted) throw Problem{400, -1121, "Invalid symbol."};
   const json::array filters{
       json::object{{"filterType", "PRICE_FILTER"}, {"minPrice", "0.01"}, {"maxPrice", "1000000.00"}, {"tickSize", "0.01"}},
       json::object{{"filterType", "LOT_SIZE"}, {"minQty", lot_.text()}, {"maxQty", "9000.0"}, {"stepSize", lot_.text()}},
@@ -382,8 +383,9 @@ bool SpotVenue::crosses(const Order& order) const {
 void SpotVenue::match(Order& order, std::int64_t now_ms) {
   if (!is_final_spot_status(order.status) && crosses(order)) {
     const Price at = order.limit == Price{} ? price_ : order.limit;
-    const Quantity part = Quantity::from_units(order.quantity.units() / faults_.market_parts / lot_.units() * lot_.units());
-    for (int i = 1; i < faults_.market_parts && part > Quantity{}; ++i) execute(order, part, at, now_ms);
+    const Quantity part =
+        Quantity::from_units(order.quantity.units() / faults_.fills_per_market_order / lot_.units() * lot_.units());
+    for (int i = 1; i < faults_.fills_per_market_order && part > Quantity{}; ++i) execute(order, part, at, now_ms);
     execute(order, order.quantity - order.executed, at, now_ms);
   }
   if (is_final_spot_status(order.status) || order.time_in_force == "GTC") return;
@@ -443,7 +445,7 @@ void SpotVenue::send_event(const std::string& text, std::int64_t now_ms) {
 }
 
 // ---- Test interface ----
-void SpotVenue::misbehave(const std::function<void(Misbehaviour&)>& change) {
+void SpotVenue::inject_faults(const std::function<void(VenueFaults&)>& change) {
   const std::lock_guard lock(mutex_);
   change(faults_);
 }
@@ -471,7 +473,7 @@ void SpotVenue::cancel_unreported(const std::string& name, const std::string& fi
   subscribed_ = subscribed;
 }
 
-void SpotVenue::trade_by_hand(Side side, const std::string& quantity, const std::string& limit) {
+void SpotVenue::place_manual_order(Side side, const std::string& quantity, const std::string& limit) {
   const std::lock_guard lock(mutex_);
   Fields fields{{"newClientOrderId", "web_0123456789abcdef0123456789ab" + std::to_string(orders_.size())},
                 {"side", side == Side::buy ? "BUY" : "SELL"},
@@ -532,7 +534,7 @@ std::size_t SpotVenue::open() const {
       std::ranges::count_if(orders_, [](const Order& order) { return !is_final_spot_status(order.status); }));
 }
 // Counts the requests for this API method.
-std::size_t SpotVenue::asked(const std::string& method) const {
+std::size_t SpotVenue::request_count(const std::string& method) const {
   const std::lock_guard lock(mutex_);
   const auto found = request_counts_.find(method);
   return found == request_counts_.end() ? 0 : found->second;

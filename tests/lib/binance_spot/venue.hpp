@@ -15,10 +15,10 @@
 namespace tally::test {
 
 // The faults to inject. A counter is decremented each time its fault occurs.
-struct Misbehaviour {
+struct VenueFaults {
   int fail_but_place = 0;         // the order is placed, but the response has status 500
-  int lose_answers = 0;           // the order is placed, but gets no response
-  int cut_answers = 0;            // the order is placed, but the connection closes during the response
+  int lose_responses = 0;         // the order is placed, but gets no response
+  int truncate_responses = 0;     // the order is placed, but the connection closes during the response
   int lose_orders = 0;            // the order never arrives, and gets no response
   int late_orders = 0;            // the order arrives at the end of its recvWindow, and is unknown until then
   std::int64_t late_by_ms = -50;  // arrival time of a late order, relative to the end of its recvWindow
@@ -39,11 +39,11 @@ struct Misbehaviour {
   bool lists_lag = false;  // queries show no order and no trade
   bool garbles_balances = false;
   bool refuse_key = false;
-  bool refuse_streams = false;  // the WebSocket API is down, but REST works
-  int market_parts = 1;         // the number of trades that fill a market order
+  bool refuse_streams = false;     // the WebSocket API is down, but REST works
+  int fills_per_market_order = 1;  // the number of trades that fill a market order
 };
 
-struct VenueText {
+struct OutgoingFrame {
   std::int64_t at_ms = 0;  // earliest delivery time
   unsigned connection = 0;
   std::string text;
@@ -51,7 +51,7 @@ struct VenueText {
   bool end = false;   // close the connection without sending text
 };
 
-struct VenueAnswer {
+struct VenueHttpResponse {
   unsigned status = 200;
   std::string body;
   std::map<std::string, std::string> headers;
@@ -63,23 +63,22 @@ class SpotVenue {
 
   // ---- Transport interface ----
   bool connected(unsigned connection);  // returns false if the connection is refused
-  // Handles a closed connection.
-  void gone(unsigned connection);
+  void on_disconnect(unsigned connection);
   void receive(unsigned connection, const std::string& text, std::int64_t now_ms);
-  VenueAnswer http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms);
+  VenueHttpResponse http(const std::string& verb, const std::string& target, const std::string& key, std::int64_t now_ms);
   // Removes and returns the messages that are due for delivery.
-  std::vector<VenueText> due(std::int64_t now_ms);
+  std::vector<OutgoingFrame> due(std::int64_t now_ms);
   // Verifies a request's signature. If it is not set, any signature is accepted.
   std::function<bool(const std::string& payload, const std::string& signature)> verify;
 
   // ---- Test interface ----
-  void misbehave(const std::function<void(Misbehaviour&)>& change);
+  void inject_faults(const std::function<void(VenueFaults&)>& change);
   void set_price(const std::string& price);  // also fills the resting orders that this price crosses
   void fill(const std::string& name, const std::string& quantity);
   // Fills a part of an order and cancels the rest, and loses both events.
   void cancel_unreported(const std::string& name, const std::string& filled);
   // Places a manual order, outside the adapter.
-  void trade_by_hand(Side side, const std::string& quantity, const std::string& limit = {});
+  void place_manual_order(Side side, const std::string& quantity, const std::string& limit = {});
   void set_lot(const std::string& lot);
   void set_status(const std::string& status);
   void end_connections(bool with_notice);
@@ -91,7 +90,7 @@ class SpotVenue {
   std::size_t orders() const;
   std::size_t open() const;
   // Counts the requests for this API method.
-  std::size_t asked(const std::string& method) const;
+  std::size_t request_count(const std::string& method) const;
   std::size_t connections() const;         // total so far, including closed ones
   std::vector<std::string> texts() const;  // all received messages
 
@@ -134,14 +133,14 @@ class SpotVenue {
   static boost::json::object json_of(const Order& order);
 
   mutable std::recursive_mutex mutex_;
-  Misbehaviour faults_;
+  VenueFaults faults_;
   std::map<std::string, Money> balances_;
   std::vector<Order> orders_;
   std::vector<Trade> trades_;
   std::map<std::string, std::size_t> placed_, request_counts_;
   std::set<unsigned> open_, subscribed_, logged_on_;
   std::size_t connections_ = 0;
-  std::vector<VenueText> outgoing_;
+  std::vector<OutgoingFrame> outgoing_;
   std::vector<std::string> received_;
   std::vector<std::string> late_events_;  // events to send after the response
   bool hold_events_ = false;

@@ -1,5 +1,5 @@
-// Tests of an account that trades through a broker process. Its books must match the broker's exactly. The "desk" is the core of
-// that process, and say() gives it a broker's report. account.wish() sends a signal.
+// Tests of an account that trades through a broker process, whose order-tracking core is the BrokerDesk. The account's books must
+// match the broker's exactly.
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"
@@ -40,12 +40,12 @@ TEST_CASE("Positions match the broker's through a purchase, a sale and a bust, w
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc);
   const auto same = [&] { return account.held(btc) == broker.exchange.position("BTC"); };
-  account.wish(btc, 1);
+  account.send_signal(btc, 1);
   REQUIRE(eventually([&] { return broker.exchange.position("BTC") > Quantity{} && same(); }));
   CHECK(account.held(btc).units() % Quantity::parse("0.001").units() != 0);  // the fee in kind left a fractional lot
   CHECK(account.reconciles_cleanly());
   const Quantity bought = account.held(btc);
-  account.wish(btc, 0);
+  account.send_signal(btc, 0);
   REQUIRE(eventually([&] { return broker.exchange.position("BTC") < bought && same(); }));
   CHECK(account.reconciles_cleanly());
   broker.exchange.bust_last();
@@ -66,7 +66,7 @@ TEST_CASE("Fills during the node's downtime are booked after its restart, includ
     BrokerConnectedAccount::show_price(broker.server.address(), btc, "42000");
     REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
     account.fund(btc);
-    account.wish(btc, 1);
+    account.send_signal(btc, 1);
     REQUIRE(eventually([&] { return !broker.desk->node.open_orders().empty(); }));
     order = broker.desk->node.open_orders().front().command.order;
   }
@@ -108,7 +108,7 @@ TEST_CASE("An order is rejected with the reason if the broker is disconnected or
   REQUIRE(eventually([&] { return account.node().market().mark(spy).has_value(); }));
   account.fund(spy);
   broker.desk->node.connected(false, "the line is cut");
-  account.wish(spy, 1);
+  account.send_signal(spy, 1);
   REQUIRE(eventually([&] { return !account.all<OrderRejected>().empty(); }));
   CHECK(account.all<OrderRejected>().front().reason.find("NOT_CONNECTED: the line is cut") != std::string::npos);
   CHECK(broker.desk->adapter.placed.empty());
@@ -150,7 +150,7 @@ TEST_CASE("A trade's fractional lot is reported when the trade is corrected, and
   BrokerConnectedAccount::show_price(broker.server.address(), btc, "42000");
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc);
-  account.wish(btc, 1);
+  account.send_signal(btc, 1);
   REQUIRE(eventually([&] { return !broker.desk->node.open_orders().empty(); }));
   ExecutionReported trade =
       trade_of(std::string(broker.desk->node.open_orders().front().command.order.text()).c_str(), "t-1", "0.0105");

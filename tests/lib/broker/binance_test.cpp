@@ -148,7 +148,7 @@ TEST_CASE("An account trades at Binance spot with fees in kind, and coins and ca
   REQUIRE(eventually([&] { return account.reconciles_cleanly(); }));
   for (const int direction : {1, 0, 1}) {
     const std::string before = broker.balance("BTC");
-    account.wish(btc, direction);
+    account.send_signal(btc, direction);
     REQUIRE(eventually([&] { return broker.balance("BTC") != before && account.held(btc).text() == broker.balance("BTC"); }));
     CHECK(account.reconciles_cleanly());
     CHECK(account_books(account.node().journal(), Symbol("demo"), {}).cash.text() == broker.balance("USDT"));
@@ -168,7 +168,7 @@ TEST_CASE("At Binance, the journal names a replacement, and a new directory find
   REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
   account.fund(btc, EntryTerms{OrderType::limit, 1, 0, replaced ? 100 : 3'600'000});
   REQUIRE(eventually([&] { return account.reconciles_cleanly(); }));
-  account.wish(btc, 1);
+  account.send_signal(btc, 1);
   REQUIRE(eventually([&] { return replaced ? !account.all<OrderFilled>().empty() : !account.all<OrderAccepted>().empty(); }));
 
   broker.process.reset();

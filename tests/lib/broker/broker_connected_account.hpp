@@ -38,7 +38,7 @@ class BrokerConnectedAccount {
   }
 
   // Submits a command and requires that it is accepted.
-  void say(Message message) {
+  void submit_accepted(Message message) {
     const Outcome outcome = node_->command(std::move(message), "test");
     CAPTURE(outcome.refusal);
     REQUIRE(outcome.accepted);
@@ -48,24 +48,24 @@ class BrokerConnectedAccount {
     deposit.key = fresh_key();
     deposit.investor = InvestorId("ada");
     deposit.amount = Money::whole(100'000);
-    say(deposit);
+    submit_accepted(deposit);
     SubscriptionTerms terms;
     terms.risk_fraction = Ratio::parse("0.02");
     terms.leverage_max = Ratio::whole(1);
     AddSubscription add{
         fresh_key(), SubscriptionId("ada-one"), InvestorId("ada"), SignalSourceId("trend"), product, Money::whole(50'000), terms};
     add.entry = entry;
-    say(add);
+    submit_accepted(add);
   }
   // Sends a signal: 1 is long, -1 is short and 0 is flat.
-  void wish(ProductId product, int direction) {
+  void send_signal(ProductId product, int direction) {
     SendSignal signal;
     signal.key = fresh_key();
     signal.source = SignalSourceId("trend");
     signal.product = product;
     signal.direction.value = static_cast<std::int8_t>(direction);
     signal.stop_loss_ratio = Ratio::parse("0.05");
-    say(signal);
+    submit_accepted(signal);
   }
 
   template <class M>
@@ -82,7 +82,7 @@ class BrokerConnectedAccount {
   // Runs a new reconciliation and returns whether it is clean.
   bool reconciles_cleanly() {
     const std::size_t before = compared();
-    say(RequestReconciliation{fresh_key(), "test"});
+    submit_accepted(RequestReconciliation{fresh_key(), "test"});
     return eventually([&] { return compared() > before; }) && all<ReconciliationCompleted>().back().clean;
   }
   Quantity held(ProductId product) const { return account_books(*journal_, Symbol("demo"), {}).positions[product]; }

@@ -42,11 +42,11 @@ std::vector<int> cancel_times(const std::optional<AdapterError>& error, const st
   std::vector<int> times;
   for (int second = 0; second < 130; ++second) {
     const Time now{ns_per_day + second * ns_per_s};
-    if (listed && second > 0) schedule.take_order(*listed, now);
+    if (listed && second > 0) schedule.on_order_report(*listed, now);
     if (!schedule.is_due(now)) continue;
     times.push_back(second);
-    schedule.take_request(now);
-    schedule.take_response(error);
+    schedule.on_cancel_sent(now);
+    schedule.on_cancel_response(error);
   }
   return times;
 }
@@ -55,7 +55,7 @@ std::vector<int> cancel_times(const std::optional<AdapterError>& error, const st
 
 TEST_CASE("An order is reduce-only if it closes no more than the other open orders leave") {
   const auto desk = InProcessDesk::open();
-  REQUIRE(desk->ask(order_of("buy", "10")).accepted);
+  REQUIRE(desk->submit_request(order_of("buy", "10")).accepted);
   desk->node.say({trade_of("buy", "t-1", "10")});
   const auto sale = [](const char* id, const char* quantity) {
     OrderCommanded order = order_of(id, quantity);
@@ -70,7 +70,7 @@ TEST_CASE("An order is reduce-only if it closes no more than the other open orde
   CHECK(flags(sale("all", "10")) == "reduce 10");
   CHECK(flags(sale("cut", "10.000000007")) == "reduce 10.000000007");
   CHECK(flags(sale("reversal", "11")) == "short 10");
-  REQUIRE(desk->ask(sale("part", "6")).accepted);
+  REQUIRE(desk->submit_request(sale("part", "6")).accepted);
   CHECK(flags(sale("part", "6")) == "reduce 6");
   CHECK(flags(sale("rest", "5")) == "short 4");
   desk->node.say({trade_of("part", "t-2", "2", Side::sell)});
@@ -160,7 +160,7 @@ TEST_CASE("A cancel that failed is repeated after a pause that depends on the fa
 TEST_CASE("A cancel without a response waits like an accepted one, but not for a clock that was set back") {
   CancelSchedule schedule;
   const Time sent{ns_per_day};
-  schedule.take_request(sent);
+  schedule.on_cancel_sent(sent);
   CHECK_FALSE(schedule.is_due(sent + 14 * ns_per_s));
   CHECK(schedule.is_due(sent + 15 * ns_per_s));
   CHECK(schedule.is_due(sent + -3'600 * ns_per_s));

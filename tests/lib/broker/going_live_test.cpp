@@ -29,7 +29,7 @@ ClientOrderId buy_at(ListeningDesk& broker, const std::shared_ptr<Journal>& jour
   BrokerConnectedAccount::show_price(broker.server.address(), spy, "475");
   REQUIRE(eventually([&] { return account.node().market().mark(spy).has_value(); }));
   account.fund(spy);
-  account.wish(spy, 1);
+  account.send_signal(spy, 1);
   REQUIRE(eventually([&] { return !broker.desk->node.open_orders().empty(); }));
   const OrderCommanded order = broker.desk->node.open_orders().front().command;
   ExecutionReported trade = trade_of(std::string(order.order.text()).c_str(), "t-1", order.quantity.text().c_str());
@@ -133,7 +133,7 @@ TEST_CASE("An adapter's directory of an earlier version refuses only accounts th
   order.order = ClientOrderId("T1");
   order.batch.product = spy;
   order.quantity = Quantity::whole(1);
-  REQUIRE(desk->ask(order).accepted);
+  REQUIRE(desk->submit_request(order).accepted);
   CHECK(desk->node.log_in(AccountId("demo"), before + -ns_per_s).empty());
   CHECK(desk->node.log_in(AccountId("demo"), {}).empty());
   CHECK_FALSE(desk->node.log_in(AccountId("demo"), wall_clock() + ns_per_s).empty());

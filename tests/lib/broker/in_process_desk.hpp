@@ -37,8 +37,8 @@ class ScriptedBrokerAdapter final : public BrokerAdapter {
   void ask(const VenueStateRequested& state_request) override {
     const auto callback = [&] {
       std::lock_guard lock(mutex);
-      asked.push_back(state_request);
-      return on_ask;
+      state_requests.push_back(state_request);
+      return on_state_request;
     }();
     if (callback) callback(state_request);
   }
@@ -48,9 +48,9 @@ class ScriptedBrokerAdapter final : public BrokerAdapter {
   std::vector<OrderCommanded> placed;
   std::vector<DeskOrder> cancelled;
   std::vector<std::pair<OrderChangeCommanded, DeskOrder>> changed;
-  std::vector<VenueStateRequested> asked;
+  std::vector<VenueStateRequested> state_requests;
   std::function<std::optional<std::string>(const OrderCommanded&)> on_place;
-  std::function<void(const VenueStateRequested&)> on_ask;
+  std::function<void(const VenueStateRequested&)> on_state_request;
 };
 
 inline std::vector<ProductDefined> desk_products() {
@@ -86,10 +86,10 @@ class InProcessDesk {
   }
 
   // Submits a request as the account would, and waits for the outcome.
-  Outcome ask(Message message) {
-    std::promise<Outcome> answer;
-    node.take(std::move(message), "account:demo", [&](const Outcome& outcome) { answer.set_value(outcome); });
-    return answer.get_future().get();
+  Outcome submit_request(Message message) {
+    std::promise<Outcome> response;
+    node.take(std::move(message), "account:demo", [&](const Outcome& outcome) { response.set_value(outcome); });
+    return response.get_future().get();
   }
   // Returns all messages of type M in the desk's journal.
   template <class M>

@@ -11,7 +11,7 @@ struct ListeningDesk {
         history(directory.path() / "history.jsonl"),
         server(desk->node, history, LineSocket::listen_tcp("127.0.0.1:0"), [] { return std::string("{}"); }, {}) {
     // Respond to each state query from the desk's own records.
-    desk->adapter.on_ask = [this](const VenueStateRequested& state_request) {
+    desk->adapter.on_state_request = [this](const VenueStateRequested& state_request) {
       VenueStateReported state;
       state.request = state_request.request;
       state.complete = desk->node.standing_now().connected;

@@ -34,7 +34,7 @@ class FilesOfNode {
   FilesOfNode() {
     for (const std::string& name : {profile_name, rules_name}) write(name, {1, 1});
     restart();
-    take_edits();
+    apply_edits();
   }
 
   std::array<Ratio, 2> fees{};
@@ -51,7 +51,7 @@ class FilesOfNode {
     next.put(BundleItem::of(name, next.find(name)->file.kind, text_with(name, values)));
     record(next);
   }
-  void take_edits() {
+  void apply_edits() {
     const LocalEdit edit = local_->edit(bundle_, log_, [](const BundleFile&) { return true; });
     record(edit.bundle);
     local_->accept(edit);
@@ -136,7 +136,7 @@ TEST_CASE("After any edits, changes, rollbacks, commands and restarts, whole fil
         node.write(chosen, on_disk[chosen]);
       } else if (action < 5) {
         if (action == 4) node.restart();
-        node.take_edits();
+        node.apply_edits();
         for (auto& [name, values] : running)
           if (based_on[name] == values) values = on_disk[name];
       } else if (action < 8) {

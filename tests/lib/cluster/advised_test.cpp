@@ -75,17 +75,17 @@ class Cluster {
   void show(std::span<const BarObserved> bars) {
     for (const BarObserved& bar : bars) venue_.show({&bar, 1});
   }
-  Ended ask(const std::string& command) const {
+  Ended run_tally_command(const std::string& command) const {
     return run_command("cd " + at_.string() + " && " TALLY_BINARY_DIR "/tally " + command, directory_.path());
   }
   void tally(const std::string& command) const {
-    const Ended ended = ask(command);
+    const Ended ended = run_tally_command(command);
     CAPTURE(command, ended.err);
     REQUIRE(ended.code == 0);
   }
 
   std::string leader() const {
-    const Ended ended = ask("cluster account list --json --data " + nodes_.begin()->first);
+    const Ended ended = run_tally_command("cluster account list --json --data " + nodes_.begin()->first);
     if (ended.code != 0) return {};
     const json::value accounts = ended.parsed();
     const json::value* const name = accounts.at(0).as_object().if_contains("leader");
@@ -104,13 +104,14 @@ class Cluster {
     return names;
   }
   bool has_evaluated(const BarObserved& bar) const {
-    const Ended ended = ask("strategy list --json --data " + nodes_.begin()->first);
+    const Ended ended = run_tally_command("strategy list --json --data " + nodes_.begin()->first);
     const json::value strategies = ended.code == 0 ? ended.parsed() : json::array();  // a new leader has none for a moment
     return !strategies.as_array().empty() && strategies.at(0).at("moment").to_number<std::int64_t>() >= bar.closed_at.ns;
   }
   AdvisedOutput recorded_output(const std::string& name) const {
     AdvisedOutput output;
-    for (const json::object& row : ask("topic read ml.advice,strategy.intent --json --data " + name).parsed_lines()) {
+    for (const json::object& row :
+         run_tally_command("topic read ml.advice,strategy.intent --json --data " + name).parsed_lines()) {
       const json::object& body = row.at("body").as_object();
       const std::string_view message = body.at("message").as_string();
       if (message != "AdviceGiven" && message != "StrategyIntent") continue;
@@ -125,7 +126,7 @@ class Cluster {
 
  private:
   std::size_t voters() const {
-    const Ended ended = ask("cluster status --json --data a");
+    const Ended ended = run_tally_command("cluster status --json --data a");
     if (ended.code != 0) return 0;
     const json::value status = ended.parsed();
     for (const json::value& group : status.at("groups").as_array())
@@ -148,7 +149,7 @@ TEST_CASE("After the leader is killed, the new leader continues the model's advi
   Cluster cluster;
   const ModelHash hash = test::SmallModel{}.store_in_directory(cluster.models());
   const std::string adopt = "model adopt calm=" + std::string(hash.text().substr(0, 8)) + " --live --key once --data b";
-  REQUIRE(eventually([&] { return cluster.ask(adopt).code == 0; }));
+  REQUIRE(eventually([&] { return cluster.run_tally_command(adopt).code == 0; }));
   cluster.show(std::span(bars).first(300));
   const std::string old_leader = cluster.leader();
   REQUIRE_FALSE(old_leader.empty());
@@ -175,6 +176,6 @@ TEST_CASE("After the leader is killed, the new leader continues the model's advi
     const AdvisedOutput output = cluster.recorded_output(name);
     CHECK(output.advice == expected.advice);
     CHECK(output.intents == expected.intents);
-    CHECK(cluster.ask("replay --verify --data " + name).code == 0);
+    CHECK(cluster.run_tally_command("replay --verify --data " + name).code == 0);
   }
 }

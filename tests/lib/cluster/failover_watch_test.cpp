@@ -32,7 +32,7 @@ struct WatchedCluster {
 
 }  // namespace
 
-TEST_CASE("A cluster that could not trade or fail over has a problem once the cause lasts") {
+TEST_CASE("A problem is reported if a cluster stays unable to trade or fail over") {
   using consensus::Duty;
   const struct {
     const char* situation;

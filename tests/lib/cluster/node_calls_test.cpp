@@ -42,7 +42,7 @@ struct ConnectedNodePair {
     one.stop();
     two.stop();
   }
-  std::size_t ask(std::size_t size) {
+  std::size_t request_bytes(std::size_t size) {
     return one.ask(2, {{"op", "text"}, {"size", size}}, std::chrono::seconds(20)).at("text").as_string().size();
   }
 
@@ -55,10 +55,10 @@ struct ConnectedNodePair {
 
 TEST_CASE("A response of several megabytes arrives, and one above the size limit gives an error") {
   ConnectedNodePair nodes;
-  CHECK(nodes.ask(10) == 10);
-  CHECK(nodes.ask(std::size_t{5} << 20) == std::size_t{5} << 20);
-  CHECK_THROWS_WITH(nodes.ask(std::size_t{25} << 20), ContainsSubstring("too large to send between nodes"));
-  CHECK(nodes.ask(10) == 10);
+  CHECK(nodes.request_bytes(10) == 10);
+  CHECK(nodes.request_bytes(std::size_t{5} << 20) == std::size_t{5} << 20);
+  CHECK_THROWS_WITH(nodes.request_bytes(std::size_t{25} << 20), ContainsSubstring("too large to send between nodes"));
+  CHECK(nodes.request_bytes(10) == 10);
   CHECK_THROWS_AS(nodes.one.ask(2, {{"text", std::string(std::size_t{25} << 20, 'x')}}), Failure);
 }
 

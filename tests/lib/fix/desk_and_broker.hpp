@@ -61,20 +61,20 @@ struct DeskAndBroker {
     return order;
   }
   // Requests the broker's state, as a node does after connecting.
-  VenueStateReported ask() {
+  VenueStateReported query_state() {
     const std::uint64_t request = ++requests;
     adapter->ask({request, "test", desk.account(), {}});
     VenueStateReported found;
-    const bool answered = desk.wait([&] {
-      for (const VenueStateReported& one : desk.said<VenueStateReported>())
+    const bool has_response = desk.wait([&] {
+      for (const VenueStateReported& one : desk.reports_of<VenueStateReported>())
         if (one.request == request) found = one;
       return found.request == request;
     });
-    REQUIRE(answered);
+    REQUIRE(has_response);
     return found;
   }
   // Checks the invariants: no order was sent twice or lost, and both sides have the same position.
-  void settled() {
+  void check_consistency() {
     CHECK(desk.wait([&] { return desk.position() == broker.position(); }));
     CHECK(desk.position() == broker.position());
     for (const char* id : {"T1", "T2", "T3"}) {

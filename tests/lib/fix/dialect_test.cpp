@@ -54,14 +54,14 @@ TEST_CASE("Fills with only CumQty and AvgPx are booked once each, at the prices 
   const FixMessage overtaken = totals(1, "10.1", {17, 31});
   const FixMessage last = totals(5, "10.3000000000000007", {17, 31, 32});
   for (const FixMessage& fill : {first, first, last, overtaken, last}) fixture.broker.line.send(fill);
-  CHECK(fixture.ask().complete);
+  CHECK(fixture.query_state().complete);
   const auto fills = fixture.desk.executions({});
   REQUIRE(fills.size() == 2);
   CHECK(fills[0].last_price == Price::whole(10));
   CHECK(fills[1].last_quantity == Quantity::whole(6));
   CHECK(fills[1].last_price == Price::parse("10.5"));
   CHECK(fills[1].fee == Money::parse("0.06"));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A fill without any price is not booked at zero") {
@@ -69,15 +69,15 @@ TEST_CASE("A fill without any price is not booked at zero") {
   fixture.begin();
   fixture.place("T1");
   fixture.broker.line.send(without(fixture.broker.fill("T1", 4, "10", false), {31}));
-  CHECK_FALSE(fixture.ask().complete);
+  CHECK_FALSE(fixture.query_state().complete);
   CHECK(fixture.desk.noted("REPORT_UNREADABLE") == 1);
   CHECK(fixture.desk.executions({}).empty());
 }
 
 TEST_CASE("A Reject that names only a sequence number ends its order, or its cancel") {
   DeskAndBroker fixture;
-  fixture.broker.answers_statuses = false;
-  fixture.broker.answers_cancels = false;
+  fixture.broker.responds_to_status_requests = false;
+  fixture.broker.responds_to_cancels = false;
   fixture.begin();
   const auto reject = [&](const char* type) { fixture.broker.line.send({"3", {{45, fixture.broker.newest(type).text(34)}}}); };
   const OrderCommanded open = fixture.place("T1");
@@ -86,7 +86,7 @@ TEST_CASE("A Reject that names only a sequence number ends its order, or its can
   fixture.adapter->cancel({open.order, open.batch.product, open.account}, fixture.desk.order("T1"));
   REQUIRE(fixture.desk.wait([&] { return fixture.broker.count_received("F") == 1; }));
   reject("F");
-  fixture.broker.takes_orders = false;
+  fixture.broker.processes_orders = false;
   fixture.place("T2");
   reject("D");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.reports(ExecutionType::rejected, "T2") == 1; }));
@@ -156,25 +156,25 @@ TEST_CASE("A broker that never reports positions is unverified, and one that sto
   DeskAndBroker fixture;
   fixture.broker.reports_positions = false;
   fixture.begin();
-  const VenueStateReported state = fixture.ask();
+  const VenueStateReported state = fixture.query_state();
   CHECK(state.complete);
   CHECK(state.unverified);
-  CHECK(fixture.ask().unverified);
+  CHECK(fixture.query_state().unverified);
   CHECK(fixture.desk.noted("POSITIONS_UNVERIFIED") == 1);
   fixture.broker.reports_positions = true;
-  REQUIRE(fixture.desk.wait([&] { return !fixture.ask().unverified; }));
+  REQUIRE(fixture.desk.wait([&] { return !fixture.query_state().unverified; }));
   fixture.broker.reports_positions = false;
-  CHECK_FALSE(fixture.ask().complete);
+  CHECK_FALSE(fixture.query_state().complete);
 }
 
 TEST_CASE("An order that the broker does not know ends only after the grace time, and only if the position has not moved") {
   DeskAndBroker fixture([](FixSettings& settings) { settings.grace_ms = 66'000; });  // the desk's orders are a minute old
-  fixture.broker.takes_orders = false;
+  fixture.broker.processes_orders = false;
   fixture.begin();
   const OrderCommanded order = fixture.place("T1");
   const bool moves = GENERATE(false, true);
   if (moves) fixture.broker.book_external_trade("1", 10, false);
-  const VenueStateReported state = fixture.ask();
+  const VenueStateReported state = fixture.query_state();
   CHECK(state.complete);
   CHECK(state.since > order.commanded_at);
   CHECK(listed_position(state.positions, order.batch.product) == Quantity{});

@@ -32,9 +32,9 @@ TEST_CASE("Another implementation: logon, orders, partial fills, a cancel, refus
   REQUIRE_FALSE(adapter.place(limit));
   REQUIRE(desk.wait([&] { return !desk.order("T2").venue_order.empty(); }));
   adapter.ask({1, "test", desk.account(), {}});
-  REQUIRE(desk.wait([&] { return desk.said<VenueStateReported>().size() == 1; }));
-  CHECK(desk.said<VenueStateReported>()[0].complete);
-  CHECK(desk.said<VenueStateReported>()[0].open_orders.size() == 1);
+  REQUIRE(desk.wait([&] { return desk.reports_of<VenueStateReported>().size() == 1; }));
+  CHECK(desk.reports_of<VenueStateReported>()[0].complete);
+  CHECK(desk.reports_of<VenueStateReported>()[0].open_orders.size() == 1);
 
   const OrderCancelCommanded cancel{limit.order, limit.batch.product, limit.account, {}};
   adapter.cancel(cancel, desk.order("T2"));

@@ -155,7 +155,7 @@ class MemoryDesk final : public BrokerDesk {
   }
   // Returns the received reports of type M.
   template <class M>
-  std::vector<M> said() const {
+  std::vector<M> reports_of() const {
     const std::lock_guard lock(mutex_);
     std::vector<M> found;
     for (const Message& one : reported_)
@@ -163,7 +163,7 @@ class MemoryDesk final : public BrokerDesk {
     return found;
   }
   int reports(ExecutionType type, const char* id) const {
-    const auto all = said<ExecutionReported>();
+    const auto all = reports_of<ExecutionReported>();
     return static_cast<int>(
         std::ranges::count_if(all, [&](const auto& one) { return one.type == type && one.order.text() == id; }));
   }
@@ -173,12 +173,12 @@ class MemoryDesk final : public BrokerDesk {
  private:
   void apply_message(const Message& message) {
     reported_.push_back(message);
-    if (const auto* report = std::get_if<ExecutionReported>(&message)) take_report(*report);
-    if (const auto* trade = std::get_if<TradeReported>(&message)) take_report(trade->trade);
+    if (const auto* report = std::get_if<ExecutionReported>(&message)) apply_report(*report);
+    if (const auto* trade = std::get_if<TradeReported>(&message)) apply_report(trade->trade);
     if (const auto* fact = std::get_if<VenueFactReported>(&message)) external_positions_[fact->product] += fact->quantity;
     if (const auto* revision = std::get_if<TradeRevisionReported>(&message)) revise(*revision);
   }
-  void take_report(const ExecutionReported& report) {
+  void apply_report(const ExecutionReported& report) {
     const auto found = orders_.find(report.order);
     if (found == orders_.end()) return;
     DeskOrder& order = found->second;

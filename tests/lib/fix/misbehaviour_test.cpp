@@ -1,5 +1,5 @@
-// Tests of a FIX session under broker, network and disk faults. After each fault, settled() checks that no order was sent twice
-// or lost, and that both sides have the same position. The fixture's `desk` records the adapter's reports.
+// Tests of a FIX session under broker, network and disk faults. After each fault, check_consistency() checks that no order was
+// sent twice or lost, and that both sides have the same position. The fixture's `desk` records the adapter's reports.
 #include "node/broker/missed_trade.hpp"
 #include "tests/lib/fix/desk_and_broker.hpp"
 
@@ -15,21 +15,21 @@ TEST_CASE("A fill after the cancel is booked") {
   SECTION("with the order's ClOrdID") {}
   SECTION("with only the cancel's ClOrdID") { late.fields[1].value = fixture.broker.newest("F").text(11); }
   fixture.broker.line.send(late);
-  fixture.settled();
+  fixture.check_consistency();
   CHECK(fixture.desk.order("T1").filled == Quantity::whole(3));
 }
 
 TEST_CASE("A fill may arrive before the order's acknowledgement") {
   DeskAndBroker fixture;
-  fixture.broker.answers_orders = false;
+  fixture.broker.acknowledges_orders = false;
   fixture.begin();
   fixture.place("T1");
   fixture.broker.fill("T1", 4, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.position() == Quantity::whole(4); }));
-  fixture.broker.say("T1", '0', '1');
+  fixture.broker.send_execution_report("T1", '0', '1');
   fixture.broker.fill("T1", 6, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A fill that is reported twice, also on the drop copy, is booked once") {
@@ -48,7 +48,7 @@ TEST_CASE("A fill that is reported twice, also on the drop copy, is booked once"
   copy.line.send(fill);
   fixture.broker.fill("T1", 6, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
   CHECK(fixture.desk.executions({}).size() == 2);
   fixture.stop();
 }
@@ -66,14 +66,14 @@ TEST_CASE("Trades during a disconnection are resent after the reconnect") {
   fixture.relay.open = true;
   REQUIRE(fixture.desk.up());
   CHECK(fixture.desk.order("T1").closed);  // recovered before new orders are accepted
-  CHECK(fixture.ask().complete);
+  CHECK(fixture.query_state().complete);
   CHECK(fixture.broker.count_received("D", "T2") == 0);  // the refused order is not sent after the reconnect
   CHECK(fixture.adapter->place(refused));                // a refusal is final
   ExecutionReported rejection;                           // the report that the real desk emits for a refusal
   rejection.order = refused.order;
   rejection.type = ExecutionType::rejected;
   fixture.desk.say({Message(rejection)});
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
@@ -91,7 +91,7 @@ TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
     DeskAndBroker fixture;
     lose_a_fill(fixture);
     REQUIRE(fixture.desk.up());
-    CHECK_FALSE(fixture.ask().complete);
+    CHECK_FALSE(fixture.query_state().complete);
     CHECK(fixture.desk.noted("EXECUTIONS_MISSING") == 1);
     CHECK_FALSE(fixture.desk.order("T1").closed);
 
@@ -101,8 +101,8 @@ TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
     CHECK_FALSE(enter_missed_trade(trade, fixture.desk));
     CHECK(enter_missed_trade(trade, fixture.desk));  // a duplicate is refused
     CHECK(fixture.desk.noted("TRADE_ENTERED") == 1);
-    CHECK(fixture.ask().complete);
-    fixture.settled();
+    CHECK(fixture.query_state().complete);
+    fixture.check_consistency();
   }
   SECTION("the drop copy recovers the trade") {
     const int copy_port = free_port();
@@ -114,9 +114,9 @@ TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
     copy.line.start();
     copy.line.send(lose_a_fill(fixture));
     REQUIRE(fixture.desk.up());
-    CHECK(fixture.ask().complete);
+    CHECK(fixture.query_state().complete);
     CHECK(fixture.desk.noted("EXECUTIONS_MISSING") == 0);
-    fixture.settled();
+    fixture.check_consistency();
     fixture.stop();
   }
   SECTION("a trade capture report recovers the trade, if the broker supports it") {
@@ -124,9 +124,9 @@ TEST_CASE("If the broker sends a gap fill instead of resending a trade") {
     fixture.broker.sends_trade_captures = true;
     lose_a_fill(fixture);
     REQUIRE(fixture.desk.up());
-    CHECK(fixture.ask().complete);
+    CHECK(fixture.query_state().complete);
     CHECK(fixture.broker.count_received("AD") == 1);
-    fixture.settled();
+    fixture.check_consistency();
   }
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("A report that is truncated by a disconnection is recovered") {
   REQUIRE(fixture.desk.down());
   REQUIRE(fixture.desk.up());
   CHECK(fixture.desk.order("T1").closed);
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A truncated order is not resent, and is rejected once the broker reports it as unknown") {
@@ -155,7 +155,7 @@ TEST_CASE("A truncated order is not resent, and is rejected once the broker repo
   CHECK(fixture.broker.count_received("D") == 0);
   CHECK_FALSE(fixture.adapter->place(order));  // the account's retry sends nothing
   CHECK(fixture.broker.count_received("D") == 0);
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("An order survives a disconnection before its acknowledgement") {
@@ -171,7 +171,7 @@ TEST_CASE("An order survives a disconnection before its acknowledgement") {
   CHECK_FALSE(fixture.desk.order("T1").closed);
   fixture.broker.fill("T1", 10, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("An order that was cancelled during a disconnection ends") {
@@ -181,12 +181,12 @@ TEST_CASE("An order that was cancelled during a disconnection ends") {
   fixture.broker.line.resends = false;
   fixture.relay.open = false;
   REQUIRE(fixture.desk.down());
-  fixture.broker.say("T1", '4', '4');
+  fixture.broker.send_execution_report("T1", '4', '4');
   fixture.relay.open = true;
   REQUIRE(fixture.desk.up());
   CHECK(fixture.desk.order("T1").closed);
-  CHECK(fixture.ask().complete);
-  fixture.settled();
+  CHECK(fixture.query_state().complete);
+  fixture.check_consistency();
 }
 
 TEST_CASE("If an amendment's response is lost, the order's ClOrdID at the broker shows the outcome") {
@@ -205,11 +205,11 @@ TEST_CASE("If an amendment's response is lost, the order's ClOrdID at the broker
   fixture.adapter->change(change, fixture.desk.order("T1"));
   REQUIRE(fixture.desk.down());
   REQUIRE(fixture.desk.up());
-  REQUIRE(fixture.desk.said<OrderChangeReported>().size() == 1);
-  CHECK(fixture.desk.said<OrderChangeReported>()[0].changed == arrives);
+  REQUIRE(fixture.desk.reports_of<OrderChangeReported>().size() == 1);
+  CHECK(fixture.desk.reports_of<OrderChangeReported>()[0].changed == arrives);
   fixture.broker.fill("T1", 10, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A restarted process receives the missed reports and remembers its sent orders") {
@@ -224,7 +224,7 @@ TEST_CASE("A restarted process receives the missed reports and remembers its sen
   fixture.broker.fill("T1", 6, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
   CHECK(fixture.broker.count_received("D", "T1") == 1);
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A report that could not be stored is received again") {
@@ -236,7 +236,7 @@ TEST_CASE("A report that could not be stored is received again") {
   fixture.broker.fill("T1", 4, "10");
   fixture.broker.fill("T1", 6, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A fill with unexpected fields is booked") {
@@ -251,7 +251,7 @@ TEST_CASE("A fill with unexpected fields is booked") {
   }
   fixture.broker.line.send(fill);
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("Sequence numbers that are too low end the session until an operator sets them") {
@@ -285,18 +285,18 @@ TEST_CASE("Sequence numbers that are too low end the session until an operator s
   CHECK(fixture.adapter->repair(repair, fixture.desk));  // refused while logged on
   fixture.broker.fill("T1", 10, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A broker that ignores order status requests is usable, but its state is incomplete") {
   DeskAndBroker fixture;
-  fixture.broker.answers_statuses = false;
+  fixture.broker.responds_to_status_requests = false;
   fixture.begin();
   fixture.place("T1");
-  CHECK_FALSE(fixture.ask().complete);
+  CHECK_FALSE(fixture.query_state().complete);
   fixture.broker.fill("T1", 10, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("The broker check logs on and queries, without consuming trades that the next session needs") {
@@ -322,7 +322,7 @@ TEST_CASE("The broker check logs on and queries, without consuming trades that t
   fixture.begin();
   CHECK(fixture.desk.order("T1").closed);
   CHECK(fixture.broker.count_received("D") == 1);
-  fixture.settled();
+  fixture.check_consistency();
   fixture.relay.open = false;
   fixture.stop();
 }
@@ -332,7 +332,7 @@ TEST_CASE("An accepted order that the FIX broker has forgotten stays open, with 
   fixture.begin();
   fixture.place("T1");
   fixture.broker.forget("T1");
-  fixture.ask();
+  fixture.query_state();
   CHECK(fixture.desk.noted("ORDER_FORGOTTEN") == 1);
   CHECK_FALSE(fixture.desk.order("T1").closed);
 }

@@ -21,13 +21,13 @@ void expect_fix_note(MemoryDesk& desk, const char* rule, Severity severity, cons
 
 TEST_CASE("An order whose message the FIX broker refuses is rejected, with a critical note") {
   DeskAndBroker fixture;
-  fixture.broker.takes_orders = false;
+  fixture.broker.processes_orders = false;
   fixture.begin();
   fixture.place("T1");
   fixture.broker.line.send({"j", {{372, "D"}, {379, "T1"}, {380, "5"}, {58, "account missing"}}});
   expect_fix_note(fixture.desk, "MESSAGE_REFUSED", Severity::critical, "T1", "(35=D): account missing");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 }
 
 TEST_CASE("A refused FIX market data request is noted, and the order session stays up") {
@@ -60,5 +60,5 @@ TEST_CASE("An external FIX trade in an unknown symbol is noted and not booked") 
     if (tag == 55) value = "QQQ US";
   fixture.broker.line.send(trade);
   expect_fix_note(fixture.desk, "TRADE_OF_OTHERS", Severity::warning, "V-HAND", "QQQ US was not booked");
-  CHECK(fixture.desk.said<VenueFactReported>().empty());
+  CHECK(fixture.desk.reports_of<VenueFactReported>().empty());
 }

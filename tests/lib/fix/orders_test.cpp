@@ -20,8 +20,8 @@ TEST_CASE("An order fills in parts, and both sides have the same position") {
   REQUIRE(trades.size() == 2);
   CHECK(trades[1].last_price == Price::parse("10.25"));
   CHECK(trades[1].cumulative_quantity == Quantity::whole(10));
-  fixture.settled();
-  const VenueStateReported state = fixture.ask();
+  fixture.check_consistency();
+  const VenueStateReported state = fixture.query_state();
   CHECK(state.complete);
   CHECK(state.executions.size() == 2);
   CHECK(state.open_orders.empty());
@@ -51,8 +51,8 @@ TEST_CASE("An amendment is one message that refers to the last accepted ClOrdID,
       order.order, 1, order.batch.product, order.account, Side::buy, order.quantity, OrderType::limit, Price::parse("11"), {}};
   const FixMessage under_the_old_name = fixture.broker.fill("T1", 1, "10", false);
   fixture.adapter->change(change, fixture.desk.order("T1"));
-  REQUIRE(fixture.desk.wait([&] { return fixture.desk.said<OrderChangeReported>().size() == 1; }));
-  CHECK(fixture.desk.said<OrderChangeReported>()[0].changed);
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.reports_of<OrderChangeReported>().size() == 1; }));
+  CHECK(fixture.desk.reports_of<OrderChangeReported>()[0].changed);
   CHECK(fixture.broker.newest("G").text(41) == "T1");
   fixture.broker.line.send(under_the_old_name);
   fixture.broker.fill("T1", 2, "11");
@@ -60,12 +60,12 @@ TEST_CASE("An amendment is one message that refers to the last accepted ClOrdID,
   change.number = 2;
   change.type = OrderType::market;
   fixture.adapter->change(change, fixture.desk.order("T1"));
-  REQUIRE(fixture.desk.wait([&] { return fixture.desk.said<OrderChangeReported>().size() == 2; }));
+  REQUIRE(fixture.desk.wait([&] { return fixture.desk.reports_of<OrderChangeReported>().size() == 2; }));
   CHECK(fixture.broker.newest("G").text(41) == "T1R1");
   CHECK(fixture.broker.newest("G").text(11) == "T1R2");
   fixture.broker.fill("T1", 7, "12");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
-  fixture.settled();
+  fixture.check_consistency();
 
   fixture.adapter->change(change, fixture.desk.order("T1"));  // a retry, as if the account had missed the response
   CHECK(fixture.broker.count_received("G") == 2);
@@ -91,8 +91,8 @@ TEST_CASE("A day order expires at the end of the day, but a GTC order does not")
   REQUIRE_FALSE(fixture.adapter->place(day));
   fixture.place("T2");
   REQUIRE(fixture.desk.wait([&] { return fixture.broker.has("T1"); }));
-  fixture.broker.say("T2", '3', '3');
-  fixture.broker.say("T1", '3', '3');
+  fixture.broker.send_execution_report("T2", '3', '3');
+  fixture.broker.send_execution_report("T1", '3', '3');
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
   CHECK(fixture.desk.reports(ExecutionType::expired, "T1") == 1);
   CHECK_FALSE(fixture.desk.order("T2").closed);
@@ -102,7 +102,7 @@ TEST_CASE("An order whose quantity the broker reduces ends when that quantity is
   DeskAndBroker fixture;
   fixture.begin();
   fixture.place("T1");
-  fixture.broker.say("T1", 'D', '0', {{378, "5"}, {58, "partly declined"}});
+  fixture.broker.send_execution_report("T1", 'D', '0', {{378, "5"}, {58, "partly declined"}});
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.noted("ORDER_RESTATED") == 1; }));
   FixMessage last = fixture.broker.fill("T1", 4, "10", false);
   for (FixField& field : last.fields)
@@ -114,13 +114,13 @@ TEST_CASE("An order whose quantity the broker reduces ends when that quantity is
 
 TEST_CASE("A broker rejection ends the order, unless the reason is a duplicate id") {
   DeskAndBroker fixture;
-  fixture.broker.answers_orders = false;
+  fixture.broker.acknowledges_orders = false;
   fixture.begin();
   fixture.place("T1");
-  fixture.broker.say("T1", '8', '8', {{103, "1"}, {58, "no such symbol"}});
+  fixture.broker.send_execution_report("T1", '8', '8', {{103, "1"}, {58, "no such symbol"}});
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.order("T1").closed; }));
   fixture.place("T2");
-  fixture.broker.say("T2", '8', '0', {{103, "6"}, {58, "duplicate order"}});
+  fixture.broker.send_execution_report("T2", '8', '0', {{103, "6"}, {58, "duplicate order"}});
   REQUIRE(fixture.desk.wait([&] { return !fixture.desk.order("T2").venue_order.empty(); }));  // its status was queried
   CHECK_FALSE(fixture.desk.order("T2").closed);
 }
@@ -133,9 +133,9 @@ TEST_CASE("A trade can be busted, or corrected in price or quantity") {
   const FixMessage second = fixture.broker.fill("T1", 3, "10");
   const FixMessage third = fixture.broker.fill("T1", 4, "10");
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.position() == Quantity::whole(9); }));
-  fixture.broker.say("T1", 'H', '1', {{19, first.text(17)}, {32, "2"}, {31, "10"}});
-  fixture.broker.say("T1", 'G', '1', {{19, second.text(17)}, {32, "3"}, {31, "9.75"}});
-  fixture.broker.say("T1", 'G', '1', {{19, third.text(17)}, {32, "5"}, {31, "10"}});
+  fixture.broker.send_execution_report("T1", 'H', '1', {{19, first.text(17)}, {32, "2"}, {31, "10"}});
+  fixture.broker.send_execution_report("T1", 'G', '1', {{19, second.text(17)}, {32, "3"}, {31, "9.75"}});
+  fixture.broker.send_execution_report("T1", 'G', '1', {{19, third.text(17)}, {32, "5"}, {31, "10"}});
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.position() == Quantity::whole(8); }));
   const auto trades = fixture.desk.executions({});
   REQUIRE(trades.size() == 2);
@@ -152,7 +152,7 @@ TEST_CASE("Fees are reported in their own currency") {
     fill.fields.push_back(field);
   fixture.broker.line.send(fill);
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.position() == Quantity::whole(4); }));
-  const auto trades = fixture.desk.said<TradeReported>();
+  const auto trades = fixture.desk.reports_of<TradeReported>();
   REQUIRE(trades.size() == 1);
   CHECK(trades[0].trade.fee == Money::parse("0.02"));
   CHECK(trades[0].fee_asset == "EUR");
@@ -164,10 +164,10 @@ TEST_CASE("An external order is noted but not cancelled, and its trades count fo
   fixture.begin();
   fixture.broker.book_external_trade("2", 3);
   REQUIRE(fixture.desk.wait([&] { return fixture.desk.noted("ORDER_OF_OTHERS") == 1; }));
-  const auto facts = fixture.desk.said<VenueFactReported>();
+  const auto facts = fixture.desk.reports_of<VenueFactReported>();
   REQUIRE(facts.size() == 1);
   CHECK(facts[0].quantity == Quantity::whole(-3));
   CHECK(facts[0].product == ProductId("SPY"));
   CHECK(fixture.broker.count_received("F") == 0);
-  fixture.settled();
+  fixture.check_consistency();
 }

@@ -40,14 +40,14 @@ void TestBroker::on_message(const FixMessage& message) {
   if (message.type == "H") return send_order_status(message);
   if (message.type == "AN" && reports_positions) return report_positions(message);
   if (message.type == "AD" && sends_trade_captures) return send_trade_reports(message);
-  if (message.type != "D" || !takes_orders) return;
+  if (message.type != "D" || !processes_orders) return;
   const std::string id = message.text(11);
   orders_[id] = {id, "V-" + id, message.text(54), message.text(55), read_fix_decimal<Quantity>(message.text(38)), {}, '0'};
-  if (answers_orders) line.send(report_of(orders_[id], '0'));
+  if (acknowledges_orders) line.send(report_of(orders_[id], '0'));
 }
 
 void TestBroker::cancel(const FixMessage& message) {
-  if (!answers_cancels) return;
+  if (!responds_to_cancels) return;
   const auto found = find(message.text(41));
   const bool open = found != orders_.end() && (found->second.status == '0' || found->second.status == '1');
   if (!open) {
@@ -77,7 +77,7 @@ void TestBroker::change(const FixMessage& message) {
 }
 
 void TestBroker::send_mass_status(const FixMessage& message) {
-  if (!answers_statuses) return;
+  if (!responds_to_status_requests) return;
   std::vector<FixMessage> reports;
   for (const auto& [id, order] : orders_)
     if (order.status == '0' || order.status == '1') reports.push_back(report_of(order, 'I'));
@@ -91,7 +91,7 @@ void TestBroker::send_mass_status(const FixMessage& message) {
 }
 
 void TestBroker::send_order_status(const FixMessage& message) {
-  if (!answers_statuses) return;
+  if (!responds_to_status_requests) return;
   const auto found = find(message.text(11));
   if (found != orders_.end()) return line.send(report_of(found->second, 'I'));
   line.send({"8",

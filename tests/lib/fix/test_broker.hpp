@@ -42,12 +42,12 @@ class TestBroker {
     return report;
   }
   // Sets the order's OrdStatus, and sends an ExecutionReport with ExecType `type`.
-  void say(const std::string& id, char type, char status, std::vector<FixField> more = {}) {
+  void send_execution_report(const std::string& id, char type, char status, std::vector<FixField> extra_fields = {}) {
     const std::lock_guard lock(mutex_);
     Order& order = orders_.at(id);
     order.status = status;
     FixMessage report = report_of(order, type);
-    for (FixField& field : more) report.fields.push_back(std::move(field));
+    for (FixField& field : extra_fields) report.fields.push_back(std::move(field));
     line.send(report);
   }
   void forget(const std::string& id) {
@@ -91,12 +91,12 @@ class TestBroker {
   }
   std::string next_execution() { return "E" + std::to_string(++executions_); }
 
-  std::atomic<bool> answers_orders{true};  // acknowledges orders with ExecType New
-  std::atomic<bool> answers_cancels{true};
-  std::atomic<bool> answers_statuses{true};
+  std::atomic<bool> acknowledges_orders{true};  // acknowledges orders with ExecType New
+  std::atomic<bool> responds_to_cancels{true};
+  std::atomic<bool> responds_to_status_requests{true};
   std::atomic<bool> reports_positions{true};
   std::atomic<bool> sends_trade_captures{false};  // responds to a TradeCaptureReportRequest (AD)
-  std::atomic<bool> takes_orders{true};           // if false, orders are received but ignored
+  std::atomic<bool> processes_orders{true};       // if false, orders are received but ignored
 
  private:
   void on_message(const FixMessage& message);

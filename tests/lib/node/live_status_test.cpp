@@ -100,7 +100,7 @@ TEST_CASE("Bars are overdue only after the market has been open") {
   }
 }
 
-TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
+TEST_CASE("The status reports a problem for every condition that keeps a stop-loss from firing") {
   const std::pair<const char*, void (*)(WatchedAccount&)> cases[] = {
       {"BROKER_DISCONNECTED", [](WatchedAccount& a) { a.observations.broker.connection = "disconnected"; }},
       {"POSITION_UNPROTECTED", [](WatchedAccount& a) { a.account.unprotected.emplace_back("ann"); }},
@@ -180,7 +180,7 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(110, 1'000).size() == 20);
 }
 
-TEST_CASE("A problem beyond the listed ones raises its alert, and displaces none into a false recovery") {
+TEST_CASE("A problem beyond the list's size limit raises its alert, and does not make another appear resolved") {
   ProblemTracker tracker;
   HostedHealth health;
   const auto alerts_with = [&](int first, int hour) {
@@ -208,7 +208,7 @@ TEST_CASE("A warning that becomes critical raises its alert again, but only once
   CHECK(raised == std::vector{Severity::warning, Severity::critical});
 }
 
-TEST_CASE("Stale prices after a wake raise no alert while the account catches up") {
+TEST_CASE("Stale prices after a system suspend raise no alert while the account catches up") {
   ProblemTracker tracker;
   tracker.note_wake(moment(0));
   const auto alerts_at = [&](int seconds) {
@@ -221,7 +221,7 @@ TEST_CASE("Stale prices after a wake raise no alert while the account catches up
   CHECK(alerts_at(120) == 1);
 }
 
-TEST_CASE("The bound on the problems of one code keeps the critical ones") {
+TEST_CASE("If there are too many problems with one code, the critical ones stay listed") {
   HostedHealth health;
   for (std::size_t i = 0; i <= rows_per_code_max; ++i)
     health.problems.push_back(problem_of(Code::DRIFT_OPEN, critical_if(i == rows_per_code_max), "", std::to_string(i)));
@@ -274,7 +274,7 @@ TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
   }
 }
 
-TEST_CASE("A stop that does not rest is a problem after a minute of open market") {
+TEST_CASE("A protective stop that is missing at the broker is a problem after a minute of open market") {
   WatchedAccount a;
   a.market.show(bar_until(moment(1)), {}, "bar");
   a.market.set(MarketHoursReported{spy, night_after(0), {}});
@@ -365,7 +365,7 @@ TEST_CASE("An order is overdue after five minutes of open market, or one bar lat
   }
 }
 
-TEST_CASE("A slow connection after a start or a wake is critical only after two minutes") {
+TEST_CASE("A slow connection after a start or a system suspend is critical only after two minutes") {
   ProblemTracker tracker;
   const auto at = [](int seconds) { return moment(0) + seconds * ns_per_s; };
   const auto alerts_at = [&](int seconds, bool connected) {
@@ -389,7 +389,7 @@ TEST_CASE("A slow connection after a start or a wake is critical only after two 
   CHECK(alerts_at(1'120, false).at(0).severity == Severity::critical);
 }
 
-TEST_CASE("Each command of a remedy gets the options that it takes") {
+TEST_CASE("Each command that the status suggests gets only the options that it accepts") {
   const RemedyOptions options{"/ann's", "main", "ada", false};
   const std::string text =
       with_options("`tally cluster remove b`, `tally fact --help`, `tally flatten --subscription a`, `tally x", options);
@@ -423,7 +423,7 @@ TEST_CASE("A later exit does not revive the alert of an earlier one") {
   }
 }
 
-TEST_CASE("The last listed task of a code counts the others") {
+TEST_CASE("If the tasks with one code are truncated, the last one shows how many were omitted") {
   AlertGroups open;
   for (int i = 0; i < 25; ++i) open.add({RuleId("FILL_UNKNOWN"), Severity::critical, std::to_string(i), "", moment(0)}, 1);
   HostedHealth health;
@@ -541,7 +541,7 @@ TEST_CASE("Without market hours or history, a pause is usual if the recorded bar
     a.observations.now = now;
     JournalBarTape tape(journal, venue);
     UsualPauses pauses;
-    for (int check = 0; check < 3; ++check) a.observations.usual_pauses = pauses.under_way(tape, a.observations);
+    for (int check = 0; check < 3; ++check) a.observations.usual_pauses = pauses.current_closures(tape, a.observations);
     return a.codes();
   };
   CHECK(codes_after(18, moment(21, 23)).empty());

@@ -13,10 +13,10 @@ class OrderViewFixture {
     OrderCommanded command;
     command.order = id_;
     command.quantity = Quantity::whole(10);
-    take(command);
+    apply_event(command);
   }
 
-  OrderView take(Message message) {
+  OrderView apply_event(Message message) {
     Entry entry;
     entry.events.push_back({{}, 0, std::move(message)});
     fold_.fold(entry);
@@ -30,13 +30,13 @@ class OrderViewFixture {
     fill.last_quantity = Quantity::whole(1);
     fill.cumulative_quantity = Quantity::whole(cumulative);
     fill.leaves_quantity = Quantity::whole(10 - cumulative);
-    return take(fill);
+    return apply_event(fill);
   }
   OrderView end(bool expired) {
     OrderCanceled canceled;
     canceled.order = id_;
     canceled.expired = expired;
-    return take(canceled);
+    return apply_event(canceled);
   }
 
  private:

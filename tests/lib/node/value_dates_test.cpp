@@ -139,7 +139,7 @@ TEST_CASE("Closing an investor leaves less than a cent, and closing the last one
   a.check_books();
 }
 
-TEST_CASE("A withdrawal that is dated back or moved to the right investor charges the fees of its day") {
+TEST_CASE("A withdrawal that is backdated or moved to the right investor is charged the fees as of its value date") {
   const int way = GENERATE(0, 1, 2, 3);  // dated, moved from Bob, moved from a later day, dated and undone
   CAPTURE(way);
   DatedAccount late(false), control(false);
@@ -322,7 +322,7 @@ TEST_CASE("Interest and fees of a wrong date are reversed, unless their days are
   check_same_outcome(wrong, control);
 }
 
-TEST_CASE("A corrected opening mark gives the fees of the right one, whenever the terms were set") {
+TEST_CASE("A corrected opening high-water mark gives the fees of an account without the mistake, whenever the terms were set") {
   const char* typed = GENERATE("0", "1200000");
   const int terms_step = GENERATE(0, 1, 2);
   CAPTURE(typed, terms_step);

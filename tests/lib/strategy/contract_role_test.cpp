@@ -78,7 +78,7 @@ struct Account {
     for (std::size_t i = 0; i < held.size(); ++i) subscribers[i].flat = held[i].position == 0 && !held[i].working();
   }
   // The role as another node would recover it after a failover.
-  ContractRole taken_over() const {
+  ContractRole recovered_role() const {
     ContractRole fresh;
     fresh.underlying = es;
     for (const Message& fact : recorded)
@@ -109,13 +109,13 @@ struct Account {
     }
   }
 
-  // Takes one step, or returns false if there is none. `answer` is the contract resolver's result.
-  bool step(const std::optional<ProductId>& answer, const ContractOutlook& outlook = {}) {
+  // Takes one step, or returns false if there is none. `resolved_contract` is the contract resolver's result.
+  bool step(const std::optional<ProductId>& resolved_contract, const ContractOutlook& outlook = {}) {
     refresh();
     const ContractStep next = next_step(role, subscribers, outlook);
     if (const auto* choose = std::get_if<ChooseContract>(&next)) {
-      if (answer)
-        record(resolved(choose->at, *answer));
+      if (resolved_contract)
+        record(resolved(choose->at, *resolved_contract));
       else
         record(rejected(choose->at));
     } else if (const auto* define = std::get_if<DefineContract>(&next)) {
@@ -133,8 +133,8 @@ struct Account {
     }
     return true;
   }
-  void run_steps(const std::optional<ProductId>& answer, const ContractOutlook& outlook = {}) {
-    for (int steps = 0; step(answer, outlook); ++steps) REQUIRE(steps < 100);
+  void run_steps(const std::optional<ProductId>& resolved_contract, const ContractOutlook& outlook = {}) {
+    for (int steps = 0; step(resolved_contract, outlook); ++steps) REQUIRE(steps < 100);
   }
   void fill() {
     for (Held& one : held) one.position = one.wanted;
@@ -282,7 +282,7 @@ TEST_CASE("In any order of events, a subscription holds at most one contract, st
           break;
         }
         default:
-          account.role = account.taken_over();  // failover
+          account.role = account.recovered_role();  // failover
       }
       const int steps = drawn(0, 8);
       for (int i = 0; i < steps; ++i) {

@@ -85,7 +85,7 @@ TEST_CASE("A failed program emits nothing, and continues from its saved state wi
   }
 }
 
-TEST_CASE("A replay that differs keeps the record, names the first step, and disables entries but not exits") {
+TEST_CASE("If a replay differs from the journal, the journal stays, the first difference is reported, and only entries stop") {
   const auto bars = closes({1, 20, 12, 1, 20, 20, 1, 20, 20});
   const bool from_checkpoint = GENERATE(false, true);
   const double threshold = GENERATE(10, 15);

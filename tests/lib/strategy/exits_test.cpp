@@ -10,8 +10,8 @@ using namespace tally::test;
 
 namespace {
 
-StrategyExtensions exits(const char* stop, const char* take = "", const char* trail = "", const char* bars = "") {
-  return {{{"", stop, take, trail, bars}}};
+StrategyExtensions exits(const char* stop, const char* take_profit = "", const char* trail = "", const char* bars = "") {
+  return {{{"", stop, take_profit, trail, bars}}};
 }
 
 std::string with_exits(const StrategyDefinition& definition, const StrategyExtensions& extensions,

@@ -227,7 +227,7 @@ std::string evidence_of(const std::vector<StrategyIntent>& intents) {
 
 }  // namespace
 
-TEST_CASE("A catch-up sends only its net result, however the gap came about") {
+TEST_CASE("A catch-up on missed bars sends only its net signal, whatever caused the gap") {
   struct Row {
     int before;
     std::vector<int> gap;
@@ -377,7 +377,7 @@ TEST_CASE("A program that was edited during an outage evaluates the missed bars"
   CHECK(live.facts<AlertTriggered>().empty());
 }
 
-TEST_CASE("A split during an outage fires no stop, and a late one voids the checkpoints") {
+TEST_CASE("A split during an outage fires no stop, and a split that is booked late invalidates the checkpoints") {
   const bool is_late = GENERATE(false, true);
   LiveAccount live(long_only + (is_late ? "exits: {stop: 0.6}" : "exits: {stop: 0.1}"));
   live.start();
@@ -413,7 +413,7 @@ TEST_CASE("A new strategy warms up on the broker's history and starts flat") {
   CHECK(live.signals() == "L");
 }
 
-TEST_CASE("A strategy with too little history shows its progress, and takes a file later") {
+TEST_CASE("A strategy with too little history shows its warm-up progress, and accepts a price file later") {
   LiveAccount live("rules: {main: {long: close > sma(200)}}");
   live.settings[0].history[first_product] = live.path("past.csv");
   live.play(std::vector(12, 100));
@@ -642,7 +642,7 @@ TEST_CASE("A strategy that can evaluate no bar is stalled before the next one ar
   CHECK(live.status().progress.state == State::stalled);
 }
 
-TEST_CASE("A strategy follows a change of the bar length, or is stalled until its anchor fits") {
+TEST_CASE("A strategy follows a change of the bar length, or is stalled until its base timeframe fits") {
   LiveAccount live(levels, "anchor: 2m");
   live.start();
   live.play({101}, 2 * minute);

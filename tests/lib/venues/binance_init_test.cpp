@@ -129,19 +129,19 @@ TEST_CASE("Soak: an account from init stays green without an operator at the bui
   for (int order = 0; order * parts < fills; ++order) {
     CAPTURE(order);
     const int turn = order % orders_per_cycle;
-    binance.venue.misbehave([&](test::Misbehaviour& bad) {
-      bad.market_parts = parts;
+    binance.venue.inject_faults([&](test::VenueFaults& bad) {
+      bad.fills_per_market_order = parts;
       bad.events_twice = bad.events_first = turn % 2 == 0;
       bad.too_many_orders = turn == 1;
       bad.fail_but_place = turn == 2;
       bad.late_orders = turn == 4;
       bad.fees_in_bnb = turn > 12;
     });
-    const std::size_t requests = binance.venue.asked("order.place");
+    const std::size_t requests = binance.venue.request_count("order.place");
     if (turn == 3) binance.venue.set_status("HALT");
     const std::string direction = order % 2 == 0 ? "long" : "flat";
     REQUIRE(binance.run("signal send --source soak --product BTC-USDT --stop 0.1 --direction " + direction).code == 0);
-    REQUIRE(eventually([&] { return binance.venue.asked("order.place") > requests; }));
+    REQUIRE(eventually([&] { return binance.venue.request_count("order.place") > requests; }));
     binance.venue.set_status("TRADING");
     REQUIRE(binance.prints("subscription mismatches", "Every subscription follows"));
     REQUIRE(binance.prints("status", "No problems"));
