@@ -19,7 +19,7 @@ struct Read {
 };
 
 // The reference decoder. Returns nullopt if the value is truncated, overlong, or wider than `bits`.
-std::optional<Read> by_bytes(const std::vector<std::byte>& bytes, int bits) {
+std::optional<Read> reference_decode(const std::vector<std::byte>& bytes, int bits) {
   Read read;
   for (int shift = 0; read.size < bytes.size(); shift += 7) {
     const auto byte = std::to_integer<unsigned>(bytes[read.size++]);
@@ -30,11 +30,11 @@ std::optional<Read> by_bytes(const std::vector<std::byte>& bytes, int bits) {
   return std::nullopt;
 }
 
-template <class Take>
-std::optional<Read> taken(const std::vector<std::byte>& bytes, Take take) {
+template <class Decode>
+std::optional<Read> decoded_with(const std::vector<std::byte>& bytes, Decode decode) {
   StoreReader in(bytes);
   try {
-    const Wide value = take(in);
+    const Wide value = decode(in);
     return Read{value, bytes.size() - in.remaining()};
   } catch (const StoredError&) {
     return std::nullopt;
@@ -52,10 +52,10 @@ TEST_CASE("The varint decoder agrees with the reference for every length and any
     bytes.push_back(static_cast<std::byte>(random() % 3 == 0 ? random() % 5 : random() & 0x7F));
     for (std::size_t behind = random() % 12; behind > 0; --behind) bytes.push_back(static_cast<std::byte>(random()));
     if (random() % 8 == 0) bytes.resize(random() % bytes.size());
-    const auto expected = by_bytes(bytes, 128);
-    REQUIRE((taken(bytes, [](StoreReader& in) { return in.take_wide_varint(); }) == expected));
-    REQUIRE((taken(bytes, [](StoreReader& in) -> Wide { return in.take_varint(); }) == by_bytes(bytes, 64)));
-    REQUIRE((taken(bytes, [](StoreReader& in) -> Wide { return in.take_large_varint(); }) == by_bytes(bytes, 64)));
+    const auto expected = reference_decode(bytes, 128);
+    REQUIRE((decoded_with(bytes, [](StoreReader& in) { return in.take_wide_varint(); }) == expected));
+    REQUIRE((decoded_with(bytes, [](StoreReader& in) -> Wide { return in.take_varint(); }) == reference_decode(bytes, 64)));
+    REQUIRE((decoded_with(bytes, [](StoreReader& in) -> Wide { return in.take_large_varint(); }) == reference_decode(bytes, 64)));
     refused += !expected;
     wide += expected && expected->value >> 64 != 0;
   }

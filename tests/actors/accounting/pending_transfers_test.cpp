@@ -80,7 +80,7 @@ TEST_CASE("Transfers may stay pending indefinitely and post in any order, and on
   account.check_books();
 }
 
-TEST_CASE("An operator's steps succeed after the balance has posted the transfer") {
+TEST_CASE("An operator can still advance a transfer that the broker's balance has already confirmed") {
   BankAccount account;
   account.withdraw("cy", "100");
   account.drift_after_balance_change(-100);
@@ -91,7 +91,7 @@ TEST_CASE("An operator's steps succeed after the balance has posted the transfer
   CHECK(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::withdrawal, 1, "typo"}) == "PAID_OUT");
 }
 
-TEST_CASE("Equal amounts in opposite directions need a confirmation") {
+TEST_CASE("A deposit and a withdrawal of the same amount need an operator's confirmation") {
   BankAccount account;
   account.withdraw("cy", "5000");
   account.deposit("bob", 5'000);
@@ -106,7 +106,7 @@ TEST_CASE("Equal amounts in opposite directions need a confirmation") {
   CHECK(account.held("bob") == 0);
 }
 
-TEST_CASE("An unexplained balance in the range is held back pro rata, until the transfer is confirmed") {
+TEST_CASE("A difference that may be part of a pending transfer is held back pro rata until the transfer is confirmed") {
   BankAccount account;
   account.withdraw("cy", "40000");
   CHECK(account.drift_after_balance_change(-40'000 + 8'000) == 0);
@@ -117,7 +117,7 @@ TEST_CASE("An unexplained balance in the range is held back pro rata, until the 
   CHECK(account.drift_after_balance_change(0) == 8'000);
 }
 
-TEST_CASE("No pending transfer lets a leaver escape their share of a loss") {
+TEST_CASE("A departing investor bears their share of a loss, whatever transfer is pending") {
   const std::string transfer = GENERATE("announced", "recorded", "unsent");
   const bool has_drift = GENERATE(false, true);
   CAPTURE(transfer, has_drift);
@@ -132,7 +132,7 @@ TEST_CASE("No pending transfer lets a leaver escape their share of a loss") {
   account.check_books();
 }
 
-TEST_CASE("A loss beyond a pending payout does not post that payout") {
+TEST_CASE("A cash loss that exceeds a pending payout is not mistaken for that payout") {
   BankAccount account;
   account.withdraw("cy", "20000");
   account.drift_after_balance_change(-20'500);
@@ -166,7 +166,7 @@ TEST_CASE("Neither withdrawals nor new deposits shift a share of the missing cas
   CHECK(std::tuple(account.held("ann"), account.held("cy"), account.held("dee")) == std::tuple(500, 250, 0));
 }
 
-TEST_CASE("Income that the broker lacks is held back from its owner alone") {
+TEST_CASE("Booked income that has not reached the broker is held back only from its owner") {
   BankAccount account;
   if (GENERATE(false, true)) account.withdraw("cy", "30000");
   REQUIRE(account.book(account.dividend("1")).empty());
@@ -177,7 +177,7 @@ TEST_CASE("Income that the broker lacks is held back from its owner alone") {
   CHECK(account.held("ann") == 0);
 }
 
-TEST_CASE("A payout waits while a pending deposit has spent its cash") {
+TEST_CASE("A payout waits if its cash was spent on a purchase for a deposit that has not arrived") {
   BankAccount account;
   account.deposit("dee", 60'000);
   REQUIRE(account.submit(account.subscription("dee", 60'000)).empty());
@@ -273,7 +273,7 @@ TEST_CASE("Cancelling one announcement does not let the next one credit its reco
   CHECK(account.step(2) == "DEPOSIT_DUPLICATE");
 }
 
-TEST_CASE("The balance does not credit an announced deposit") {
+TEST_CASE("A matching broker balance alone does not credit an announced deposit") {
   BankAccount account;
   account.announce("bob", 5'000);
   CHECK(account.drift_after_balance_change(5'000) == 0);
@@ -281,7 +281,7 @@ TEST_CASE("The balance does not credit an announced deposit") {
   CHECK(account.open().size() == 1);
 }
 
-TEST_CASE("A payout that was sent first is charged once") {
+TEST_CASE("A payout that left the broker before it was booked is charged once") {
   BankAccount account;
   *account.balance -= Money::whole(5'000);
   account.withdraw("bob", "5000");

@@ -69,7 +69,7 @@ TEST_CASE("A missing order is not rejected before its deadline") {
   CHECK(order_obstacle::of(rejected.rule, rejected.reason).text() == "NOT_AT_VENUE");
 }
 
-TEST_CASE("An acknowledged order stays open if the report does not reach back to it") {
+TEST_CASE("An acknowledged order stays open if it is older than the period that the broker's report covers") {
   SessionAtBroker session;
   session.take(report(session.id, ExecutionType::accepted));
   SECTION("unfilled") {}
@@ -145,7 +145,7 @@ TEST_CASE("The cancel of an order in doubt is repeated with each reconciliation,
   CHECK(has<OrderCancelCommanded>(session.take(report(session.id, ExecutionType::accepted))));
 }
 
-TEST_CASE("The fee in kind of a trade that is not booked whole becomes a break") {
+TEST_CASE("If a trade cannot be booked in full, its fee in kind becomes a reconciliation break") {
   SessionAtBroker session;
   const Said emitted = session.take(TradeReported{ExecutionId("1"), trade(session.id, "1", lots(7)), lots(1), {}, {}});
   const ReportMismatched fee = only<ReportMismatched>(emitted).at(0);

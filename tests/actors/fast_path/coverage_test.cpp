@@ -67,12 +67,12 @@ TEST_CASE("Each risk limit has the same effect on the fast path as in the entiti
     bool changed_a_result = false;
     for (const std::uint64_t seed : {1, 2, 3, 4}) {
       World world(place, seed);
-      const Left unconstrained = world.run(By::fast_path);
+      const RunOutput unconstrained = world.run(RunMode::fast_path);
       for (const auto& value : tight_values(initial)) {
         CAPTURE(limit, seed);
         world.config().profile.limits.*member.pointer = value;
-        const Left by_entities = world.run(By::entities);
-        CHECK(difference(by_entities, world.run(By::fast_path)) == "");
+        const RunOutput by_entities = world.run(RunMode::entities);
+        CHECK(difference(by_entities, world.run(RunMode::fast_path)) == "");
         changed_a_result = changed_a_result || by_entities.lines != unconstrained.lines;
       }
     }
@@ -87,9 +87,9 @@ TEST_CASE("A backtest with the fast path turned off gives every input to the ent
   std::uint64_t fast_inputs = 0;
   for (const std::uint64_t seed : {1, 2, 3, 4}) {
     World world(place, seed);
-    const Left with = world.run(By::fast_path);
+    const RunOutput with = world.run(RunMode::fast_path);
     world.config().fast_path = false;
-    const Left without = world.run(By::fast_path);
+    const RunOutput without = world.run(RunMode::fast_path);
     CHECK(without.fast_inputs == 0);
     CHECK(difference(with, without) == "");
     fast_inputs += with.fast_inputs;

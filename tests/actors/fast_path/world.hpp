@@ -13,10 +13,10 @@
 
 namespace tally::backtest {
 
-enum class By { entities, fast_path, fast_path_with_journal };
+enum class RunMode { entities, fast_path, fast_path_with_journal };
 
 // The output of a run, in a form that can be compared.
-struct Left {
+struct RunOutput {
   std::vector<std::string> lines;                        // trades, segments, samples and figures, in the order of events
   std::map<std::string, std::vector<std::byte>> states;  // serialized state of every entity and both shards
   std::map<std::string, std::vector<std::vector<std::byte>>> journal;  // entries by shard, if a journal is kept
@@ -91,8 +91,8 @@ class World {
   }
 
   // With `step_by_step`, bars are fed one time step at a time, so the engine cannot read ahead.
-  Left run(By by, bool step_by_step = false) const {
-    Left output;
+  RunOutput run(RunMode mode, bool step_by_step = false) const {
+    RunOutput output;
     const auto add_line = [&output](const auto&... parts) {
       std::string line;
       ((line += parts, line += ' '), ...);
@@ -113,11 +113,11 @@ class World {
     listeners.record.equity = [&](Time at, Money equity, Money cash, auto) {
       add_line("equity", std::to_string(at.ns), equity.text(), cash.text());
     };
-    if (by != By::fast_path)
+    if (mode != RunMode::fast_path)
       listeners.journal = [&](Symbol shard, const Entry& entry) {
         store_entry(entry, output.journal[std::string(shard.text())].emplace_back());
       };
-    if (by == By::fast_path_with_journal)
+    if (mode == RunMode::fast_path_with_journal)
       listeners.rows = [&](Symbol shard, fast_path::Form& form, const fast_path::Row& row) {
         const auto filled = form.fill(row);
         std::size_t begin = 0;
@@ -153,12 +153,12 @@ class World {
 
  private:
   static void feed_time_steps(Run& run, const MarketChunk& chunk) {
-    MarketChunk moment;
+    MarketChunk time_step;
     for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
-      moment.append(chunk, i);
+      time_step.append(chunk, i);
       if (i + 1 < chunk.bars.size() && chunk.bars[i + 1].closed_at == chunk.bars[i].closed_at) continue;
-      run.take(moment);
-      moment.clear();
+      run.take(time_step);
+      time_step.clear();
     }
   }
 
@@ -170,8 +170,8 @@ class World {
   }
 
   template <class T>
-  T pick(std::initializer_list<T> of) {
-    return of.begin()[random_() % of.size()];
+  T pick(std::initializer_list<T> choices) {
+    return choices.begin()[random_() % choices.size()];
   }
 
   // Returns `unusual` with a probability of 10 %.
@@ -216,7 +216,9 @@ class World {
       for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
         const BarObserved& bar = chunk.bars[i];
         const Price half = Price::from_units(config_.product(bar.product)->tick.units() * pick({1, 2, 7}));
-        const auto side = [&](Price by) { return QuoteBar{bar.open + by, bar.high + by, bar.low + by, bar.close + by}; };
+        const auto side = [&](Price offset) {
+          return QuoteBar{bar.open + offset, bar.high + offset, bar.low + offset, bar.close + offset};
+        };
         const BarQuoted quotes{bar.product, side(-half), side(half), bar.closed_at};
         quoted.append(bar, chunk.series[i], rarely(false, true) ? &quotes : nullptr);
       }
@@ -236,7 +238,7 @@ class World {
   std::vector<MarketChunk> chunks_;
 };
 
-// Two configurations: one strategy turns from long to short, the other goes flat.
+// Writes two backtest configurations. In turn.yaml the strategy reverses from long to short, and in flat.yaml it only exits.
 inline void write_worlds(const Place& place) {
   std::string text = place.text("cfg/backtests/crossing.yaml");
   text = replaced(text, "../strategies/crossing.yaml\n    name", "strategies/turn.yaml\n    name");
@@ -268,7 +270,7 @@ inline std::string difference(const std::vector<std::vector<std::byte>>& one, co
 }
 
 // Describes the first difference between two runs. Returns an empty string if they are equal.
-inline std::string difference(const Left& one, const Left& other) {
+inline std::string difference(const RunOutput& one, const RunOutput& other) {
   for (std::size_t i = 0; i < std::min(one.lines.size(), other.lines.size()); ++i)
     if (one.lines[i] != other.lines[i]) return one.lines[i] + "\n  or " + other.lines[i];
   if (one.lines.size() != other.lines.size()) return "one has more lines";

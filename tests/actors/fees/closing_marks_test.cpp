@@ -85,7 +85,7 @@ TEST_CASE("Charging fees by command uses current marks, and ends the wait") {
   a.check_books();
 }
 
-TEST_CASE("Only a bounded number of days wait, and each is accrued once") {
+TEST_CASE("The number of days that wait for closing marks is bounded, and each day is accrued once") {
   WaitingAccount a;
   for (std::size_t day = 0; day < waiting_days_max; ++day) a.await_day();
   CHECK(a.treasury().waiting.ends.size() == waiting_days_max);

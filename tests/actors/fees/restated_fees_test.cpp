@@ -49,7 +49,7 @@ TEST_CASE("A late dividend is charged the fees of its own period, even if older 
   a.check_books();
 }
 
-TEST_CASE("A split that is booked after the month's end gives the fees of a punctual one") {
+TEST_CASE("A split that is booked after the month's end gives the same fees as one booked on time") {
   const bool price_follows = GENERATE(false, true);
   const auto outcome = [&](bool is_late) {
     RestatedAccount a;

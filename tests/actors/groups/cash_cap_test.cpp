@@ -78,7 +78,7 @@ TEST_CASE("A fee rate that the broker does not report is learned from the fills"
   CHECK(account.of("A").cash >= Money{});
 }
 
-TEST_CASE("A full entry waits for the opening quote, also across a restart and a split") {
+TEST_CASE("An entry with all available cash waits for the opening quote, also across a restart and a split") {
   for (const QuoteStatus status : {QuoteStatus::closed, QuoteStatus::queueing}) {
     QuotedAccount account;
     account.quote(status, "0");
@@ -139,7 +139,7 @@ TEST_CASE("The exit of a reversal does not wait for a quote") {
   }
 }
 
-TEST_CASE("A rotation is capped at the quote after its sale") {
+TEST_CASE("A rotation's purchase is capped by cash at the quote that follows its sale") {
   QuotedAccount account;
   account.add_group();
   account.signal("B", 1);
@@ -241,7 +241,7 @@ TEST_CASE("A leveraged entry that has waited behind a stalled order is sized at 
   CHECK(account.position("A") == "160");
 }
 
-TEST_CASE("Only half of a full entry rests in a trading halt, and the rest is capped at the price after it") {
+TEST_CASE("In a trading halt, half of an entry with all available cash is sent, and the rest is capped at the reopening price") {
   for (const auto& [name, product] : {std::pair("A", "A"), std::pair("g.B", "B")}) {
     QuotedAccount account;
     account.add_group();
@@ -308,7 +308,7 @@ TEST_CASE("A quote in new shares does not shrink an entry while its reverse spli
   CHECK(account.position("A") == "24");
 }
 
-TEST_CASE("A temporary refusal of an exit is critical after a minute, and any other at once") {
+TEST_CASE("A refused exit raises a critical alert after a minute if the cause is temporary, and otherwise at once") {
   for (const int temporary : {0, 2, 9}) {
     QuotedAccount account;
     account.signal("A", 1);

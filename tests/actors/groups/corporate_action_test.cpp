@@ -139,7 +139,7 @@ TEST_CASE("A split's time of day does not decide which of two equal fractions is
   CHECK(positions.size() == 1);
 }
 
-TEST_CASE("A group whose only slot holds a product without prices goes on when the delisting is booked") {
+TEST_CASE("A group whose only position has no prices resumes trading when the delisting is booked") {
   EntryAccount account;
   account.add_group();
   account.signal("B", 1);

@@ -50,7 +50,7 @@ TEST_CASE("An entry without a price is made when the first price arrives") {
   CHECK(account.position("D") == "20");
 }
 
-TEST_CASE("Only a temporary rejection of a signal with a window is retried") {
+TEST_CASE("A rejected entry is retried only if the cause is temporary and its signal has a retry window") {
   const auto position_after = [](const char* text, bool has_window) {
     EntryAccount account;
     SendSignal signal = account.timed("A", 1);
@@ -92,7 +92,7 @@ TEST_CASE("A partly filled entry is completed to the smaller of its old and its 
   }
 }
 
-TEST_CASE("A pending entry is made when the market opens, unless something has ended it") {
+TEST_CASE("A pending entry is sent when the market opens, unless it was cancelled or has expired") {
   const auto position_after = [](const std::function<void(EntryAccount&)>& action) {
     EntryAccount account;
     account.defer_long();
@@ -316,7 +316,7 @@ TEST_CASE("An exit that waits for the open raises an alert only if it is rejecte
   CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 1);
 }
 
-TEST_CASE("The wait of a late entry begins when the market opens") {
+TEST_CASE("The timeout of an operator's late entry starts when the market opens") {
   EntryAccount account;
   const Time now = account.rig.now;
   account.set_open("A", false);
@@ -328,7 +328,7 @@ TEST_CASE("The wait of a late entry begins when the market opens") {
   CHECK(account.position("A") == "100");
 }
 
-TEST_CASE("An immediate withdrawal takes its entry out of a queued reversal, and the others keep theirs") {
+TEST_CASE("An immediate withdrawal cancels only its own investor's entry in a queued reversal") {
   const char* amount = GENERATE("10", "25000");
   EntryAccount account;
   account.add_bob("source");
@@ -345,7 +345,7 @@ TEST_CASE("An immediate withdrawal takes its entry out of a queued reversal, and
   account.check_books();
 }
 
-TEST_CASE("An entry that waits behind another order expires, and its exit goes on") {
+TEST_CASE("If a reversal waits behind another order, its entry expires but its exit continues") {
   const bool expires = GENERATE(false, true);
   EntryAccount account;
   account.add_bob("other");

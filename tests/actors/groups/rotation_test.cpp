@@ -147,7 +147,7 @@ TEST_CASE("A flat signal withdraws a request, and a reversal exits before it req
   account.check_books();
 }
 
-TEST_CASE("Only an immediate withdrawal takes the pool, and it sells only for the rest") {
+TEST_CASE("Only an immediate withdrawal uses a group's cash pool, and it sells positions only for the remainder") {
   Rotation account;
   account.step("A1");
   CHECK(account.withdraw("1000.01", false) == "INSUFFICIENT_CASH");

@@ -148,7 +148,7 @@ TEST_CASE("Time spent in suspend counts at once and is then checked, and an earl
   CHECK(laptop.error_s() == 0);
 }
 
-TEST_CASE("The peers decide only while the broker does not respond") {
+TEST_CASE("Other nodes serve as the time reference only while the broker does not respond") {
   Laptop laptop;
   const int peers = laptop.check.add_reference(ClockSource::peers);
   laptop.receive_time(peers, 60, ClockSource::peers);
@@ -162,7 +162,7 @@ TEST_CASE("The peers decide only while the broker does not respond") {
   CHECK(laptop.error_s() == 0);
 }
 
-TEST_CASE("No day ends during a check, and the journal follows the correction") {
+TEST_CASE("No day ends during a clock check, and journal timestamps follow the corrected clock") {
   LiveAccount account(GENERATE(as<std::uint16_t>(), 7, 8));
   CHECK(account.set(-365, ClockVerdict::checking) == noon);
   account.set(36'500, ClockVerdict::checking);

@@ -326,7 +326,7 @@ TEST_CASE("An entry that is rejected as too large is halved four times, and an e
   }
 }
 
-TEST_CASE("A learned order cap holds for an hour, but not for a much larger order") {
+TEST_CASE("An order size cap learned from rejections applies for an hour, but not to a much larger order") {
   const auto [wait_ms, wanted, sold] = GENERATE(table<int, const char*, std::string>(
       {{1, "-16", "1"}, {1, "-17", "17"}, {3'600'000, "-16", "16"}, {-600'000, "-16", "16"}}));
   TwoHolders book;

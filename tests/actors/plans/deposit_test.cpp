@@ -27,7 +27,7 @@ TEST_CASE_METHOD(PlanAccount, "A deposit goes first to the part that is furthest
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "The weight that no active part has stays cash") {
+TEST_CASE_METHOD(PlanAccount, "The part of a deposit that no active plan part receives stays in cash") {
   change({part("A", "0.5"), part("B", "0.3")});
   add("bob", 10'000);
   CHECK(holds() == "50 A, 30 B, 2000 free");
@@ -38,7 +38,7 @@ TEST_CASE_METHOD(PlanAccount, "The weight that no active part has stays cash") {
   CHECK(holds() == "100 A, 30 B, 7000 free");
 }
 
-TEST_CASE_METHOD(PlanAccount, "A deposit is invested only once it is posted") {
+TEST_CASE_METHOD(PlanAccount, "A deposit is invested only after its arrival is confirmed") {
   balance = Money::whole(10'000);
   submit(RequestReconciliation{key(), "operator"});
   add("bob", 5'000);
@@ -61,7 +61,7 @@ TEST_CASE_METHOD(PlanAccount, "A deposit is invested only once it is posted") {
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "A payout from a pending deposit waits until that is posted") {
+TEST_CASE_METHOD(PlanAccount, "A payout that needs a pending deposit waits until the deposit has arrived") {
   add("bob", 10'000);
   balance = Money::whole(10'000);
   submit(RequestReconciliation{key(), "operator"});
@@ -266,7 +266,7 @@ TEST_CASE_METHOD(PlanAccount, "A plan follows the first roll from the underlying
   CHECK(treasury().plans.offered.at(main).parts.front() == part("A-2099-03-20", "0.6"));
 }
 
-TEST_CASE_METHOD(PlanAccount, "Moves between shares edit no plan, and cause no sale") {
+TEST_CASE_METHOD(PlanAccount, "Moving a subscription to another stock changes no plan and causes no sale") {
   add("bob", 10'000);
   signal("A", 0);
   for (const char* product : {"C", "D"}) move_subscription(bob, SubscriptionId("bob-source-A"), product);

@@ -24,7 +24,7 @@ TEST_CASE_METHOD(PlanAccount, "A rebalance sells, then buys, with one order for 
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "An edit trades nothing, and the next rebalance replaces the dropped part") {
+TEST_CASE_METHOD(PlanAccount, "Editing a plan causes no trade, and the next rebalance replaces the removed part") {
   add("bob", 10'000);
   signal("C", 1);
   change({part("A", "0.5"), part("C", "0.5")});
@@ -138,7 +138,7 @@ TEST_CASE_METHOD(PlanAccount, "An exit replaces a rebalance's open sale") {
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "A sale that the broker does not take leaves the position able to exit") {
+TEST_CASE_METHOD(PlanAccount, "A position can still exit after the broker has refused a rebalance's sale") {
   add("bob", 10'000);
   move("A", "110");
   const bool is_small = GENERATE(false, true);

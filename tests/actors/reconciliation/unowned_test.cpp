@@ -167,11 +167,11 @@ TEST_CASE("The fee of an external trade is a cash drift, which can be assigned t
   CHECK(refused(books.resolve(drift.drift, {}, InvestorId("nobody"))) == "There is no investor of that name.");
   CHECK(refused(books.resolve(drift.drift, SubscriptionId("nobody"), {})) == "There is no subscription of that name.");
   CHECK(refused(books.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("Omit the price") != std::string::npos);
-  const DriftResolved taken = only<DriftResolved>(books.resolve(drift.drift, {}, InvestorId("ann")));
-  CHECK(taken.resolution == DriftResolution::assigned);
-  CHECK(taken.amount == Money::whole(-5));
-  CHECK(taken.investor == InvestorId("ann"));
-  CHECK(taken.quantity == Quantity{});
+  const DriftResolved assignment = only<DriftResolved>(books.resolve(drift.drift, {}, InvestorId("ann")));
+  CHECK(assignment.resolution == DriftResolution::assigned);
+  CHECK(assignment.amount == Money::whole(-5));
+  CHECK(assignment.investor == InvestorId("ann"));
+  CHECK(assignment.quantity == Quantity{});
   CHECK(books.state().drifts.empty());
 }
 

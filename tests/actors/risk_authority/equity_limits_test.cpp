@@ -74,7 +74,7 @@ struct GrowingAccount : Account {
 
 }  // namespace
 
-TEST_CASE("Limits in fractions follow deposits and profits, and a lower amount still binds") {
+TEST_CASE("Limits that are fractions of equity follow deposits and profits, and a lower absolute limit still applies") {
   GrowingAccount account(1'000);
   CHECK(account.entry(4'001) == "ORDER_NOTIONAL_EXCEEDED");
   CHECK(account.entry(1'001) == "GROSS_NOTIONAL_EXCEEDED");
@@ -122,7 +122,7 @@ TEST_CASE("A withdrawal neither causes a daily loss nor hides that of the remain
   CHECK(has<TradingHalted>(account.price(78)));
 }
 
-TEST_CASE("A split raises no alert about limits in units that cannot bind") {
+TEST_CASE("A split raises no alert about quantity limits that are too high to matter") {
   GrowingAccount account(1'000);
   CHECK_FALSE(has<AlertTriggered>(account.split(4, 1, account.now)));
   account.set_only("position_max", {}, generous());
@@ -242,7 +242,7 @@ TEST_CASE("One wrong price raises an alert, and its correction is neither a draw
   CHECK(account.state().peak == money("150000"));
 }
 
-TEST_CASE("A wrong price that causes the entry is no peak") {
+TEST_CASE("A wrong price that triggers an entry does not set the equity peak") {
   GrowingAccount account;
   account.price(1'000);
   account.hold("BTC", 100, 100);
@@ -250,7 +250,7 @@ TEST_CASE("A wrong price that causes the entry is no peak") {
   CHECK(account.price(100).empty());
 }
 
-TEST_CASE("An entry after a gap is neither a loss nor a peak at the last close") {
+TEST_CASE("Valuing an entry after a price gap at the previous close causes no loss and no equity peak") {
   GrowingAccount account;
   const Time close = account.now;
   account.pass(3'000);
@@ -260,7 +260,7 @@ TEST_CASE("An entry after a gap is neither a loss nor a peak at the last close")
   CHECK(account.state().peak == money("100000"));
 }
 
-TEST_CASE("A close that is recorded after a later entry fill is no loss") {
+TEST_CASE("An older closing price that is recorded after an entry's fill causes no loss") {
   GrowingAccount account;
   account.judge("BTC", {{0, 500, "sub-1", "alpha"}});
   const BatchId batch = account.last.batch;
@@ -273,7 +273,7 @@ TEST_CASE("A close that is recorded after a later entry fill is no loss") {
   CHECK(equity(account.state()) == money("100000"));
 }
 
-TEST_CASE("A true jump counts for the peak once a later price agrees and a split is ruled out") {
+TEST_CASE("A real price jump raises the equity peak once a later price confirms it and a split is ruled out") {
   GrowingAccount account(1'000);
   const Time before = account.now;
   const DeadlineSet check = only<DeadlineSet>(account.price(200));
@@ -291,7 +291,7 @@ TEST_CASE("A true jump counts for the peak once a later price agrees and a split
   CHECK(account.state().peak == money(was_split ? "100000" : "200000"));
 }
 
-TEST_CASE("Entries wait while a crash is in doubt, and only a confirmed one halts them") {
+TEST_CASE("Entries wait while a price crash is unconfirmed, and are halted only if it is confirmed") {
   GrowingAccount account(1'000);
   account.now = account.midnight();
   account.price_at(10, account.now);

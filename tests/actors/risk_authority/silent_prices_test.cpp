@@ -105,7 +105,7 @@ struct EveryBar {
     for (const auto& [product, holding] : held) sum += notional(holding.second, holding.first);
     return sum;
   }
-  void judge(const RiskLimits& limits) {
+  void check_limits(const RiskLimits& limits) {
     peak = std::max(peak, equity());
     const auto beyond = [&](Money highest) { return highest - equity() > share_of(highest, *limits.drawdown_max); };
     drawdown_breached |= beyond(peak);
@@ -145,13 +145,13 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
       }
       if (account.now.ns % ns_per_day == 0) {  // a bar that closes at midnight is the previous day's last price
         const bool lost_before = naive.daily_loss_breached;
-        naive.judge(limits);
+        naive.check_limits(limits);
         lost_at_midnight += naive.daily_loss_breached && !lost_before;
         naive.day_start = naive.equity();
         if (account.state().day_at != Time{}) account.begin_day(prices);
       }
       account.see(prices);
-      naive.judge(limits);
+      naive.check_limits(limits);
       if (any(0, 19) == 0) {
         const auto& [product, price] = prices[static_cast<std::size_t>(any(0, 3))];
         const Quantity quantity =
@@ -160,7 +160,7 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
         if (quantity != Quantity{} && account.trade(product, price, quantity, fee)) {
           naive.cash -= notional(price, quantity) + fee;
           naive.held[product].first += quantity;
-          naive.judge(limits);
+          naive.check_limits(limits);
         }
       }
       REQUIRE(account.state().halts.contains(daily_loss_rule) == naive.daily_loss_breached);

@@ -29,7 +29,7 @@ TEST_CASE("Option orders that are decided on a Friday's close trade at Monday's 
   // The share rises on the first Friday and falls on the second. The call is worth the share's price less 88.
   const std::vector<int> closes{90, 90, 90, 90, 100, 101, 101, 101, 101, 91, 90, 90};
   Texts shares;
-  std::string under = "file_date,open,high,low,close,volume\n";
+  std::string underlying_csv = "file_date,open,high,low,close,volume\n";
   std::string chain = "file_date,expiry,strike,right,open,high,low,close,volume,open_interest,implied_volatility,delta\n";
   for (std::size_t i = 0; i < closes.size(); ++i) {
     const auto prices = [&](int less) {
@@ -38,11 +38,11 @@ TEST_CASE("Option orders that are decided on a Friday's close trade at Monday's 
              ',' + std::to_string(close);
     };
     shares.push_back(prices(0));
-    under += weekday_date(i + 1) + ',' + prices(0) + ",1000\n";
+    underlying_csv += weekday_date(i + 1) + ',' + prices(0) + ",1000\n";
     chain += weekday_date(i + 1) + ",2024-03-15,100,C," + prices(88) + ",1000,9000,0.25,0.5\n";
   }
   const DailyRun place("long: close > 95, exit: close < 95", shares);
-  place.write("under.csv", under);
+  place.write("under.csv", underlying_csv);
   place.write("chain.csv", chain);
   place.set("{main: 'X'}",
             "{main: {underlying: X, right: call, rank: atm, expiry: monthly, chain: chain.csv, "

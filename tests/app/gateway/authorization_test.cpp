@@ -128,16 +128,16 @@ TEST_CASE("Each action is refused to roles without the permission, and every rou
     const std::string path = with(action.path, {{"account", "demo"}, {"name", "ada"}, {"id", "none"}, {"strategy", "none"}});
     CAPTURE(action.verb, path);
     if (action.whom == Access::anybody) continue;
-    CHECK(console.ask(action.verb, path, "").status == 401);
-    CHECK(console.ask(action.verb, path, "tally_0000").status == 401);
+    CHECK(console.send_request(action.verb, path, "").status == 401);
+    CHECK(console.send_request(action.verb, path, "tally_0000").status == 401);
     if (action.whom == Access::everybody) continue;
-    if (action.whom != Access::all_seeing) CHECK(console.ask(action.verb, path, auditor, "{}").status == 403);
+    if (action.whom != Access::all_seeing) CHECK(console.send_request(action.verb, path, auditor, "{}").status == 403);
     if (action.whom == Access::some) continue;
-    CHECK(console.ask(action.verb, path, investor, "{}").status == 403);
-    CHECK(console.ask(action.verb, path, provider, "{}").status == 403);
+    CHECK(console.send_request(action.verb, path, investor, "{}").status == 403);
+    CHECK(console.send_request(action.verb, path, provider, "{}").status == 403);
   }
   const auto command = [&](const std::string& who, const std::string& text) {
-    return console.ask("POST", "/v1/accounts/demo/commands", who, text).status;
+    return console.send_request("POST", "/v1/accounts/demo/commands", who, text).status;
   };
   const std::string out_of_bob = R"({"message":"WithdrawFunds","investor":"bob","amount":"1"})",
                     out_of_ann = R"({"message":"WithdrawFunds","investor":"ann","amount":"1"})";
@@ -163,22 +163,25 @@ TEST_CASE("An API command has the same keys, responses and refusals as on the co
   console.catch_up(ada);
   const std::string path = "/v1/accounts/demo/commands",
                     deposit = R"({"message":"DepositFunds","investor":"ann","amount":"500"})";
-  const HttpReply first = console.ask("POST", path, ada, deposit, "Idempotency-Key: once\r\n");
+  const HttpReply first = console.send_request("POST", path, ada, deposit, "Idempotency-Key: once\r\n");
   REQUIRE(first.status == 200);
   CHECK(first.json().at("key") == "once");
   CHECK_FALSE(first.json().at("repeated").as_bool());
-  CHECK(console.ask("POST", path, ada, deposit, "Idempotency-Key: once\r\n").json().at("repeated").as_bool());
-  CHECK(
-      console.ask("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"501"})", "Idempotency-Key: once\r\n")
-          .status == 422);
-  const HttpReply denied = console.ask("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"0.001"})");
+  CHECK(console.send_request("POST", path, ada, deposit, "Idempotency-Key: once\r\n").json().at("repeated").as_bool());
+  CHECK(console
+            .send_request("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"501"})",
+                          "Idempotency-Key: once\r\n")
+            .status == 422);
+  const HttpReply denied =
+      console.send_request("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"0.001"})");
   CHECK(denied.status == 422);
   CHECK_FALSE(denied.json().at("rule").as_string().empty());
-  const HttpReply halted = console.ask("POST", path, ada, R"({"message":"HaltTrading","by":"somebody else","reason":"lunch"})");
+  const HttpReply halted =
+      console.send_request("POST", path, ada, R"({"message":"HaltTrading","by":"somebody else","reason":"lunch"})");
   REQUIRE(halted.status == 200);
   CHECK(halted.body.find("somebody") == std::string::npos);
   CHECK(halted.body.find("\"by\":\"ada\"") != std::string::npos);
-  CHECK(console.ask("POST", path, ada, R"({"message":"BarObserved"})").status >= 400);
+  CHECK(console.send_request("POST", path, ada, R"({"message":"BarObserved"})").status >= 400);
 }
 
 TEST_CASE("Stop and flatten report stopped entities as the command line does, and close the other positions") {
@@ -193,7 +196,7 @@ TEST_CASE("Stop and flatten report stopped entities as the command line does, an
   };
   console.story.node().node().inject_fault(Symbol("demo"), {EntityKind::subscription, Symbol("ann-spy")}, 3, "drill");
   for (int again = 0; again < 2; ++again) {
-    const HttpReply flattened = console.ask("POST", "/v1/accounts/demo/flatten", ada, R"({"confirm":true})");
+    const HttpReply flattened = console.send_request("POST", "/v1/accounts/demo/flatten", ada, R"({"confirm":true})");
     REQUIRE(flattened.status == 200);
     CHECK(remark(flattened).starts_with("subscription/ann-spy is stopped"));
     REQUIRE(flattened.json().at("positions").as_array().size() == 1);
@@ -201,7 +204,7 @@ TEST_CASE("Stop and flatten report stopped entities as the command line does, an
   }
   console.story.node().node().inject_fault(Symbol("demo"), {EntityKind::netting_book, Symbol("SPY")}, 3, "drill");
   for (int again = 0; again < 2; ++again) {
-    const HttpReply stopped = console.ask("POST", "/v1/accounts/demo/stop", ada, "{}");
+    const HttpReply stopped = console.send_request("POST", "/v1/accounts/demo/stop", ada, "{}");
     REQUIRE(stopped.status == 200);
     const std::string remarks = json::serialize(stopped.json().at("remarks"));
     CHECK(remarks.find("netting_book/SPY is stopped") != std::string::npos);
@@ -215,13 +218,13 @@ TEST_CASE("A malformed request is refused quickly, with its cause") {
   const std::string ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const std::string path = "/v1/accounts/demo/commands";
-  const auto status = [&](const std::string& body) { return console.ask("POST", path, ada, body).status; };
+  const auto status = [&](const std::string& body) { return console.send_request("POST", path, ada, body).status; };
   CHECK(status("{") == 400);
   CHECK(status(std::string(2'000, '[') + std::string(2'000, ']')) == 400);
   CHECK(status("{\"message\":\"DepositFunds\",\"investor\":\"\xff\xfe\",\"amount\":\"1\"}") == 400);
   CHECK(status("{\"message\":\"DepositFunds\",\"investor\":\"ann\",\"amount\":\"1\",\"amount\":\"2\"}") == 400);
   CHECK(status(std::string(2 << 20, ' ')) == 413);
-  CHECK(console.ask("GET", "/v1/me", ada, "", "X-Long: " + std::string(40'000, 'x') + "\r\n").status == 431);
+  CHECK(console.send_request("GET", "/v1/me", ada, "", "X-Long: " + std::string(40'000, 'x') + "\r\n").status == 431);
   CHECK(console.raw("nonsense\r\n\r\n").status == 400);
   CHECK(console.get("/v1/accounts/demo/orders?open=perhaps", ada).status == 400);
   CHECK(console.get("/v1/accounts/demo/orders?opne=true", ada).status == 400);
@@ -238,20 +241,20 @@ TEST_CASE("A state-changing request from a browser needs the console's own Origi
   RunningConsole console;
   console.people.add("ada", Role::operator_, "", "correct horse", "test");
   const std::string login = R"({"name":"ada","password":"correct horse"})", own = "Origin: http://" + console.address() + "\r\n";
-  CHECK(console.ask("POST", "/v1/login", "", login).status == 403);
-  CHECK(console.ask("POST", "/v1/login", "", login, "Origin: http://evil.example\r\n").status == 403);
-  CHECK(console.ask("POST", "/v1/login", "", R"({"name":"ada","password":"wrong horse"})", own).status == 401);
-  const HttpReply in = console.ask("POST", "/v1/login", "", login, own);
+  CHECK(console.send_request("POST", "/v1/login", "", login).status == 403);
+  CHECK(console.send_request("POST", "/v1/login", "", login, "Origin: http://evil.example\r\n").status == 403);
+  CHECK(console.send_request("POST", "/v1/login", "", R"({"name":"ada","password":"wrong horse"})", own).status == 401);
+  const HttpReply in = console.send_request("POST", "/v1/login", "", login, own);
   REQUIRE(in.status == 200);
   const std::size_t at = in.head.find("tally_session=");
   REQUIRE(at != std::string::npos);
   const std::string cookie = "Cookie: " + in.head.substr(at, in.head.find(';', at) - at) + "\r\n";
   CHECK(in.head.find("HttpOnly") != std::string::npos);
   CHECK(in.head.find("SameSite=Strict") != std::string::npos);
-  CHECK(console.ask("GET", "/v1/me", "", "", cookie).json().at("name") == "ada");
-  CHECK(console.ask("POST", "/v1/logout", "", "", cookie).status == 403);
-  CHECK(console.ask("POST", "/v1/logout", "", "", cookie + own).status == 200);
-  CHECK(console.ask("GET", "/v1/me", "", "", cookie).status == 401);
+  CHECK(console.send_request("GET", "/v1/me", "", "", cookie).json().at("name") == "ada");
+  CHECK(console.send_request("POST", "/v1/logout", "", "", cookie).status == 403);
+  CHECK(console.send_request("POST", "/v1/logout", "", "", cookie + own).status == 200);
+  CHECK(console.send_request("GET", "/v1/me", "", "", cookie).status == 401);
 }
 
 TEST_CASE("A charting site's webhook alert becomes exactly one signal of its provider") {
@@ -261,9 +264,10 @@ TEST_CASE("A charting site's webhook alert becomes exactly one signal of its pro
   console.catch_up(ada);
   const std::string alert =
       R"({"token":")" + token + R"(","product":"BTC-USD","action":"sell","key":"bar-7","stop_loss_ratio":"0.02"})";
-  CHECK(console.ask("POST", "/v1/hooks/demo", "", alert).status == 200);
-  CHECK(console.ask("POST", "/v1/hooks/demo", "", alert).json().at("repeated").as_bool());
-  CHECK(console.ask("POST", "/v1/hooks/demo", "", R"({"token":")" + ada + R"(","product":"BTC-USD","action":"sell"})").status ==
-        403);
-  CHECK(console.ask("POST", "/v1/hooks/demo", "", R"({"token":"tally_1","product":"BTC-USD","action":"sell"})").status == 401);
+  CHECK(console.send_request("POST", "/v1/hooks/demo", "", alert).status == 200);
+  CHECK(console.send_request("POST", "/v1/hooks/demo", "", alert).json().at("repeated").as_bool());
+  CHECK(console.send_request("POST", "/v1/hooks/demo", "", R"({"token":")" + ada + R"(","product":"BTC-USD","action":"sell"})")
+            .status == 403);
+  CHECK(console.send_request("POST", "/v1/hooks/demo", "", R"({"token":"tally_1","product":"BTC-USD","action":"sell"})").status ==
+        401);
 }

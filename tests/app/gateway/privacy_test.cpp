@@ -26,10 +26,11 @@ struct SharedAccount {
   }
 
   HttpReply command(const std::string& token, const std::string& body) const {
-    return console.ask("POST", "/v1/accounts/demo/commands", token, body);
+    return console.send_request("POST", "/v1/accounts/demo/commands", token, body);
   }
   HttpReply signal(const std::string& token, const std::string& fields) const {
-    return console.ask("POST", "/v1/accounts/demo/signals", token, R"({"source":"trend","product":"BTC-USD",)" + fields + "}");
+    return console.send_request("POST", "/v1/accounts/demo/signals", token,
+                                R"({"source":"trend","product":"BTC-USD",)" + fields + "}");
   }
 };
 

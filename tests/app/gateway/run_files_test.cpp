@@ -10,7 +10,7 @@ TEST_CASE("A run is started over HTTP, and its output files are served by name o
   REQUIRE(choices.status == 200);
   const boost::json::object run_request{{"kind", "backtest"}, {"config", choices.json().at("configs").at(0).at("text")}};
   const HttpReply started =
-      console.ask("POST", "/v1/runs", ada, boost::json::serialize(run_request), "Idempotency-Key: once\r\n");
+      console.send_request("POST", "/v1/runs", ada, boost::json::serialize(run_request), "Idempotency-Key: once\r\n");
   REQUIRE(started.status == 201);
   const std::string run = "/v1/runs/" + std::string(started.json().at("id").as_string());
   const auto state = [&] { return console.get(run, ada).json().at("run").at("state").as_string(); };
@@ -25,7 +25,7 @@ TEST_CASE("A run is started over HTTP, and its output files are served by name o
     CAPTURE(name);
     CHECK(console.get(run + "/files/" + name, ada).status == 404);
   }
-  CHECK(console.ask("POST", "/v1/runs", ada, R"({"kind":"backtest","config":"a: b","shell":"true"})").status == 400);
-  CHECK(console.ask("DELETE", run, ada, "{}").status == 200);
+  CHECK(console.send_request("POST", "/v1/runs", ada, R"({"kind":"backtest","config":"a: b","shell":"true"})").status == 400);
+  CHECK(console.send_request("DELETE", run, ada, "{}").status == 200);
   CHECK(console.get(run, ada).status == 404);
 }

@@ -68,14 +68,14 @@ class RunningConsole {
   }
 
   // Sends an HTTP request. `head` holds additional header lines.
-  HttpReply ask(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
-                const std::string& head = "") const {
+  HttpReply send_request(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
+                         const std::string& head = "") const {
     std::string text = verb + ' ' + path + " HTTP/1.1\r\nHost: " + address_ + "\r\nConnection: close\r\n" + head;
     if (!token.empty()) text += "Authorization: Bearer " + token + "\r\n";
     if (verb != "GET") text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) + "\r\n";
     return raw(text + "\r\n" + body);
   }
-  HttpReply get(const std::string& path, const std::string& token) const { return ask("GET", path, token); }
+  HttpReply get(const std::string& path, const std::string& token) const { return send_request("GET", path, token); }
 
   // Waits until the console has caught up with the node's journal.
   void catch_up(const std::string& token) const {

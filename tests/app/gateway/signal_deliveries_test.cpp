@@ -26,7 +26,7 @@ struct Provider : RunningConsole {
     return R"({"token":")" + secret + "\"," + fields + '}';
   }
   int send(const std::string& body, const std::string& path = "/v1/hooks/demo") const {
-    return ask("POST", path, "", body).status;
+    return send_request("POST", path, "", body).status;
   }
   std::string log() const { return get("/v1/accounts/demo/deliveries", pat).body; }
   boost::json::array refusals(std::size_t count) const { return alerts("CONSOLE_SIGNAL_REFUSED", count, ada); }
@@ -63,7 +63,7 @@ TEST_CASE_METHOD(Provider, "A refused signal is logged with its reason, and is c
   CHECK(send(message(revoked.secret)) == 401);  // counts only once a day
   CHECK(send(message(pat), "/") == 401);
   CHECK(send(message(pat), "/v1/hooks/other") == 404);
-  CHECK(ask("POST", "/v1/accounts/demo/signals", expired, R"({"product":"BTC-USD","direction":0})").status == 401);
+  CHECK(send_request("POST", "/v1/accounts/demo/signals", expired, R"({"product":"BTC-USD","direction":0})").status == 401);
   CHECK(notes() == 10);
   CHECK(std::ranges::count_if(refusals(10), [](const boost::json::value& row) { return row.at("severity") == "critical"; }) == 9);
   CHECK(log().find(pat.substr(0, 16)) == std::string::npos);

@@ -12,7 +12,7 @@ TEST_CASE("A restricted token cannot act as the operator who owns it") {
     CAPTURE(text_of(role));
     const auto restricted = console.people.make_token("ada", {"restricted", 30, role, of}, "test");
     const auto status = [&](const char* verb, const std::string& path, const char* body) {
-      return console.ask(verb, path, restricted.secret, body).status;
+      return console.send_request(verb, path, restricted.secret, body).status;
     };
     for (const char* body : {R"({"what":"x"})", R"({"what":"x","role":"operator"})", R"({"what":"x","role":"auditor"})",
                              R"({"what":"x","role":"investor","of":"bob"})"})
@@ -35,11 +35,11 @@ TEST_CASE("A token that is created with a token expires no later, and has no oth
   RunningConsole console;
   console.people.add("ann", Role::investor, "ann", "correct horse", "test");
   const auto parent = console.people.make_token("ann", {"two days", 2}, "test");
-  const HttpReply child = console.ask("POST", "/v1/people/ann/tokens", parent.secret, R"({"what":"x","days":3650})");
+  const HttpReply child = console.send_request("POST", "/v1/people/ann/tokens", parent.secret, R"({"what":"x","days":3650})");
   REQUIRE(child.status == 201);
   CHECK(console.people.by_token(std::string(child.json().at("secret").as_string()))->expires == parent.token.expires);
   for (const char* body : {R"({"what":"x","role":"operator"})", R"({"what":"x","role":"investor","of":"bob"})"})
-    CHECK(console.ask("POST", "/v1/people/ann/tokens", parent.secret, body).status == 422);
+    CHECK(console.send_request("POST", "/v1/people/ann/tokens", parent.secret, body).status == 422);
 }
 
 TEST_CASE("An investor cannot pose as an operator in a command") {
@@ -50,7 +50,7 @@ TEST_CASE("An investor cannot pose as an operator in a command") {
   const std::string ann = console.token("ann", Role::investor, "ann"), ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
   const auto send = [&](const std::string& token, const std::string& body) {
-    return console.ask("POST", "/v1/accounts/demo/commands", token, body);
+    return console.send_request("POST", "/v1/accounts/demo/commands", token, body);
   };
   const auto change = [&](const std::string& token, const std::string& terms, const std::string& more = "") {
     return send(token, R"({"message":"ChangeSubscription","investor":"ann","subscription":"ann-btc","by_investor":false,)" +

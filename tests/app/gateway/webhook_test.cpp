@@ -129,9 +129,10 @@ TEST_CASE("Long, flat and long again within one bar reach the account as three s
   const std::string token = console.token("charts", Role::provider, "trend");
   console.catch_up(token);
   const auto repeated = [&](const std::string& position) {
-    const HttpReply reply = console.ask("POST", "/v1/hooks/demo", "",
-                                        R"({"token":")" + token + R"(","product":"btc-usd","key":"2024-01-02T09:00:00Z",)" +
-                                            R"("stop_loss_ratio":0.02,"exchange":"X","action":")" + position + "\"}");
+    const HttpReply reply =
+        console.send_request("POST", "/v1/hooks/demo", "",
+                             R"({"token":")" + token + R"(","product":"btc-usd","key":"2024-01-02T09:00:00Z",)" +
+                                 R"("stop_loss_ratio":0.02,"exchange":"X","action":")" + position + "\"}");
     REQUIRE(reply.status == 200);
     return reply.json().at("repeated").as_bool();
   };

@@ -44,14 +44,14 @@ Matrix random_rows(std::uint64_t seed, std::size_t rows, std::size_t columns) {
   return matrix;
 }
 
-std::vector<float> answers_of(const Matrix& rows) {
+std::vector<float> labels_for_rows(const Matrix& rows) {
   std::vector<float> yes;
   for (std::size_t i = 0; i < rows.rows(); ++i) yes.push_back(rows.row(i)[0] * rows.row(i)[1] > rows.row(i)[2] ? 1.0f : 0.0f);
   return yes;
 }
 
-training::Written trained(std::uint64_t seed, std::size_t bars, double strength, std::uint64_t attempts = 1) {
-  training::Terms terms;
+training::TrainedModel trained(std::uint64_t seed, std::size_t bars, double strength, std::uint64_t attempts = 1) {
+  training::TrainingSettings terms;
   terms.program = "tests";
   terms.label = Label::parse("barrier(60m,1.25)");
   terms.embargo_ns = terms.label.horizon_ns;
@@ -68,7 +68,7 @@ training::Written trained(std::uint64_t seed, std::size_t bars, double strength,
 TEST_CASE("Our tree evaluation matches XGBoost's prediction in each of 100,000 rows") {
   if (!library()) return;
   const Matrix rows = random_rows(1, 20'000, 6), others = random_rows(2, 100'000, 6);
-  const std::vector<float> yes = answers_of(rows), weights(rows.rows(), 1);
+  const std::vector<float> yes = labels_for_rows(rows), weights(rows.rows(), 1);
   training::TreeTerms terms;
   terms.depth = 6;
   const std::string json = library()->train(rows, yes, weights, terms), half = R"("base_score":"5E-1")";
@@ -78,7 +78,7 @@ TEST_CASE("Our tree evaluation matches XGBoost's prediction in each of 100,000 r
     std::string elsewhere = json;
     elsewhere.replace(json.find(half), half.size(), std::string(R"("base_score":")") + base_score_text + '"');
     const auto model = training::read_xgboost_model(elsewhere, names);
-    const Forest forest(model.begin, model.trees, names.size());
+    const Forest forest(model.base_margin, model.trees, names.size());
     const std::vector<float> expected = library()->margins(elsewhere, others);
     REQUIRE(expected.size() == 100'000);
     std::size_t equal = 0;

@@ -297,7 +297,7 @@ TEST_CASE("An invalid user is refused with an explanation") {
     Role role;
     const char* of;
     std::optional<std::string> password;
-    const char* says;
+    const char* expected_error;
   };
   const std::vector<Row> rows = {
       {"", Role::auditor, "", valid_password, "username must not be empty"},
@@ -312,8 +312,9 @@ TEST_CASE("An invalid user is refused with an explanation") {
   };
   UsersFixture fixture;
   for (const Row& row : rows) {
-    CAPTURE(row.name, row.says);
-    CHECK_THROWS_WITH(fixture.people->add(row.name, row.role, row.of, row.password, "ada"), ContainsSubstring(row.says));
+    CAPTURE(row.name, row.expected_error);
+    CHECK_THROWS_WITH(fixture.people->add(row.name, row.role, row.of, row.password, "ada"),
+                      ContainsSubstring(row.expected_error));
   }
   CHECK_THROWS_AS(fixture.people->make_token("bea", {"", 30}, "ada"), BadRequest);
   CHECK_THROWS_AS(fixture.people->make_token("bea", {"two\nlines", 30}, "ada"), BadRequest);

@@ -1,5 +1,5 @@
-// Negative tests of the failure drills. Each drill has a counterpart: a run that violates the drill's invariant, which the drill
-// must report. A wrapper script causes the violation. It starts the real node or venue, and then misbehaves.
+// Negative tests of the failure drills. Each test violates a drill's invariant on purpose, and the drill must report that. A
+// wrapper script causes the violation. It starts the real node or venue, and then misbehaves.
 #include <cstdlib>
 #include <fstream>
 #include <mutex>
@@ -25,20 +25,20 @@ constexpr int tries = 3;                    // on a busy machine, nodes may fail
 // has begun.
 const std::string loses_journal = R"sh([ -e "$2.begun" ] && rm -rf "$2/journal"; touch "$2.begun"; exec "$real" "$@")sh";
 const std::string never_restarts = R"sh([ -e "$2.begun" ] && exec sleep 600; touch "$2.begun"; exec "$real" "$@")sh";
-const std::string is_mute = R"sh(exec "$real" "$@" > /dev/null 2>&1)sh";
+const std::string discards_output = R"sh(exec "$real" "$@" > /dev/null 2>&1)sh";
 const std::string commits_alone = R"sh(exec "${real}_commits_alone" "$@")sh";
 const std::string believes_anybody =
     R"sh([ -d "$2/certificates.kept" ] && rm -rf "$2/certificates" && cp -r "$2/certificates.kept" "$2/certificates"
 exec "$real" "$@")sh";
 // Kills the last (or only) node one second after the fault begins.
-const std::string gives_up = R"sh([ "${2%node-$nodes}" != "$2" ] && (
+const std::string dies_during_fault = R"sh([ "${2%node-$nodes}" != "$2" ] && (
   while [ ! -e "$struck" ]; do sleep 0.1; [ -e "/proc/$$" ] || exit; done
   sleep 1; [ "$(readlink "/proc/$$/exe")" = "$real" ] && kill -9 $$ ) &
 exec "$real" "$@")sh";
 const std::string forgetful_venue = R"sh([ "$1" = venue ] && { [ -e "$4.begun" ] && rm -rf "$4/journal"; touch "$4.begun"; }
 exec "$real" "$@")sh";
 
-struct Counterpart {
+struct NegativeCase {
   const char* drill;
   std::size_t nodes;
   const std::string& node;  // the script that replaces tallyd
@@ -49,34 +49,34 @@ struct Counterpart {
 
 constexpr const char* not_back = "not all nodes recovered";
 
-const std::vector<Counterpart> counterparts = {
+const std::vector<NegativeCase> negative_cases = {
     {"leader-killed", 1, loses_journal, "I1", "is missing from the journal"},
     {"all-killed", 1, loses_journal, "I1", "is missing from the journal"},
     {"follower-killed", 3, never_restarts, "I12", not_back},
     {"successor-killed", 3, never_restarts, "I10", "nothing was acknowledged"},
-    {"leader-stopped", 1, gives_up, "I10", "nothing was acknowledged"},
-    {"hand-over", 3, gives_up, "I12", not_back},
-    {"venue-killed", 1, is_mute, "I6", "in the journal", &forgetful_venue},
-    {"venue-silent", 1, gives_up, "I12", not_back},
+    {"leader-stopped", 1, dies_during_fault, "I10", "nothing was acknowledged"},
+    {"hand-over", 3, dies_during_fault, "I12", not_back},
+    {"venue-killed", 1, discards_output, "I6", "in the journal", &forgetful_venue},
+    {"venue-silent", 1, dies_during_fault, "I12", not_back},
     {"leader-cut-off", 3, commits_alone, "I1", "was acknowledged"},
-    {"follower-cut-off", 3, gives_up, "I12", not_back},
+    {"follower-cut-off", 3, dies_during_fault, "I12", not_back},
     {"all-apart", 3, commits_alone, "I1", "was acknowledged"},
     {"leader-unheard", 3, commits_alone, "I1", "was acknowledged"},
-    {"leader-deaf", 3, gives_up, "I12", not_back},
-    {"partial-mesh", 3, gives_up, "I12", not_back},
-    {"slow-network", 3, gives_up, "I12", not_back},
-    {"jittery-network", 3, gives_up, "I12", not_back},
-    {"half-open", 3, gives_up, "I12", not_back},
-    {"flaky-network", 3, gives_up, "I12", not_back},
+    {"leader-deaf", 3, dies_during_fault, "I12", not_back},
+    {"partial-mesh", 3, dies_during_fault, "I12", not_back},
+    {"slow-network", 3, dies_during_fault, "I12", not_back},
+    {"jittery-network", 3, dies_during_fault, "I12", not_back},
+    {"half-open", 3, dies_during_fault, "I12", not_back},
+    {"flaky-network", 3, dies_during_fault, "I12", not_back},
     {"disk-wiped", 3, never_restarts, "I12", not_back},
     {"disk-rolled-back", 3, never_restarts, "I12", not_back},
     {"bit-flipped", 3, never_restarts, "I12", "neither rejoined nor reported"},
-    {"disk-hangs", 3, gives_up, "I12", not_back},
-    {"poison", 1, gives_up, "I10", "nothing was acknowledged"},
-    {"slow-readers", 1, gives_up, "I12", not_back},
+    {"disk-hangs", 3, dies_during_fault, "I12", not_back},
+    {"poison", 1, dies_during_fault, "I10", "nothing was acknowledged"},
+    {"slow-readers", 1, dies_during_fault, "I12", not_back},
     {"unhostable", 3, never_restarts, "I12", ""},
-    {"memory-limit", 1, is_mute, "I12", "without logging an out-of-memory error"},
-    {"overload", 1, gives_up, "I12", ""},
+    {"memory-limit", 1, discards_output, "I12", "without logging an out-of-memory error"},
+    {"overload", 1, dies_during_fault, "I12", ""},
     {"history-install", 3, never_restarts, "I12", "entries after 30 s"},
     {"certificate-of-strangers", 3, believes_anybody, "I12", "was accepted despite"},
     {"certificate-of-another", 3, believes_anybody, "I12", "was accepted despite"},
@@ -95,7 +95,7 @@ void write_program(const fs::path& file, const std::string& real, const std::str
 }
 
 // Runs the drill. Returns an empty string if it reports the expected violation, and a description of the mismatch otherwise.
-std::string run_counterpart(const Counterpart& one) {
+std::string run_negative_case(const NegativeCase& one) {
   const auto fault = std::ranges::find(faults(), one.drill, &Fault::name);
   if (fault == faults().end()) return "there is no such drill";
   if (!fault->missing({}).empty()) return "";  // this machine cannot run the drill
@@ -129,11 +129,11 @@ std::string run_counterpart(const Counterpart& one) {
 
 // Selects only the first drill for each script, because running all takes minutes. TALLY_DRILL selects drills by a part of their
 // name instead, and an empty value selects all.
-std::vector<Counterpart> selected_counterparts() {
-  std::vector<Counterpart> found;
+std::vector<NegativeCase> selected_negative_cases() {
+  std::vector<NegativeCase> found;
   std::set<const std::string*> scripts_seen;
   const char* named = std::getenv("TALLY_DRILL");
-  for (const Counterpart& one : counterparts)
+  for (const NegativeCase& one : negative_cases)
     if (named ? std::string_view(one.drill).find(named) != std::string_view::npos : scripts_seen.insert(&one.node).second)
       found.push_back(one);
   return found;
@@ -142,13 +142,13 @@ std::vector<Counterpart> selected_counterparts() {
 }  // namespace
 
 TEST_CASE("A drill reports a violation of its invariant") {
-  const std::vector<Counterpart> all = selected_counterparts();
+  const std::vector<NegativeCase> all = selected_negative_cases();
   std::mutex mutex;
   std::size_t next = 0;
   std::map<std::string, std::string> wrong;
   const auto work = [&] {
     for (;;) {
-      const Counterpart* one = nullptr;
+      const NegativeCase* one = nullptr;
       {
         const std::lock_guard lock(mutex);
         if (next == all.size()) return;
@@ -157,7 +157,7 @@ TEST_CASE("A drill reports a violation of its invariant") {
       std::string why = "not tried";
       for (int time = 0; time < tries && !why.empty(); ++time) {
         try {
-          why = run_counterpart(*one);
+          why = run_negative_case(*one);
         } catch (const std::exception& failed) {
           why = failed.what();
         }
@@ -178,7 +178,7 @@ TEST_CASE("A drill reports a violation of its invariant") {
 
 TEST_CASE("Every drill has a negative test") {
   std::set<std::string> known{"sync-fails", "disk-full", "mixed-versions"};  // in drill_test.cpp
-  for (const Counterpart& one : counterparts) known.insert(one.drill);
+  for (const NegativeCase& one : negative_cases) known.insert(one.drill);
   for (const Fault& fault : faults()) {
     CAPTURE(fault.name);
     const bool never_held =

@@ -12,12 +12,12 @@
 
 namespace tally::fuzz {
 
-InMemory::InMemory(std::string_view input) : file_(::memfd_create("input", MFD_CLOEXEC)) {
+InMemoryFile::InMemoryFile(std::string_view input) : file_(::memfd_create("input", MFD_CLOEXEC)) {
   if (file_ < 0 || ::write(file_, input.data(), input.size()) != static_cast<ssize_t>(input.size()))
     throw std::runtime_error("cannot create a file in memory");
 }
 
-InMemory::~InMemory() { ::close(file_); }
+InMemoryFile::~InMemoryFile() { ::close(file_); }
 
 const std::filesystem::path& scratch_directory() {
   static const TemporaryDirectory directory(

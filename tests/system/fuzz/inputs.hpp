@@ -9,12 +9,12 @@
 namespace tally::fuzz {
 
 // An input as a file that exists only in memory.
-class InMemory {
+class InMemoryFile {
  public:
-  explicit InMemory(std::string_view input);
-  ~InMemory();
-  InMemory(const InMemory&) = delete;
-  InMemory& operator=(const InMemory&) = delete;
+  explicit InMemoryFile(std::string_view input);
+  ~InMemoryFile();
+  InMemoryFile(const InMemoryFile&) = delete;
+  InMemoryFile& operator=(const InMemoryFile&) = delete;
   std::filesystem::path path() const { return "/proc/self/fd/" + std::to_string(file_); }
 
  private:

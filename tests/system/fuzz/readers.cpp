@@ -1,5 +1,5 @@
-// The table of fuzz targets. Each parser of external input has two functions here. One feeds it an input and returns whether it
-// was accepted. The other, named in the plural, returns sample inputs. accepts<E>() treats the exception E as a proper refusal.
+// The table of fuzz targets, one for each parser of external input. A target feeds an input to its parser and returns whether it
+// was accepted. accepts<E>() treats the exception E as a proper refusal.
 #include "tests/system/fuzz/readers.hpp"
 
 #include <boost/json/object.hpp>
@@ -47,8 +47,8 @@ std::vector<std::string> golden_texts() { return files_under("tests/messages/gol
 
 // ---- messages ----
 
-bool stored_entry(std::string_view input) { return check_stored_entry(wire::bytes_of(input)); }
-std::vector<std::string> stored_entries() {
+bool fuzz_stored_entry(std::string_view input) { return check_stored_entry(wire::bytes_of(input)); }
+std::vector<std::string> sample_stored_entries() {
   std::vector<std::string> samples;
   for (const std::string& text : golden_texts()) {
     Entry entry{7, 1, 6, 6, Time{1}, Time{2}, "cli:ada", {}};
@@ -61,7 +61,7 @@ std::vector<std::string> stored_entries() {
 // ---- lines between processes ----
 
 // Parses a line as ControlServer and its operations do.
-bool control_line(std::string_view input) {
+bool fuzz_control_line(std::string_view input) {
   return accepts<std::exception>([&] {
     const auto request = parse_json_text(input);
     text_at(request.as_object(), "op");
@@ -69,7 +69,7 @@ bool control_line(std::string_view input) {
     number_at(request.as_object(), "from");
   });
 }
-std::vector<std::string> control_lines() {
+std::vector<std::string> sample_control_lines() {
   std::vector<std::string> samples{R"({"op":"entries","shard":"demo","from":1,"count":20})"};
   for (const std::string& text : golden_texts())
     samples.push_back(R"({"op":"submit","producer":"cli:ada","from":1,"message":)" + text + "}");
@@ -77,13 +77,13 @@ std::vector<std::string> control_lines() {
 }
 
 template <auto Read>
-bool venue_line(std::string_view input) {
+bool fuzz_venue_line(std::string_view input) {
   return accepts<venue_protocol::BadLine>([&] {
     const std::string text = venue_protocol::text_of(Read(input));
     expect(venue_protocol::text_of(Read(text)) == text, "what is said to or by a venue is read back as itself");
   });
 }
-std::vector<std::string> lines_to_venues() {
+std::vector<std::string> sample_lines_to_venues() {
   std::vector<std::string> samples{R"({"op":"login","account":"demo","node":"a","term":3,"after":7,"cancel_on_disconnect":true})",
                                    R"({"op":"tape","from":1})", R"({"op":"ping"})", R"({"op":"audit"})"};
   for (const std::string& text : golden_texts()) {
@@ -93,7 +93,7 @@ std::vector<std::string> lines_to_venues() {
   }
   return samples;
 }
-std::vector<std::string> lines_from_venues() {
+std::vector<std::string> sample_lines_from_venues() {
   std::vector<std::string> samples{R"({"op":"welcome","session":1,"venue":"venue/paper","end":4,"simulated":true})",
                                    R"({"op":"taken","number":1,"accepted":false,"refusal":"INLET_FULL"})",
                                    R"({"op":"taped","venue":"venue/paper","entries":[],"through":3,"end":3})",
@@ -105,7 +105,7 @@ std::vector<std::string> lines_from_venues() {
 }
 
 // Frames and packets from other nodes. The parsers return no value for invalid input.
-bool cluster_packet(std::string_view input) {
+bool fuzz_cluster_packet(std::string_view input) {
   std::uint16_t generation = 0;
   wire::Reader head(input);
   const bool hello = cluster::read_hello(input, generation) || cluster::read_welcome(input, generation);
@@ -115,35 +115,35 @@ bool cluster_packet(std::string_view input) {
   const auto frames = replication::frames_in({bytes.begin(), bytes.end()});
   return hello || other || !frames.empty();
 }
-std::vector<std::string> cluster_packets() { return {std::string(64, '\0'), std::string(200, '\1')}; }
+std::vector<std::string> sample_cluster_packets() { return {std::string(64, '\0'), std::string(200, '\1')}; }
 
 // ---- text that users write ----
 
-bool profile(std::string_view input) {
+bool fuzz_profile(std::string_view input) {
   return accepts<ProfileError>([&] { read_profile_text(std::string(input), "profile.yaml"); });
 }
-std::vector<std::string> profiles() {
+std::vector<std::string> sample_profiles() {
   return {read_file(fs::path(TALLY_SOURCE_DIR) / "cfg/default.yaml"), read_file(fs::path(TALLY_SOURCE_DIR) / "cfg/job.yaml")};
 }
 
-bool strategy_text(std::string_view input) {
+bool fuzz_strategy_text(std::string_view input) {
   return accepts<StrategyFileError>([&] { load_strategy(std::string(input), "strategy.yaml"); });
 }
-std::vector<std::string> strategies() { return files_under("cfg/strategies", ".yaml"); }
+std::vector<std::string> sample_strategies() { return files_under("cfg/strategies", ".yaml"); }
 
-bool features_text(std::string_view input) {
+bool fuzz_features_text(std::string_view input) {
   return accepts<ProfileError>([&] { load_features(std::string(input), "features.yaml"); });
 }
-std::vector<std::string> features() {
+std::vector<std::string> sample_features() {
   return {
       "features: a\nuniverse: [main]\ntimeframes: {anchor: 1m, coarser: [1h]}\nvalues: {z: \"zscore(close, 20)\"}\ncolumns: "
       "[mood]\n"};
 }
 
-bool model(std::string_view input) {
+bool fuzz_model(std::string_view input) {
   return accepts<advice::ModelError>([&] { advice::Model::read(input, {}); });
 }
-std::vector<std::string> models() {
+std::vector<std::string> sample_models() {
   advice::FeatureDefinition definition;
   definition.features = "a";
   definition.anchor = "1m";
@@ -156,8 +156,8 @@ std::vector<std::string> models() {
 // ---- files ----
 
 template <auto Read>
-bool text_file(std::string_view input) {
-  const InMemory file(input);
+bool fuzz_text_file(std::string_view input) {
+  const InMemoryFile file(input);
   return accepts<std::runtime_error>([&] { Read(file.path()); });
 }
 
@@ -171,7 +171,7 @@ void read_bar_file(const fs::path& file) {
   for (BarRow row; rows.next(row);) {
   }
 }
-std::vector<std::string> bar_files() {
+std::vector<std::string> sample_bar_files() {
   return {"ts_utc,open,high,low,close,volume\n2024-01-02T00:00:00Z,1,2,0.5,1.5,10\n2024-01-02T00:01:00Z,1,2,0.5,1.5,10\n",
           "date,bid_open,bid_high,bid_low,bid_close,ask_open,ask_high,ask_low,ask_close\n2024-01-02,1,2,1,2,1,2,1,2\n"};
 }
@@ -183,7 +183,7 @@ void read_tick_file(const fs::path& file) {
   while (ticks.quotes() ? ticks.next(quote) : ticks.next(trade)) {
   }
 }
-std::vector<std::string> tick_files() {
+std::vector<std::string> sample_tick_files() {
   return {"ts_utc,price,size,exchange,conditions_hex,suspicious\n2024-01-02T00:00:00.5Z,1.25,3,Q,1f,0\n1315922016.25,2,1,,,1\n",
           "ts_utc,bid,ask,bid_size,ask_size\n2024-01-02T00:00:00Z,1,2,5,6\n2024-01-02T00:00:01Z,,2,,6\n"};
 }
@@ -193,7 +193,7 @@ void read_depth_file(const fs::path& file) {
   while (depth.next()) {
   }
 }
-std::vector<std::string> depth_files() {
+std::vector<std::string> sample_depth_files() {
   return {
       "seq,local_ts_ns,event,exch_event_ms,first_update_id,final_update_id,prev_final_update_id,side,price,qty\n"
       "1,10,depth,9,1,2,,b,100,1\n1,10,depth,9,1,2,,a,101,1\n"};
@@ -204,7 +204,7 @@ void read_fill_file(const fs::path& file) {
   for (Trade trade; fills.next(trade);) {
   }
 }
-std::vector<std::string> fill_files() {
+std::vector<std::string> sample_fill_files() {
   return {
       "ts_utc,symbol,side,qty,price,fee,currency,multiplier,trade_id,order_id,account_id\n"
       "2024-01-02T00:00:00Z,ES,buy,2,4700.25,1.2,USD,50,t1,o1,a\n2024-01-02T00:00:01Z,ES,sell,2,4701,1.2,USD,50,t2,o2,a\n"};
@@ -224,7 +224,7 @@ void read_table_file(const fs::path& file) {
     }
   read_fill_file(file);
 }
-std::vector<std::string> table_files() {
+std::vector<std::string> sample_table_files() {
   return {
       "\"Date(UTC)\",\"Pair\",\"Side\",\"Price\",\"Executed\",\"Amount\",\"Fee\"\r\n"
       "\"2024-01-02 14:30:00\",\"BTCUSDT\",\"BUY\",\"43,000.5\",\"0.5BTC\",\"21500.25USDT\",\"0.0005BTC\"\r\n",
@@ -239,7 +239,7 @@ std::vector<std::string> table_files() {
 }
 
 void read_equity_file(const fs::path& file) { figures_of(read_equity(file, {})); }
-std::vector<std::string> equity_files() {
+std::vector<std::string> sample_equity_files() {
   return {"ts_utc,equity\n2024-01-02T00:00:00Z,100\n2024-01-03T00:00:00Z,101.5\n2024-01-04T12:00:00Z,99\n"};
 }
 
@@ -256,27 +256,27 @@ void read_chain_files(const fs::path& file) {
   attempt([&] { read_minute_chain({file, file, file, file}, "SPY", Time{1'704'153'600'000'000'000}, Zone("UTC")); });
   attempt([&] { read_universe_chain({file, file, {}, {}}, "SPY", Time{1'704'153'600'000'000'000}, Zone("UTC")); });
 }
-std::vector<std::string> chain_files() {
+std::vector<std::string> sample_chain_files() {
   return {"ts_utc,expiry,strike,right,bid_close,ask_close\n2024-01-02T00:00:00Z,2024-01-19,470,C,1,2\n",
           "file_date,expiry,strike,right,close,implied_volatility,delta\n20240102,2024-01-19,470,C,1.5,0.2,0.5\n",
           "market,date,name\nNYSE,2024-01-01,New Year\n"};
 }
 
 // A segment of a tape, which is a recording of market data.
-bool tape_segment(std::string_view input) {
-  const InMemory file(input);
-  bool any = false;
+bool fuzz_tape_segment(std::string_view input) {
+  const InMemoryFile file(input);
+  bool any_accepted = false;
   for (const bool compressed : {false, true})
     accepts<TapeError>([&] {
       const SegmentFile segment{1, file.path(), compressed};
       seal_of(segment);
       SegmentReader reader(segment);
       for (auto step = reader.next(); step == SegmentReader::Step::record || reader.skip_damage(); step = reader.next())
-        any = true;
+        any_accepted = true;
     });
-  return any;
+  return any_accepted;
 }
-std::vector<std::string> tape_segments() {
+std::vector<std::string> sample_tape_segments() {
   std::vector<std::byte> bytes;
   tape_format::append_segment_head({1, {}}, bytes);
   const std::vector<std::byte> message(3);
@@ -285,21 +285,21 @@ std::vector<std::string> tape_segments() {
 }
 
 // The exported journal of one shard (an account or a venue), as import_journal() reads it.
-bool export_file(std::string_view input) {
-  const fs::path place = scratch_directory() / "import";
-  fs::create_directories(place / "shard");
-  bool any = false;
+bool fuzz_export_file(std::string_view input) {
+  const fs::path directory = scratch_directory() / "import";
+  fs::create_directories(directory / "shard");
+  bool any_accepted = false;
   for (const char* name : {"entries.jsonl", "entries.jsonl.zst"}) {
-    { std::ofstream(place / "shard" / name, std::ios::binary) << input; }
-    any |= accepts<JournalError>([&] {
+    { std::ofstream(directory / "shard" / name, std::ios::binary) << input; }
+    any_accepted |= accepts<JournalError>([&] {
       MemoryJournal journal;
-      import_journal(place, journal);
+      import_journal(directory, journal);
     });
-    fs::remove(place / "shard" / name);
+    fs::remove(directory / "shard" / name);
   }
-  return any;
+  return any_accepted;
 }
-std::vector<std::string> export_files() {
+std::vector<std::string> sample_export_files() {
   MemoryJournal journal;
   Entry entry{1, 1, 0, 1, Time{1}, Time{2}, "cli:ada", {}};
   entry.events.push_back({{}, 0, message_from_json_text(golden_texts().front())});
@@ -318,25 +318,25 @@ std::vector<std::string> export_files() {
 
 std::span<const Reader> readers() {
   static const Reader all[] = {
-      {"stored_entry", stored_entry, stored_entries},
+      {"stored_entry", fuzz_stored_entry, sample_stored_entries},
       {"message", check_json_text, golden_texts},
-      {"control_line", control_line, control_lines},
-      {"line_to_venue", venue_line<venue_protocol::read_to_venue>, lines_to_venues},
-      {"line_from_venue", venue_line<venue_protocol::read_from_venue>, lines_from_venues},
-      {"cluster_packet", cluster_packet, cluster_packets},
-      {"profile", profile, profiles},
-      {"strategy", strategy_text, strategies},
-      {"features", features_text, features},
-      {"model", model, models},
-      {"bars", text_file<read_bar_file>, bar_files},
-      {"ticks", text_file<read_tick_file>, tick_files},
-      {"depth", text_file<read_depth_file>, depth_files},
-      {"fills", text_file<read_fill_file>, fill_files},
-      {"tables", text_file<read_table_file>, table_files},
-      {"equity", text_file<read_equity_file>, equity_files},
-      {"chains", text_file<read_chain_files>, chain_files},
-      {"tape_segment", tape_segment, tape_segments},
-      {"export", export_file, export_files},
+      {"control_line", fuzz_control_line, sample_control_lines},
+      {"line_to_venue", fuzz_venue_line<venue_protocol::read_to_venue>, sample_lines_to_venues},
+      {"line_from_venue", fuzz_venue_line<venue_protocol::read_from_venue>, sample_lines_from_venues},
+      {"cluster_packet", fuzz_cluster_packet, sample_cluster_packets},
+      {"profile", fuzz_profile, sample_profiles},
+      {"strategy", fuzz_strategy_text, sample_strategies},
+      {"features", fuzz_features_text, sample_features},
+      {"model", fuzz_model, sample_models},
+      {"bars", fuzz_text_file<read_bar_file>, sample_bar_files},
+      {"ticks", fuzz_text_file<read_tick_file>, sample_tick_files},
+      {"depth", fuzz_text_file<read_depth_file>, sample_depth_files},
+      {"fills", fuzz_text_file<read_fill_file>, sample_fill_files},
+      {"tables", fuzz_text_file<read_table_file>, sample_table_files},
+      {"equity", fuzz_text_file<read_equity_file>, sample_equity_files},
+      {"chains", fuzz_text_file<read_chain_files>, sample_chain_files},
+      {"tape_segment", fuzz_tape_segment, sample_tape_segments},
+      {"export", fuzz_export_file, sample_export_files},
       {"adapter_lines", check_adapter_lines, [] { return sample_files("adapter_lines"); }},
       {"statement", check_broker_statement, [] { return sample_files("statement"); }},
       {"facts", check_facts, [] { return sample_files("facts"); }},

@@ -27,15 +27,15 @@ void expect_deliverable(const Message& report) {
 
 class AdapterTranscript {
  public:
-  void take_line(WireObject line) {
-    if (line.has("event")) return take(line.text("event"), line.object("data"));
-    if (!line.has("error")) return take(line.text("id"), line.object("result"));
+  void check_line(WireObject line) {
+    if (line.has("event")) return check_payload(line.text("event"), line.object("data"));
+    if (!line.has("error")) return check_payload(line.text("id"), line.object("result"));
     const AdapterError error = adapter_wire::read_error(line.object("error"));
     expect(error.retry_after.count() >= 0 && error.retry_after <= std::chrono::hours(1), "a pause lasts at most an hour");
   }
 
  private:
-  void take(const std::string& subject, WireObject data) {
+  void check_payload(const std::string& subject, WireObject data) {
     if (subject == "initialize") {
       cash_rounding_ = adapter_wire::read_capabilities(data).cash_rounding;
     } else if (subject == "instrument") {
@@ -43,11 +43,11 @@ class AdapterTranscript {
     } else if (subject == "order") {
       expect(!venue_order_id(adapter_wire::read_order(data).order_id).empty(), "an order has an id");
     } else if (subject == "fill") {
-      take_fill(adapter_wire::read_fill(data));
+      check_fill(adapter_wire::read_fill(data));
     } else if (subject == "fact") {
       if (const auto report = fact_report(adapter_wire::read_fact(data), {}, symbols_)) expect_deliverable(*report);
     } else if (subject == "account") {
-      take_account(adapter_wire::read_account(data));
+      check_account(adapter_wire::read_account(data));
     } else if (subject == "bar") {
       const BarObserved bar = adapter_wire::read_bar(data, ns_per_day);
       expect(bar.closed_at - bar.opened_at == ns_per_day, "a bar has the requested length");
@@ -56,7 +56,7 @@ class AdapterTranscript {
     }
   }
 
-  void take_fill(const adapter_wire::WireFill& fill) {
+  void check_fill(const adapter_wire::WireFill& fill) {
     expect(fill.quantity > Quantity{} && !execution_id(fill).empty(), "a fill has a quantity and an id");
     if (!symbols_.find(fill.symbol)) return;
     for (const ClientOrderId& order : {ClientOrderId("ours"), ClientOrderId()})
@@ -64,7 +64,7 @@ class AdapterTranscript {
         expect_deliverable(report);
   }
 
-  void take_account(const adapter_wire::WireAccount& account) {
+  void check_account(const adapter_wire::WireAccount& account) {
     VenueStateReported state;
     add_account(state, account, symbols_);
     expect_deliverable(state);
@@ -79,18 +79,19 @@ class AdapterTranscript {
 
 bool check_adapter_lines(std::string_view input) {
   AdapterTranscript transcript;
-  bool all = true;
+  bool all_accepted = true;
   for (const std::string& line : input_parts(input, "\n")) {
     if (line.empty()) continue;
     boost::json::error_code invalid;
     const boost::json::value parsed = boost::json::parse(line, invalid);
     try {
-      all &= parsed.is_object() && accepts<AdapterError>([&] { transcript.take_line(WireObject(parsed.get_object())); });
+      all_accepted &=
+          parsed.is_object() && accepts<AdapterError>([&] { transcript.check_line(WireObject(parsed.get_object())); });
     } catch (const DecimalError&) {  // valid fields whose product is out of range; AdapterLink logs that as a violation too
-      all = false;
+      all_accepted = false;
     }
   }
-  return all;
+  return all_accepted;
 }
 
 }  // namespace tally::fuzz

@@ -29,7 +29,7 @@ void expect_time_order(const std::vector<Row>& rows, TimeOf time_of_row) {
 }  // namespace
 
 bool check_broker_statement(std::string_view input) {
-  const InMemory file(input);
+  const InMemoryFile file(input);
   std::optional<BrokerStatement> statement;
   if (!accepts<InputError>([&] { statement = read_broker_statement(file.path(), import_options(input)); }) || !statement)
     return false;
@@ -45,7 +45,7 @@ bool check_broker_statement(std::string_view input) {
 }
 
 bool check_facts(std::string_view input) {
-  const InMemory file(input);
+  const InMemoryFile file(input);
   return accepts<TextFileError>([&] {
     const std::vector<FactRow> rows = read_fact_file(file.path(), import_options(input));
     expect_time_order(rows, [](const FactRow& row) { return row.fact.effective_at; });
@@ -57,7 +57,7 @@ bool check_facts(std::string_view input) {
 }
 
 bool check_signals(std::string_view input) {
-  const InMemory file(input);
+  const InMemoryFile file(input);
   return accepts<InputError>([&] {
     const std::vector<SignalFileRow> rows = read_signal_file(file.path(), import_options(input), ProductId("SPY"));
     expect_time_order(rows, [](const SignalFileRow& row) { return std::pair(row.at, row.direction.value != 0); });
@@ -71,7 +71,7 @@ bool check_signals(std::string_view input) {
 }
 
 bool check_opening_balances(std::string_view input) {
-  const InMemory file(input);
+  const InMemoryFile file(input);
   return accepts<InputError>([&] {
     for (const OpeningRow& row : read_opening_file(file.path(), import_options(input), {Zone("Asia/Tokyo"), "USD"}).rows) {
       expect(!row.investor.empty(), "a balance has an investor");
