@@ -22,14 +22,14 @@ namespace {
 
 constexpr std::size_t head_bytes = 8, tail_bytes = 12;
 
-std::uint32_t piece_checksum(std::string_view bytes) { return crc32c(wire::bytes_of(bytes)); }
+std::uint32_t row_chunk_checksum(std::string_view bytes) { return crc32c(wire::bytes_of(bytes)); }
 
 std::uint64_t size_of(const OpenFile& file) {
   struct stat status {};
   return ::fstat(file.number(), &status) == 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 
-bool is_at(const OpenFile& file, const fs::path& path) {
+bool is_same_file_as(const OpenFile& file, const fs::path& path) {
   struct stat opened {
   }, at_path{};
   return ::fstat(file.number(), &opened) == 0 && ::stat(path.c_str(), &at_path) == 0 && opened.st_ino == at_path.st_ino &&
@@ -48,10 +48,10 @@ std::optional<std::string> bytes_at(const OpenFile& file, std::uint64_t from, st
   return bytes;
 }
 
-std::string tail_at(std::uint64_t last_chunk_offset) {
+std::string encode_rows_trailer(std::uint64_t last_chunk_offset) {
   std::string tail;
   wire::append_be(tail, last_chunk_offset);
-  wire::append_be(tail, piece_checksum(tail));
+  wire::append_be(tail, row_chunk_checksum(tail));
   return tail;
 }
 
@@ -80,7 +80,7 @@ CachedRows::CachedRows(const fs::path& journal_directory, Symbol shard, const st
 
 CachedRows::~CachedRows() { discard_write(); }
 
-std::optional<std::string> CachedRows::chunk_at(Place from, Place to) const {
+std::optional<std::string> CachedRows::chunk_at(FileOffset from, FileOffset to) const {
   const auto head = to - from < head_bytes ? std::nullopt : bytes_at(in_, from, head_bytes);
   if (!head) return std::nullopt;
   wire::Reader fields(*head);
@@ -88,7 +88,7 @@ std::optional<std::string> CachedRows::chunk_at(Place from, Place to) const {
   const auto sum = fields.be<std::uint32_t>();
   if (size > to - from - head_bytes) return std::nullopt;
   auto bytes = bytes_at(in_, from + head_bytes, size);
-  return bytes && piece_checksum(*bytes) == sum ? std::move(bytes) : std::nullopt;
+  return bytes && row_chunk_checksum(*bytes) == sum ? std::move(bytes) : std::nullopt;
 }
 
 // Returns the fold's position and state at the end of the cached rows, or nullopt if the file is missing or invalid.
@@ -97,7 +97,7 @@ std::optional<kept_fold::Row> CachedRows::end(const Journal& journal) {
   const auto tail = size < tail_bytes ? std::nullopt : bytes_at(in_, size - tail_bytes, tail_bytes);
   if (!tail) return std::nullopt;
   const auto last_chunk_offset = wire::read_be<std::uint64_t>(tail->data());
-  if (*tail != tail_at(last_chunk_offset) || last_chunk_offset > size - tail_bytes) return std::nullopt;
+  if (*tail != encode_rows_trailer(last_chunk_offset) || last_chunk_offset > size - tail_bytes) return std::nullopt;
   const auto body = chunk_at(last_chunk_offset, size - tail_bytes);
   if (!body) return std::nullopt;
   wire::Reader fields(*body);
@@ -116,7 +116,7 @@ std::optional<kept_fold::Row> CachedRows::end(const Journal& journal) {
 }
 
 bool CachedRows::read(const std::function<void(std::span<const std::byte>)>& visit) const {
-  for (Place at = 0; at < rows_end_;) {
+  for (FileOffset at = 0; at < rows_end_;) {
     const auto chunk = chunk_at(at, rows_end_);
     if (!chunk) return false;
     visit(wire::bytes_of(*chunk));
@@ -126,7 +126,7 @@ bool CachedRows::read(const std::function<void(std::span<const std::byte>)>& vis
 }
 
 bool CachedRows::read_backwards(const std::function<bool(std::span<const std::byte>)>& visit) const {
-  std::vector<Place> starts{0};
+  std::vector<FileOffset> starts{0};
   while (starts.back() < rows_end_) {
     const auto size = bytes_at(in_, starts.back(), sizeof(std::uint32_t));
     if (!size) return false;
@@ -141,24 +141,24 @@ bool CachedRows::read_backwards(const std::function<bool(std::span<const std::by
   return true;
 }
 
-// begin_behind() starts appending to the cached rows, and begin_anew() starts replacing them.
-bool CachedRows::begin_behind() { return begin(file_, true); }
-bool CachedRows::begin_anew() { return begin(file_.string() + ".new", false); }
+bool CachedRows::begin_append() { return begin(file_, true); }
+bool CachedRows::begin_replace() { return begin(file_.string() + ".new", false); }
 
 bool CachedRows::begin(const fs::path& file, bool appends) {
   const AsOwnerOf owner(journal_);
   try {
     fs::create_directories(file.parent_path());
     OpenFile out(file, O_RDWR | O_CREAT);
-    if (!out.try_lock() || !is_at(out, file)) return false;
+    if (!out.try_lock() || !is_same_file_as(out, file)) return false;
     // If two readers loaded the same rows, only the first appends. The second finds that the file's tail has changed.
     const std::uint64_t size = size_of(out);
-    if (appends && (!is_at(in_, file) || size < tail_bytes || bytes_at(out, size - tail_bytes, tail_bytes) != tail_at(rows_end_)))
+    if (appends && (!is_same_file_as(in_, file) || size < tail_bytes ||
+                    bytes_at(out, size - tail_bytes, tail_bytes) != encode_rows_trailer(rows_end_)))
       return false;
     if (::ftruncate(out.number(), static_cast<off_t>(appends ? rows_end_ : 0)) != 0) return false;
     ::lseek(out.number(), 0, SEEK_END);
     out_ = std::move(out);
-    written_ = file;
+    output_path_ = file;
     return true;
   } catch (const std::system_error&) {  // includes filesystem_error
     return false;
@@ -170,7 +170,7 @@ void CachedRows::add(std::span<const std::byte> chunk) {
   const std::string_view bytes = wire::text_of(chunk);
   std::string head;
   wire::append_be(head, static_cast<std::uint32_t>(bytes.size()));
-  wire::append_be(head, piece_checksum(bytes));
+  wire::append_be(head, row_chunk_checksum(bytes));
   try {
     out_.write(head);
     out_.write(bytes);
@@ -182,7 +182,7 @@ void CachedRows::add(std::span<const std::byte> chunk) {
 void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
   const auto last = journal.read(shard_, end.offset, 1);
   if (last.empty() || out_.number() < 0) return;
-  const Place last_chunk_offset = size_of(out_);
+  const FileOffset last_chunk_offset = size_of(out_);
   std::string body;
   wire::append_be(body, schema_hash_);
   wire::append_be(body, place_mark(*last.front()));
@@ -191,8 +191,8 @@ void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
   add(wire::bytes_of(body));
   if (out_.number() < 0) return;
   try {
-    out_.write(tail_at(last_chunk_offset));
-    if (written_ != file_) fs::rename(written_, file_);
+    out_.write(encode_rows_trailer(last_chunk_offset));
+    if (output_path_ != file_) fs::rename(output_path_, file_);
     out_ = OpenFile();
   } catch (const std::system_error&) {
     discard_write();
@@ -202,7 +202,7 @@ void CachedRows::finish(const Journal& journal, const kept_fold::Row& end) {
 void CachedRows::discard_write() {
   if (out_.number() < 0) return;
   std::error_code ignored;
-  fs::remove(written_, ignored);
+  fs::remove(output_path_, ignored);
   out_ = OpenFile();
 }
 

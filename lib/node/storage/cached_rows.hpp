@@ -29,17 +29,21 @@ class CachedRows {
   // Like read(), but from the last chunk to the first, for as long as `visit` returns true.
   bool read_backwards(const std::function<bool(std::span<const std::byte>)>& visit) const;
 
-  // begin_behind() starts a write that appends after end(). begin_anew() starts one that replaces all rows. Both return false if
-  // another writer is active or the user lacks permission. An unfinished write is discarded.
-  bool begin_behind();
-  bool begin_anew();
+  // Both start a write, and return false if another writer is active or the user lacks permission. An unfinished write is
+  // discarded.
+  bool begin_append();
+  bool begin_replace();
   void add(std::span<const std::byte> chunk);
   void finish(const Journal& journal, const kept_fold::Row& end);
 
- private:
-  using Place = std::uint64_t;  // byte offset in the file
+  // Names of earlier releases.
+  bool begin_behind() { return begin_append(); }
+  bool begin_anew() { return begin_replace(); }
 
-  std::optional<std::string> chunk_at(Place from, Place to) const;
+ private:
+  using FileOffset = std::uint64_t;
+
+  std::optional<std::string> chunk_at(FileOffset from, FileOffset to) const;
   bool begin(const std::filesystem::path& file, bool appends);
   void discard_write();
 
@@ -47,8 +51,8 @@ class CachedRows {
   const Symbol shard_;
   const std::uint64_t schema_hash_;
   OpenFile in_, out_;
-  std::filesystem::path written_;  // the path of `out_`
-  Place rows_end_ = 0;
+  std::filesystem::path output_path_;  // the path of `out_`
+  FileOffset rows_end_ = 0;
 };
 using KeptRows = CachedRows;  // former name, kept for compatibility
 
@@ -111,7 +115,7 @@ void read_history(const Journal& journal, const std::filesystem::path& journal_d
   std::optional<bool> writes;  // decided once there is enough to write
   std::vector<Row> chunk;
   const auto flush = [&] {
-    if (!writes) writes = resumed ? cache.begin_behind() : cache.begin_anew();
+    if (!writes) writes = resumed ? cache.begin_append() : cache.begin_replace();
     if (*writes && !chunk.empty()) cache.add(store_state(chunk));
     chunk.clear();
   };

@@ -1,5 +1,4 @@
-// The signal sources that an account has seen, used to warn about a probable typo in a subscription's source. know() adds a set
-// of sources, take() adds those in a journal entry, and doubt() returns the warning for an unknown source.
+// The signal sources that an account has seen, used to warn about a probable typo in a subscription's source.
 #include "node/storage/heard_sources.hpp"
 
 namespace tally {
@@ -15,12 +14,12 @@ std::optional<SignalSourceId> source_in(const Message& input) {
   return std::nullopt;
 }
 
-void HeardSources::know(const std::set<SignalSourceId>& sources) {
+void HeardSources::add(const std::set<SignalSourceId>& sources) {
   std::lock_guard lock(mutex_);
   sources_.insert(sources.begin(), sources.end());
 }
 
-void HeardSources::take(const Entry& committed) {
+void HeardSources::apply(const Entry& committed) {
   if (!committed.is_input()) return;
   for (const Event& event : committed.events)
     if (const auto source = source_in(event.body)) {
@@ -34,7 +33,7 @@ std::set<SignalSourceId> HeardSources::all() const {
   return sources_;
 }
 
-std::string HeardSources::doubt(SignalSourceId source) const {
+std::string HeardSources::typo_warning(SignalSourceId source) const {
   std::lock_guard lock(mutex_);
   if (sources_.contains(source)) return "";
   std::string source_list;

@@ -11,12 +11,16 @@ namespace tally {
 
 class HeardSources {
  public:
-  void know(const std::set<SignalSourceId>& sources);  // adds these sources
-  void take(const Entry& committed);                   // adds the sources named in a journal entry
-
+  void add(const std::set<SignalSourceId>& sources);
+  void apply(const Entry& committed);  // adds the sources named in a journal entry
   // Returns a one-line warning that lists the known sources, or an empty string if `source` is known.
-  std::string doubt(SignalSourceId source) const;
+  std::string typo_warning(SignalSourceId source) const;
   std::set<SignalSourceId> all() const;
+
+  // Names of earlier releases.
+  void know(const std::set<SignalSourceId>& sources) { add(sources); }
+  void take(const Entry& committed) { apply(committed); }
+  std::string doubt(SignalSourceId source) const { return typo_warning(source); }
 
  private:
   mutable std::mutex mutex_;

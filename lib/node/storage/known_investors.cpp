@@ -1,5 +1,4 @@
-// The names of an account's investors, used to warn that a new name is probably a typo. know() replaces the names, take() adds
-// those in a journal entry, and doubt() returns the warning.
+// The names of an account's investors, used to warn that a new name is probably a typo.
 #include "node/storage/known_investors.hpp"
 
 #include <algorithm>
@@ -37,12 +36,12 @@ void note_investor(std::set<InvestorId>& investors, const InvestorLedgerUpdated&
   if (investors.size() < KnownInvestors::names_max) investors.insert(paid.investor);
 }
 
-void KnownInvestors::know(const std::set<InvestorId>& investors) {
+void KnownInvestors::assign(const std::set<InvestorId>& investors) {
   std::lock_guard lock(mutex_);
   investors_ = investors;
 }
 
-void KnownInvestors::take(const Entry& committed) {
+void KnownInvestors::apply(const Entry& committed) {
   for (const Event& event : committed.events)
     if (std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<FeeTermsSet>(event.body)) {
       std::lock_guard lock(mutex_);
@@ -50,12 +49,12 @@ void KnownInvestors::take(const Entry& committed) {
     }
 }
 
-std::string KnownInvestors::doubt(InvestorId investor) const {
+std::string KnownInvestors::typo_warning(InvestorId investor) const {
   std::lock_guard lock(mutex_);
   if (investors_.size() >= names_max || investors_.contains(investor)) return "";
-  const std::string near = similar_investor(investor.text(), investors_);
-  if (near.empty()) return "";
-  return "This account has no earlier deposit from '" + std::string(investor.text()) + "'. Did you mean '" + near + "'?";
+  const std::string suggestion = similar_investor(investor.text(), investors_);
+  if (suggestion.empty()) return "";
+  return "This account has no earlier deposit from '" + std::string(investor.text()) + "'. Did you mean '" + suggestion + "'?";
 }
 
 }  // namespace tally

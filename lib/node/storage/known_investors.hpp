@@ -14,11 +14,15 @@ class KnownInvestors {
  public:
   static constexpr std::size_t names_max = 256;
 
-  void know(const std::set<InvestorId>& investors);  // replaces the known names
-  void take(const Entry& committed);                 // adds the investors named in a journal entry
-
+  void assign(const std::set<InvestorId>& investors);
+  void apply(const Entry& committed);  // adds the investors named in a journal entry
   // Returns a one-line warning with the most similar name. Empty if the investor is known or resembles no known name.
-  std::string doubt(InvestorId investor) const;
+  std::string typo_warning(InvestorId investor) const;
+
+  // Names of earlier releases.
+  void know(const std::set<InvestorId>& investors) { assign(investors); }
+  void take(const Entry& committed) { apply(committed); }
+  std::string doubt(InvestorId investor) const { return typo_warning(investor); }
 
  private:
   mutable std::mutex mutex_;

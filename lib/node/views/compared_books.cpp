@@ -13,14 +13,14 @@ namespace tally {
 namespace {
 
 // The time at which the broker saw an event. A corporate action or payment that is booked today may belong to a past period.
-Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
+Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& current_books) {
   if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event))
     return moved->value_at.value_or(moved->reverses.value_or(entry.at));
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
   if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
-    const auto known = present.facts.find(cash->fact);
-    if (known != present.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
+    const auto known = current_books.facts.find(cash->fact);
+    if (known != current_books.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
   }
   return entry.at;
 }
@@ -29,10 +29,10 @@ Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks
 // dated when it was reported.
 class BrokerTrades {
  public:
-  explicit BrokerTrades(const AccountBooks& present) : present_(present) {}
+  explicit BrokerTrades(const AccountBooks& current_books) : current_books_(current_books) {}
 
-  // Applies the event. Returns whether it is a trade or changes one.
-  bool take(const Message& event) {
+  // Returns whether the event is a trade or changes one.
+  bool apply(const Message& event) {
     if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(dates_, *found);
     if (const auto* fill = std::get_if<OrderFilled>(&event)) {
       fills_[{fill->order, fill->execution}] = *fill;
@@ -48,7 +48,7 @@ class BrokerTrades {
 
   void add_to(const ComparedPeriod& period, AccountBooks& at_period_end, ComparedBooks& books) const {
     const auto add = [&](ProductId product, Quantity quantity, Price price, Money fee) {
-      books.trades[product].add(quantity, notional(price, quantity, multiplier_of(present_.products.at(product))), fee);
+      books.trades[product].add(quantity, notional(price, quantity, multiplier_of(current_books_.products.at(product))), fee);
     };
     for (const auto& [id, fill] : fills_) {
       books.histories[fill.batch.product].fills.push_back({fill.execution, fill.at, fill.change()});
@@ -81,7 +81,7 @@ class BrokerTrades {
     }
   }
 
-  const AccountBooks& present_;
+  const AccountBooks& current_books_;
   accounting::DriftDates dates_;
   std::map<std::pair<ClientOrderId, ExecutionId>, OrderFilled> fills_;
   std::multimap<std::uint64_t, DriftResolved> drifts_;
@@ -108,22 +108,23 @@ void record_transfer(const InvestorLedgerUpdated& moved, Time at, std::vector<Bo
 }  // namespace
 
 ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
-  const AccountBooks present = account_books(journal, account, {});
-  ComparedBooks books{present.account.currency, present.account.minimum_unit, present.products, {}, {}, {}, {}};
+  const AccountBooks current_books = account_books(journal, account, {});
+  ComparedBooks books{current_books.account.currency, current_books.account.minimum_unit, current_books.products, {}, {}, {}, {}};
   AccountBooks at_period_end;
-  at_period_end.account = present.account;
-  at_period_end.products = present.products;
+  at_period_end.account = current_books.account;
+  at_period_end.products = current_books.products;
   std::map<std::uint64_t, Money> broker_cash;
-  BrokerTrades trades(present);
+  BrokerTrades trades(current_books);
   DatedLedger ledger;
   const LedgerVisitor record = history_recorder(books);
-  for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
-    ledger.take(entry, record);
+  for_each_entry(journal, account, 1, current_books.offset, [&](const Entry& entry) {
+    ledger.apply(entry, record);
     for (const Event& event : entry.events) {
-      if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) at_period_end.fold(event.body);
+      if (!trades.apply(event.body) && broker_time_of(event.body, entry, current_books) < period.to)
+        at_period_end.fold(event.body);
       if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
-        record_transfer(*moved, broker_time_of(event.body, entry, present), books.transfers);
+        record_transfer(*moved, broker_time_of(event.body, entry, current_books), books.transfers);
     }
   });
   trades.add_to(period, at_period_end, books);
@@ -131,7 +132,7 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   std::erase_if(books.positions, [&](const auto& position) { return !books.products.contains(position.first); });
   books.cash = at_period_end.foreign_cash;
   books.cash[books.currency] = at_period_end.cash;
-  for (const auto& [number, recorded] : present.facts)
+  for (const auto& [number, recorded] : current_books.facts)
     books.facts.push_back(
         {*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number], number, recorded.by == venue_as_operator});
   return books;

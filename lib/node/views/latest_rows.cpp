@@ -1,10 +1,9 @@
-// The current rows of an account's keyed tables. take() applies a change. known() exports all rows for the cache, and know()
-// restores them.
+// The current rows of an account's keyed tables, built by applying their changes.
 #include "node/views/latest_rows.hpp"
 
 namespace tally {
 
-void LatestRows::take(const tables::Change& change) {
+void LatestRows::apply(const tables::Change& change) {
   std::visit(
       [&]<class R>(const R& row) {
         if constexpr (has<R>) {
@@ -18,7 +17,7 @@ void LatestRows::take(const tables::Change& change) {
       change.row);
 }
 
-LatestRows::Known LatestRows::known() const {
+LatestRows::Known LatestRows::snapshot() const {
   Known saved;
   for_each([&]<class R>(const R& row) {
     const auto add = [&]<class Other>(std::vector<Other>& rows) {
@@ -29,7 +28,7 @@ LatestRows::Known LatestRows::known() const {
   return saved;
 }
 
-void LatestRows::know(Known saved) {
+void LatestRows::restore(Known saved) {
   tables_ = {};
   const auto add = [this]<class R>(std::vector<R>& rows) {
     for (R& row : rows) {

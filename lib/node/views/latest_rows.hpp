@@ -1,5 +1,5 @@
-// The current rows of an account's keyed tables, built by applying their changes. known() and know() save and restore them for
-// the cache. Append-only history tables are not included.
+// The current rows of an account's keyed tables, built by applying their changes. They can be saved to the cache and restored.
+// Append-only history tables are not included.
 #pragma once
 
 #include <boost/mp11.hpp>
@@ -14,7 +14,7 @@ namespace tally {
 class LatestRows {
  public:
   // Applies a change. All changes must belong to one account. Changes to other tables are ignored.
-  void take(const tables::Change& change);
+  void apply(const tables::Change& change);
 
   template <class Visit>
   void for_each(Visit visit) const {
@@ -28,8 +28,13 @@ class LatestRows {
     std::vector<tables::RealizedPnlLatest> realized;
     std::vector<tables::UnrealizedPnlLatest> unrealized;
   };
-  Known known() const;
-  void know(Known known);
+  Known snapshot() const;
+  void restore(Known saved);
+
+  // Names of earlier releases.
+  void take(const tables::Change& change) { apply(change); }
+  Known known() const { return snapshot(); }
+  void know(Known saved) { restore(std::move(saved)); }
 
  private:
   using Key = std::tuple<SignalSourceId, ProductId, ExecutionId>;  // the ExecutionId is set only for lots

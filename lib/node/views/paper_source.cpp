@@ -26,24 +26,24 @@ class EntryCursor {
   EntryCursor(Read read, Offset next, Offset end) : read_(std::move(read)), next_(next), through_(next - 1), end_(end) {}
 
   const Entry* peek() {
-    while (at_ == piece_.size()) {
+    while (index_ == chunk_.size()) {
       if (through_ >= end_) return nullptr;
       BarTape::Piece piece = read_(through_ + 1);
       if (piece.through <= through_) return nullptr;
-      piece_ = std::move(piece.entries);
+      chunk_ = std::move(piece.entries);
       through_ = piece.through;
-      at_ = 0;
+      index_ = 0;
     }
-    return piece_[at_]->offset <= end_ ? piece_[at_].get() : nullptr;
+    return chunk_[index_]->offset <= end_ ? chunk_[index_].get() : nullptr;
   }
-  void advance() { next_ = piece_[at_++]->offset + 1; }
+  void advance() { next_ = chunk_[index_++]->offset + 1; }
   Offset next() const { return next_; }
 
  private:
   const Read read_;
   Offset next_, through_, end_;
-  std::vector<EntryPtr> piece_;
-  std::size_t at_ = 0;
+  std::vector<EntryPtr> chunk_;
+  std::size_t index_ = 0;
 };
 
 BarTape::Piece read_corrected_chunk(const Journal& journal, Symbol shard, Offset from, std::optional<ClockHistory>& clock) {
@@ -81,46 +81,46 @@ Time last_tape_entry_time(BarTape& tape) {
 
 void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   BarTape& tape = bars_.upto_now(opened);
-  if (bars_.was_replaced()) next_of_venue_ = 1;
+  if (bars_.was_replaced()) next_venue_offset_ = 1;
   const Journal& journal = *opened.journal;
   const Offset end = journal.committed(opened.account);
   Time newest = last_tape_entry_time(tape);
   if (newest.ns <= settled_after_ns) return;
   newest.ns -= settled_after_ns;
   if (bars_.elsewhere()) newest = std::min(newest, end > 0 ? journal.read(opened.account, end, 1).at(0)->at : Time{});
-  const Time until{book_.zone().day_start(newest.ns)};
-  if (next_of_venue_ > 1 || next_of_account_ > 1)
-    advance(opened, tape, until, visit);
-  else if (latest_)
-    begin<NoHistory>(opened, tape, until, "paper/6", {}, visit);
+  const Time cutoff{book_.zone().day_start(newest.ns)};
+  if (next_venue_offset_ > 1 || next_account_offset_ > 1)
+    advance(opened, tape, cutoff, visit);
+  else if (latest_only_)
+    start_from_cache<NoHistory>(opened, tape, cutoff, "paper/6", {}, visit);
   else
-    begin(opened, tape, until, "paper_trade_match_history/2", newest_rows<tables::PaperTradeMatchHistory>(), visit);
+    start_from_cache(opened, tape, cutoff, "paper_trade_match_history/2", newest_rows<tables::PaperTradeMatchHistory>(), visit);
 }
 
-Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time until, const Visit& visit) {
+Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time cutoff, const Visit& visit) {
   const Journal& journal = *opened.journal;
   const Offset end = journal.committed(opened.account);
-  const Offset before = next_of_venue_ + next_of_account_;
-  EntryCursor venue([&](Offset from) { return tape.read(from); }, next_of_venue_, tape.end().value_or(0));
+  const Offset before = next_venue_offset_ + next_account_offset_;
+  EntryCursor venue([&](Offset from) { return tape.read(from); }, next_venue_offset_, tape.end().value_or(0));
   std::optional<ClockHistory> clock;
-  EntryCursor account([&](Offset from) { return read_corrected_chunk(journal, opened.account, from, clock); }, next_of_account_,
-                      end);
+  EntryCursor account([&](Offset from) { return read_corrected_chunk(journal, opened.account, from, clock); },
+                      next_account_offset_, end);
   std::vector<tables::Change> changes;
   const auto emit = [&] {
     for (const tables::Change& change : changes) {
-      note(change);
+      remember_latest_row(change);
       visit(change);
     }
     changes.clear();
   };
-  const auto if_before_cutoff = [&](const Entry* entry) { return entry && entry->at < until ? entry : nullptr; };
+  const auto if_before_cutoff = [&](const Entry* entry) { return entry && entry->at < cutoff ? entry : nullptr; };
   for (;;) {
     const Entry* const bar = if_before_cutoff(venue.peek());
     const Entry* const account_entry = if_before_cutoff(account.peek());
     if (!bar && !account_entry) break;
     if (bar && (!account_entry || bar->at <= account_entry->at)) {
       book_.take_venue(*bar, changes);
-      last_of_venue_ = bar->offset;
+      last_venue_offset_ = bar->offset;
       venue.advance();
     } else {
       book_.take_account(*account_entry, changes);
@@ -128,47 +128,47 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
     }
     emit();
   }
-  book_.pass(until, changes);
+  book_.pass(cutoff, changes);
   emit();
-  next_of_venue_ = venue.next();
-  next_of_account_ = account.next();
-  return next_of_venue_ + next_of_account_ - before;
+  next_venue_offset_ = venue.next();
+  next_account_offset_ = account.next();
+  return next_venue_offset_ + next_account_offset_ - before;
 }
 
-void PaperSource::note(const tables::Change& change) {
+void PaperSource::remember_latest_row(const tables::Change& change) {
   if (const auto* result = std::get_if<tables::StrategyPerfLatest>(&change.row)) results_[result->strategyId] = *result;
   if (const auto* weight = std::get_if<tables::StrategyWeightsLatest>(&change.row)) weights_[weight->strategyId] = *weight;
 }
 
 template <class R>
-void PaperSource::begin(const OpenedJournal& opened, BarTape& tape, Time until, const char* name, const NewestRows<R>& newest,
-                        const Visit& visit) {
+void PaperSource::start_from_cache(const OpenedJournal& opened, BarTape& tape, Time cutoff, const char* name,
+                                   const NewestRows<R>& newest, const Visit& visit) {
   const auto resume = [&](CachedPaperState cached) {
     if (cached.next_of_account > opened.journal->committed(opened.account) + 1)
       throw StoredError("the cache is ahead of the journal");
     PaperBook book(settings_);
     book.know(std::move(cached.book));
     book_ = std::move(book);
-    next_of_venue_ = cached.bars.next;
-    last_of_venue_ = cached.bars.last;
-    next_of_account_ = cached.next_of_account;
+    next_venue_offset_ = cached.bars.next;
+    last_venue_offset_ = cached.bars.last;
+    next_account_offset_ = cached.next_of_account;
     const auto emit = [&](const auto& row) {
       const tables::Change change{tables::Change::What::upserted, row};
-      note(change);
+      remember_latest_row(change);
       visit(change);
     };
     for (const auto& row : cached.results) emit(row);
     for (const auto& row : cached.weights) emit(row);
   };
   const auto state = [&] {
-    CachedPaperState cached{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, book_.known(), {}, {}};
+    CachedPaperState cached{place_in(tape, next_venue_offset_, last_venue_offset_), next_account_offset_, book_.known(), {}, {}};
     for (const auto& [strategy, row] : results_) cached.results.push_back(row);
     for (const auto& [strategy, row] : weights_) cached.weights.push_back(row);
     return cached;
   };
   read_bar_table<CachedPaperState>(
       opened, bars_, tape, name, settings_, newest, visit, resume,
-      [&](const Visit& take) { return advance(opened, tape, until, take); }, state);
+      [&](const Visit& on_change) { return advance(opened, tape, cutoff, on_change); }, state);
 }
 
 }  // namespace tally

@@ -15,23 +15,23 @@ class PaperSource final : public TableSource {
  public:
   // With `latest`, the source may skip the rows of paper_trade_match_history.
   PaperSource(const PaperSettings& settings, VenueBars bars, bool latest)
-      : settings_(settings), latest_(latest), bars_(std::move(bars)), book_(settings) {}
+      : settings_(settings), latest_only_(latest), bars_(std::move(bars)), book_(settings) {}
 
   void catch_up(const OpenedJournal& opened, const Visit& visit) override;
 
  private:
   template <class R>
-  void begin(const OpenedJournal& opened, BarTape& tape, Time until, const char* name, const NewestRows<R>& newest,
-             const Visit& visit);
-  Offset advance(const OpenedJournal& opened, BarTape& tape, Time until, const Visit& visit);
-  void note(const tables::Change& change);
+  void start_from_cache(const OpenedJournal& opened, BarTape& tape, Time cutoff, const char* name, const NewestRows<R>& newest,
+                        const Visit& visit);
+  Offset advance(const OpenedJournal& opened, BarTape& tape, Time cutoff, const Visit& visit);
+  void remember_latest_row(const tables::Change& change);
 
   const PaperSettings settings_;
-  const bool latest_;
+  const bool latest_only_;
   VenueBars bars_;
   PaperBook book_;
-  Offset next_of_venue_ = 1, next_of_account_ = 1;
-  Offset last_of_venue_ = 0;
+  Offset next_venue_offset_ = 1, next_account_offset_ = 1;
+  Offset last_venue_offset_ = 0;
   std::map<SignalSourceId, tables::StrategyPerfLatest> results_;
   std::map<SignalSourceId, tables::StrategyWeightsLatest> weights_;
 };

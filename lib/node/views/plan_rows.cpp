@@ -26,7 +26,7 @@ Money present_equity(const TreasuryState& treasury, const Investor::Holding& hol
 
 // The sum of the deposits that are not posted yet or wait to be invested by a plan. A deposit that an operator has already
 // allotted no longer fits in `cash`, and is skipped.
-Money undivided_deposits(ShardReading& reading, Symbol account, InvestorId investor, Money cash) {
+Money uninvested_pending_deposits(ShardReading& reading, Symbol account, InvestorId investor, Money cash) {
   const PlanRegister& plans = reading.state<Treasury>(account).plans;
   auto pending = plans.unposted;
   for (const WaitingInvestment& waiting : plans.waiting) pending[{waiting.investor, waiting.key}] = waiting.amount;
@@ -53,12 +53,12 @@ bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investo
   for (auto deposit = unposted.lower_bound({investor, {}}); deposit != unposted.end() && deposit->first.first == investor;
        ++deposit)
     cash -= deposit->second;
-  const Money least = small_balance_limit(treasury.minimum_unit);
-  if (state.holdings.empty()) return cash >= least;
+  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
+  if (state.holdings.empty()) return cash >= minimum_amount;
   if (treasury.plans.followers.at(investor).differs) return true;
   const PlanPortfolio portfolio = portfolio_of(state, *plan);
-  if (cash < least &&
-      std::ranges::none_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return part.equity >= least; }))
+  if (cash < minimum_amount &&
+      std::ranges::none_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return part.equity >= minimum_amount; }))
     return false;  // all their money is outside the plan
   for (const PlanPortfolio::Part& part : portfolio.parts)
     for (const PlanPortfolio::Member& member : part.members)
@@ -90,17 +90,17 @@ std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, Investor
   const Investor::State& state = reading.state<Investor>(investor.symbol());
   std::map<std::pair<SignalSourceId, ProductId>, std::pair<PlanPart, Money>> found;  // a group's key has an empty product
   std::set<GroupId> pools;
-  Money total =
-      std::max(state.unallotted, Money{}) - undivided_deposits(reading, account, investor, state.unallotted - pooled_cash(state));
+  Money total = std::max(state.unallotted, Money{}) -
+                uninvested_pending_deposits(reading, account, investor, state.unallotted - pooled_cash(state));
   for (const auto& [name, holding] : state.holdings) {
     if (!holding.terms.active || holding.source == delivery_source()) continue;
     const PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
     auto& [part, sum] =
         found.try_emplace({holding.source, holding.group ? ProductId{} : holding.product}, first, Money{}).first->second;
     if (std::ranges::count(part.products, holding.product) == 0) part.products.push_back(holding.product);
-    const Money own = std::max(present_equity(reading.state<Treasury>(account), holding, marks), Money{});
-    sum += own;
-    total += own;
+    const Money holding_equity = std::max(present_equity(reading.state<Treasury>(account), holding, marks), Money{});
+    sum += holding_equity;
+    total += holding_equity;
     if (!holding.group || !pools.insert(*holding.group).second) continue;
     const Investor::Group& group = state.groups.at(*holding.group);
     sum += group.pool;

@@ -20,14 +20,15 @@ namespace {
 std::string reason_for_missed_entry(const Subscription::State& state, SubscriptionId subscription) {
   const auto& [rule, reason, intent] = *state.missed;
   if (!reason.empty()) return reason;
-  const bool by_risk = std::ranges::count(opening_rules(), rule.text(), &OpeningRule::id) > 0;
-  return std::string(by_risk                   ? "a risk check denied the entry"
+  const bool denied_by_risk = std::ranges::count(opening_rules(), rule.text(), &OpeningRule::id) > 0;
+  return std::string(denied_by_risk            ? "a risk check denied the entry"
                      : is_partial_entry(state) ? "the rest was not filled"
                                                : "the entry was not filled") +
          ". See `tally trace " + text_of(IntentId{subscription, intent}) + '`';
 }
 
-// A later entry must have succeeded, because its failure would have replaced `missed`.
+// Whether an entry was requested after the missed one. That entry must have succeeded, because a failure would have replaced
+// `missed`.
 bool has_entered_since(const Subscription::State& state, const Subscription::MissedEntry& missed) {
   return missed.intent != 0 && state.intent && state.intent->number > missed.intent && state.intent->open != Quantity{};
 }
@@ -86,8 +87,8 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
   return row;
 }
 
-// The cause of an exit that no signal triggered. It is derived from the exit's key, which is kept until the next signal, whereas
-// a halt may overwrite State::missed.
+// Describes the cause of an exit that no signal triggered. It uses the exit's idempotency key, which is kept until the next
+// signal. State::missed is not reliable here, because a halt may overwrite it.
 std::string cause_of_forced_exit(const Subscription::State& state) {
   const IdempotencyKey& key = state.heard->key;
   if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";
@@ -144,14 +145,14 @@ bool is_purchase_too_small(const Subscription::State& state) {
   return has_refused_purchase(state) && (rule == Code::BELOW_MIN_LOT || given_back::is_dust(rule));
 }
 
-std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker) {
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool include_broker_text) {
   const SourceDirections sources(reading);
   std::vector<PositionMismatch> rows;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     auto row = mismatch_of(SubscriptionId(name), state, sources);
     if (!row) return;
     rows.push_back(*std::move(row));
-    if (quotes_broker && !state.rejection.empty() && outstanding(state) == Quantity{})
+    if (include_broker_text && !state.rejection.empty() && outstanding(state) == Quantity{})
       rows.back().reason += ". The last order was rejected: " + state.rejection;
   });
   return rows;

@@ -29,9 +29,9 @@ BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
                       (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at,
                        entry_size))
 
-// Returns the mismatches sorted by subscription, including partial entries and unfinished exits. `quotes_broker` adds the
+// Returns the mismatches sorted by subscription, including partial entries and unfinished exits. `include_broker_text` adds the
 // broker's rejection text. Pass false for an investor, because that text may reveal the account's totals.
-std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool include_broker_text = true);
 
 struct PositionReason {
   std::string text{};  // without the last full stop; empty if no reason is recorded

@@ -27,7 +27,8 @@ class PeopleImport {
     if (const auto* password = person.as_object().if_contains("password")) json_codec::read(*password, JsonPath(), user.password);
     if (person.as_object().contains("last_login")) {
       user.last_login = time(person, "last_login");
-      // Among copies of one file, the copy with the latest login comes last, so its password is kept. Times are whole seconds.
+      // If nodes import copies of one file, the copy with the latest login must sort last, so that its password wins. The file's
+      // times are whole seconds, which leaves the nanoseconds free for this.
       user.clock += std::clamp<std::int64_t>((user.last_login->ns - user.at.ns) / ns_per_s, 0, ns_per_s - 1);
     }
     user.text = "User " + user.user + " was imported from people.json with the role " + user.role +

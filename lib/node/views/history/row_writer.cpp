@@ -44,7 +44,7 @@ class HistoryRowWriter {
     rows_ = 0;
     history_tables::add_entry(database_, entry);
     for (event_ = 0; event_ < entry.events.size(); ++event_) {
-      shares_ = 0;
+      subscription_rows_ = 0;
       visit_message(*this, entry.events[event_].body);
       add_ledger_rows(entry.events[event_].body);
       add_event(entry.events[event_]);
@@ -89,9 +89,9 @@ class HistoryRowWriter {
 
   void operator()(const FillSplit&) {}  // allocating a fill does not change the order's row
 
-  void operator()(const CashAttributed& cash) { book(cash); }
-  void operator()(const PositionsConverted& converted) { book(converted); }
-  void operator()(const PositionsSettled& settled) { book(settled); }
+  void operator()(const CashAttributed& cash) { add_booking_rows(cash); }
+  void operator()(const PositionsConverted& converted) { add_booking_rows(converted); }
+  void operator()(const PositionsSettled& settled) { add_booking_rows(settled); }
 
   void operator()(const InvestorLedgerUpdated& moved) {
     if (moved.reverses) return add_payment(moved.investor, PaymentKind::reversal, {}, moved.amount);
@@ -118,7 +118,7 @@ class HistoryRowWriter {
 
  private:
   template <class Row>
-  struct Placed {
+  struct PositionedRow {
     RowPosition position;  // offset 0: there is no such row
     Row row;
   };
@@ -141,7 +141,7 @@ class HistoryRowWriter {
   }
 
   template <class Row>
-  Placed<Row> newest(HistoryQuery query) {
+  PositionedRow<Row> newest(HistoryQuery query) {
     query.upto = entry_->offset;
     query.limit = 1;
     const auto found = history_tables::select(database_, Row::list, query);
@@ -159,8 +159,8 @@ class HistoryRowWriter {
   template <class Change>
   void change_signal(const IntentRow& intent, Change change) {
     if (intent.signal.text().empty()) return;
-    const auto [signal, unknown] = signals_.try_emplace({intent.signal, intent.product, intent.source});
-    if (unknown)
+    const auto [signal, is_uncached] = signals_.try_emplace({intent.signal, intent.product, intent.source});
+    if (is_uncached)
       signal->second = newest<SignalRow>({.source = std::string(intent.source.text()),
                                           .product = std::string(intent.product.text()),
                                           .name = std::string(intent.signal.text())});
@@ -172,8 +172,8 @@ class HistoryRowWriter {
 
   template <class Change>
   void change_intent(const IntentId& id, Change change) {
-    const auto [intent, unknown] = intents_.try_emplace(id);
-    if (unknown)
+    const auto [intent, is_uncached] = intents_.try_emplace(id);
+    if (is_uncached)
       intent->second =
           newest<IntentRow>({.subscription = std::string(id.subscription.text()), .name = std::to_string(id.number)});
     if (intent->second.position.offset == 0) return;
@@ -189,12 +189,12 @@ class HistoryRowWriter {
   }
 
   // An event has a row for each subscription, and each row needs its own number.
-  std::uint32_t next_share_number() { return event_ * 100'000 + shares_++; }
+  std::uint32_t next_subscription_row_number() { return event_ * 100'000 + subscription_rows_++; }
 
   FillRow new_fill(SubscriptionId subscription, ProductId product, FillKind kind) {
     const Owner owner = owner_of(subscription);
     return {entry_->offset,
-            next_share_number(),
+            next_subscription_row_number(),
             entry_->at,
             subscription,
             owner.investor,
@@ -215,23 +215,23 @@ class HistoryRowWriter {
 
   // A price correction is booked as two offsetting trades, which are merged into one row.
   void add_ledger_rows(const Message& event) {
-    std::optional<FillRow> open;
+    std::optional<FillRow> pending_fill;
     for_each_ledger_change(event, [&](const LedgerChange& change) {
       const std::optional<FillKind> kind = fill_kind_of(change.cause);
       if (!kind) return;
-      const bool is_first = !open;
+      const bool is_first = !pending_fill;
       if (is_first) {
-        open = new_fill(change.subscription, change.product, *kind);
-        open->price = change.price;
-        open->currency = change.currency;
-        if (change.intent) open->intent = *change.intent;
+        pending_fill = new_fill(change.subscription, change.product, *kind);
+        pending_fill->price = change.price;
+        pending_fill->currency = change.currency;
+        if (change.intent) pending_fill->intent = *change.intent;
       }
-      open->quantity += change.quantity;
-      open->fee += change.fee;
-      open->cash += change.cash - change.residual;
+      pending_fill->quantity += change.quantity;
+      pending_fill->fee += change.fee;
+      pending_fill->cash += change.cash - change.residual;
       if (change.reprices && is_first) return;
-      add_fill(*open);
-      open.reset();
+      add_fill(*pending_fill);
+      pending_fill.reset();
       if (change.intent && kind != FillKind::correction)
         change_intent(*change.intent, [&](IntentRow& row) { add_filled(row, change.quantity); });
     });
@@ -255,7 +255,7 @@ class HistoryRowWriter {
 
   // Daily accruals are left out, because they move no cash and would outnumber everything else.
   template <class Ledger>
-  void book(const Ledger& event) {
+  void add_booking_rows(const Ledger& event) {
     FactShares shares;
     shares.take(entry_->events[event_].body);
     const std::string fact = std::to_string(event.fact);
@@ -263,9 +263,9 @@ class HistoryRowWriter {
       const Money cash = share.amount - share.unpaid;
       const bool is_due = event.fact != 0 && share.unpaid != Money{};
       if (cash == Money{} && !is_due && share.position_change == Quantity{} && share.delivered == Quantity{}) continue;
-      add(BookingRow{entry_->offset, next_share_number(), event.at, event.fact, event.kind, event.product, event.currency,
-                     share.investor, share.subscription, share.position, share.position_change, share.delivered, share.receiver,
-                     cash, share.unpaid, share.tax},
+      add(BookingRow{entry_->offset, next_subscription_row_number(), event.at, event.fact, event.kind, event.product,
+                     event.currency, share.investor, share.subscription, share.position, share.position_change, share.delivered,
+                     share.receiver, cash, share.unpaid, share.tax},
           {share.investor.text(), share.subscription.text(), {}, event.product.text(), fact});
     }
   }
@@ -280,10 +280,10 @@ class HistoryRowWriter {
     if (event.stream.kind != EntityKind::investor && event.stream.kind != EntityKind::subscription) return;
     const InvestorId investor = event.stream.kind == EntityKind::investor ? InvestorId(event.stream.key)
                                                                           : owner_of(SubscriptionId(event.stream.key)).investor;
-    Entry alone;
-    alone.events.push_back(event);
+    Entry single_event_entry;
+    single_event_entry.events.push_back(event);
     Bytes stored;
-    store_entry(alone, stored);
+    store_entry(single_event_entry, stored);
     const std::string entity = text_of(event.stream);
     add(IndexedEvent{entry_->offset, event_, entry_->at, event.stream, std::string(wire::text_of(stored))},
         {.investor = investor.text(), .name = entity});
@@ -309,15 +309,15 @@ class HistoryRowWriter {
 
   IndexDatabase& database_;
   const Entry* entry_ = nullptr;
-  std::uint32_t event_ = 0;   // index of the current event in the entry
-  std::uint32_t rows_ = 0;    // rows added for the current entry
-  std::uint32_t shares_ = 0;  // per-subscription rows added for the current event
+  std::uint32_t event_ = 0;              // index of the current event in the entry
+  std::uint32_t rows_ = 0;               // rows added for the current entry
+  std::uint32_t subscription_rows_ = 0;  // per-subscription rows added for the current event
   std::set<ClientOrderId> orders_;
   std::map<RowPosition, SignalRow> changed_signals_;
   // Copies of stored rows, for the length of one transaction.
   std::map<SubscriptionId, Owner> owners_;
-  std::map<IntentId, Placed<IntentRow>> intents_;
-  std::map<std::tuple<IdempotencyKey, ProductId, SignalSourceId>, Placed<SignalRow>> signals_;
+  std::map<IntentId, PositionedRow<IntentRow>> intents_;
+  std::map<std::tuple<IdempotencyKey, ProductId, SignalSourceId>, PositionedRow<SignalRow>> signals_;
 };
 
 }  // namespace

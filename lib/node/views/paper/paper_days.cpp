@@ -11,7 +11,8 @@ bool restate_paper_days(std::vector<PaperDay>& days, ProductId product, const Le
     const auto subject_mark = day->marks.find(product), changed_mark = day->marks.find(change.product);
     if (subject_mark == day->marks.end()) continue;
     // A price from before a dividend or split already reflects that value, so the day needs no correction.
-    if (subject_mark->second.at <= change.effective_at && (change.row || change.kind < FactKind::exercise)) continue;
+    const bool is_payment_or_conversion = change.row || change.kind < FactKind::exercise;
+    if (subject_mark->second.at <= change.effective_at && is_payment_or_conversion) continue;
     PeriodMark mark = subject_mark->second;
     mark.price = changed_mark == day->marks.end() ? change.price : changed_mark->second.price;
     const Money value =

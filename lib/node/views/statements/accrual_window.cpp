@@ -23,7 +23,7 @@ bool AccrualWindow::is_correction(const Entry& entry) const {
 
 // Returns whether the event is a fill of the day that has ended. After any other change of a position, no more fills are
 // accepted, because lots are matched in order.
-bool AccrualWindow::take_fill(const Message& event) {
+bool AccrualWindow::accept_fill(const Message& event) {
   if (const auto* fill = std::get_if<FillSplit>(&event); fill && fill->at < day_end_) return true;
   for_each_ledger_change(event, [this](const LedgerChange& change) {
     if (!change.row || changes_trading_pnl(line_of_row(change.kind, *change.row))) takes_fills_ = false;

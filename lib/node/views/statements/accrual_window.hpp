@@ -20,23 +20,23 @@ class AccrualWindow {
   Time day_end() const { return day_end_; }
 
   // Advances to this entry. Returns false if the window ended before it.
-  bool enter(const Entry& entry) {
+  bool advance_to(const Entry& entry) {
     if (!first_) first_ = std::max(entry.at, day_end_);
     takes_fills_ = takes_fills_ && entry.at == day_end_;
-    corrects_ = !takes_corrections_ && entry.at <= day_end_ && is_correction(entry);
+    in_correction_ = !takes_corrections_ && entry.at <= day_end_ && is_correction(entry);
     return awaits_marks_ || entry.at <= *first_ + delay_max_ns;
   }
 
   // Whether this event of the current entry is an accrual or fill that belongs to the day.
-  bool take(const Message& event) {
-    if (takes_fills_ && take_fill(event)) return true;
+  bool belongs_to_day(const Message& event) {
+    if (takes_fills_ && accept_fill(event)) return true;
     if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
       awaits_marks_ = true;
     if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == day_end_) awaits_marks_ = false;
     if (const auto* ledger = std::get_if<AccrualsRecorded>(&event); ledger && !ledger->days.empty())
       is_recorded_ = is_recorded_ || ledger->days.back().end == day_end_;
     if (const auto* cash = std::get_if<CashAttributed>(&event))
-      return !corrects_ && cash->fact == 0 && cash->effective_at <= day_end_;
+      return !in_correction_ && cash->fact == 0 && cash->effective_at <= day_end_;
     const auto* assessed = std::get_if<FeesAssessed>(&event);
     return assessed && assessed->occasion == FeeOccasion::day_end && assessed->effective_at <= day_end_;
   }
@@ -47,12 +47,12 @@ class AccrualWindow {
   // With a bar-driven clock, a correction may be booked exactly at the day's end. It restates the day separately
   // (late_amounts.hpp).
   bool is_correction(const Entry& entry) const;
-  bool take_fill(const Message& event);
+  bool accept_fill(const Message& event);
 
   Time day_end_;
   bool takes_corrections_ = false;
   bool takes_fills_ = false;
-  bool corrects_ = false;  // the current entry is a correction
+  bool in_correction_ = false;  // the current entry is a correction
   std::optional<Time> first_;
   bool awaits_marks_ = false;
   bool is_recorded_ = false;  // the treasury's dated ledger has recorded the day

@@ -10,7 +10,7 @@ namespace {
 
 // The valuation of one book (an investor, a source or the account) at the start or end of a period. The default value means that
 // the book did not exist yet.
-struct ReturnBound {
+struct BoundaryValuation {
   Money equity{};
   Money net_deposits{};
   double growth = 1;
@@ -21,11 +21,11 @@ struct ReturnBound {
 };
 
 // At the end of a day, the booked accruals replace the estimate of the performance fee, as in a statement.
-ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money unit) {
+BoundaryValuation boundary_valuation(const EquitySample* sample, std::size_t index, Money unit) {
   if (!sample || index >= sample->books.size()) return {};
   const SampledEquity& book = sample->books[index];
   if (std::isnan(book.growth) && book.equity + book.accrued == 0 && book.net_deposits == 0) return {};
-  ReturnBound bound{sampled_money(book.equity + book.accrued, unit), sampled_money(book.net_deposits, unit), book.growth};
+  BoundaryValuation bound{sampled_money(book.equity + book.accrued, unit), sampled_money(book.net_deposits, unit), book.growth};
   const double estimated = book.equity - book.unassessed_fee + book.late;
   const double measured =
       sample->ends_day ? book.equity + (book.accrued - book.fee_income) + book.accrued_late + book.late : estimated;
@@ -36,13 +36,14 @@ ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money un
   return bound;
 }
 
-// NaN if the return is undefined, or if some of the period's flows are no longer kept.
-double growth_over_flows(const ReturnBound& start, const ReturnBound& end, const std::vector<CashFlow>& flows, Money unit) {
+// Chains the growth over the period's cash flows. Returns NaN if the return is undefined, or if some flows are no longer kept.
+double growth_over_flows(const BoundaryValuation& start, const BoundaryValuation& end, const std::vector<CashFlow>& flows,
+                         Money unit) {
   if (flows.size() >= EquityHistory::open_flows_max && flows.front().entry > start.entry) return NAN;
   GrowthChain chain(start.measured);
   for (const CashFlow& flow : flows) {
     if (flow.entry <= start.entry)
-      chain = GrowthChain(start.measured, flow.role == FlowRole::last);
+      chain = GrowthChain(start.measured, flow.role == FlowRole::final_payout);
     else if (flow.entry <= end.entry)
       chain.add(flow, unit);
   }
@@ -50,7 +51,7 @@ double growth_over_flows(const ReturnBound& start, const ReturnBound& end, const
 }
 
 // A period can have a return although the growth since inception is undefined: after negative equity, or without any deposit.
-PeriodPerformance performance_between(std::string period, const ReturnBound& start, const ReturnBound& end,
+PeriodPerformance performance_between(std::string period, const BoundaryValuation& start, const BoundaryValuation& end,
                                       const PeriodBook* book, Money unit) {
   const bool idle = start.equity == Money{} && end.equity == Money{} && start.growth == end.growth;
   double growth = !idle && start.growth > 0 ? end.growth / start.growth : NAN;
@@ -61,10 +62,10 @@ PeriodPerformance performance_between(std::string period, const ReturnBound& sta
 
 }  // namespace
 
-void EquityHistory::take_accrual(const Message& event) {
+void EquityHistory::apply_day_end_accrual(const Message& event) {
   const auto* cash = std::get_if<CashAttributed>(&event);
   for (AccrualWindow& window : accruing_) {
-    if (!window.take(event)) continue;
+    if (!window.belongs_to_day(event)) continue;
     EquitySample& day_end = *samples_.find(window.day_end());
     if (std::holds_alternative<FillSplit>(event))
       for_each_ledger_change(event, [&](const LedgerChange& fill) { add_last_fill(fill, day_end); });
@@ -99,8 +100,8 @@ void EquityHistory::close_month(const PeriodSeal& seal) {
   if (!end || (!start && seal.from > started_at_)) return;
   const Money unit = books_.account.minimum_unit;
   for (std::size_t index = 0; index < end->books.size(); ++index)
-    all_[index].closed_months[seal.period] = performance_between(seal.period, return_bound(start, index, unit),
-                                                                 return_bound(end, index, unit), &all_[index].period, unit);
+    all_[index].closed_months[seal.period] = performance_between(seal.period, boundary_valuation(start, index, unit),
+                                                                 boundary_valuation(end, index, unit), &all_[index].period, unit);
 }
 
 const EquitySample* EquityHistory::last_sample(std::optional<Time> to) const {
@@ -114,7 +115,7 @@ PerformanceReport EquityHistory::performance(const EquityQuery& query) const {
   const EquitySample* last = last_sample(query.to);
   const std::optional<std::size_t> index = index_of(query);
   if (!last || !index) return {};
-  const auto bound = [&](const EquitySample* one) { return return_bound(one, *index, books_.account.minimum_unit); };
+  const auto bound = [&](const EquitySample* one) { return boundary_valuation(one, *index, books_.account.minimum_unit); };
   if (!bound(last).is_opened()) return {};
   const auto between = [&](const std::string& period, const EquitySample* start, const EquitySample* end) {
     if (!query.source && end != last && all_[*index].closed_months.contains(period)) return all_[*index].closed_months.at(period);
@@ -147,7 +148,7 @@ std::vector<InvestorReturn> EquityHistory::investor_returns(std::optional<Time> 
   const EquitySample* last = last_sample(to);
   std::vector<InvestorReturn> rows;
   for (const auto& [investor, index] : book_index_)
-    if (const ReturnBound bound = return_bound(last, index, books_.account.minimum_unit); bound.is_opened())
+    if (const BoundaryValuation bound = boundary_valuation(last, index, books_.account.minimum_unit); bound.is_opened())
       rows.push_back({investor, return_of_growth(bound.growth)});
   std::ranges::sort(rows, {}, &InvestorReturn::investor);
   return rows;

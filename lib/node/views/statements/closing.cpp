@@ -112,33 +112,33 @@ class SealedStatements {
 // Calls use(ledger, sealed) after the tree has been rebuilt and checked.
 template <class Use>
 void with_sealed_period(const ReportSource& source, std::string_view period, Use use) {
-  const AccountBooks index = account_books(*source.journal, source.account, {});
-  const ClosedPeriod* closed = find_closed(index, resolve_period(index, period).label);
+  const AccountBooks latest_books = account_books(*source.journal, source.account, {});
+  const ClosedPeriod* closed = find_closed(latest_books, resolve_period(latest_books, period).label);
   if (!closed)
     throw NotFound("the period " + std::string(period) +
                    " is not closed, so it has no proofs. `tally period list` shows the closed ones");
-  const PeriodLedger ledger(source, index, {period});
+  const PeriodLedger ledger(source, latest_books, {period});
   const SealedStatements sealed(ledger, close_command_of(source, *closed).secret);
   if (sealed.root() != closed->closed.seal.root)
     throw Damaged("the statements of " + std::string(period) + " do not match their published root. Run `tally journal verify`");
   use(ledger, sealed);
 }
 
-void require_next_period(const AccountBooks& index, const ReportPeriod& period) {
+void require_next_period(const AccountBooks& latest_books, const ReportPeriod& period) {
   if (!period.closable) throw BadRequest("only a month, a quarter or a year can be closed, such as 2026-03, 2026-Q1 or 2026");
-  if (index.periods.empty()) return;
-  const PeriodSeal& last = index.periods.back().closed.seal;
+  if (latest_books.periods.empty()) return;
+  const PeriodSeal& last = latest_books.periods.back().closed.seal;
   if (period.from == last.to) return;
-  const std::string next = account_zone(index).date(last.to.ns + 2 * ns_per_day).substr(0, 7);
+  const std::string next = account_zone(latest_books).date(last.to.ns + 2 * ns_per_day).substr(0, 7);
   throw Denied("cannot close " + period.label + ": the account is closed through " + last.period + ". Close " + next + " next");
 }
 
 // Checks the age of prices and not whether the period is over, because an idle account's records may stop early. The treasury
 // checks the time.
-void require_current_prices(const AccountBooks& index, const PeriodLedger& ledger) {
+void require_current_prices(const AccountBooks& latest_books, const PeriodLedger& ledger) {
   const PeriodSeal& seal = ledger.seal();
   const auto oldest = ledger.oldest_price();
-  if (!oldest || seal.to - oldest->second <= index.account.mark_age_ms_max * ns_per_ms) return;
+  if (!oldest || seal.to - oldest->second <= latest_books.account.mark_age_ms_max * ns_per_ms) return;
   const Zone zone(seal.time_zone);
   if (ledger.data_end() < seal.to)
     throw Denied("cannot close " + seal.period + ": it has not ended. The account's records end on " +
@@ -162,12 +162,12 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
 
 // Chooses the prices for a seal, which must be the same on every node. Each node's broker process may have different bars, so the
 // journal's closing marks are preferred.
-ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period, bool unreachable) {
+ReportSource source_for_seal(ReportSource source, const AccountBooks& latest_books, std::string_view period, bool unreachable) {
   if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
   if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
       (unreachable && source.venue_down))
     source.bars = nullptr;
-  else if (source.venue_down && !index.marks.empty())
+  else if (source.venue_down && !latest_books.marks.empty())
     throw Refused("cannot close " + std::string(period) +
                   ": its prices are stored at the venue, which is not reachable. Start the venue, then try again");
   return source;
@@ -192,40 +192,40 @@ std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account)
 }
 
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {
-  const AccountBooks index = account_books(*source.journal, source.account, {});
-  require_next_period(index, resolve_period(index, period));
-  if (const ClockHistory& clock = index.clock;
+  const AccountBooks latest_books = account_books(*source.journal, source.account, {});
+  require_next_period(latest_books, resolve_period(latest_books, period));
+  if (const ClockHistory& clock = latest_books.clock;
       !applies_clock_corrections(clock.rules) && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
     throw Refused(
         "cannot close " + std::string(period) +
         ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
-  const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
+  const ReportSource sealed = source_for_seal(source, latest_books, period, options.check.unreachable);
   const std::uint16_t layout = layout_for_seal(source);
   const std::string remark =  // earlier layouts have no remark
       layout < 3 ? ""
                  : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check,
-                               resolve_period(index, period).to);
+                               resolve_period(latest_books, period).to);
   const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
-  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout});
+  const PeriodLedger ledger(sealed, latest_books, {period, LedgerPurpose::closing, std::nullopt, note, layout});
   if (!options.allow_stale) {
-    require_current_prices(index, ledger);
+    require_current_prices(latest_books, ledger);
     require_closing_marks(source, ledger);
   }
   if (ledger.used_bars().size() > valuation_prices_max)
     throw Denied("cannot close " + std::string(period) + ": its valuation needs more than " +
                  std::to_string(valuation_prices_max) + " prices. Keep fewer products in one account");
-  ClosePeriod command{{}, {}, ledger.seal(), index.offset, fresh_period_secret(), ledger.used_bars()};
+  ClosePeriod command{{}, {}, ledger.seal(), latest_books.offset, fresh_period_secret(), ledger.used_bars()};
   if (options.check != SealCheck{}) command.check = options.check;
   command.seal.root = SealedStatements(ledger, command.secret).root();
   return command;
 }
 
 std::string open_periods_warning(const ReportSource& source, std::string_view period) {
-  const AccountBooks index = account_books(*source.journal, source.account, {});
-  const Time from = resolve_period(index, period).from;
-  if (!index.periods.empty() || from <= index.started_at) return {};
-  const Zone zone = account_zone(index);
-  const std::string first = zone.date(index.started_at.ns).substr(0, 7), last = zone.date(from.ns - 1).substr(0, 7);
+  const AccountBooks latest_books = account_books(*source.journal, source.account, {});
+  const Time from = resolve_period(latest_books, period).from;
+  if (!latest_books.periods.empty() || from <= latest_books.started_at) return {};
+  const Zone zone = account_zone(latest_books);
+  const std::string first = zone.date(latest_books.started_at.ns).substr(0, 7), last = zone.date(from.ns - 1).substr(0, 7);
   return "earlier months are still open (" + (first == last ? first : first + " to " + last) + "). They cannot be closed after " +
          std::string(period) + ", so their statements stay provisional";
 }

@@ -1,5 +1,4 @@
-// Collects the corrections that changed each investor's books, with the operators' reasons, for their statements. take()
-// processes one journal entry. A fact is a corporate action or a payment that is not a trade.
+// Collects the corrections that changed each investor's books, with the operators' reasons, for their statements.
 #include "node/views/statements/corrections.hpp"
 
 #include <algorithm>
@@ -47,16 +46,17 @@ std::string reversed_fact_label(const AccountFact& fact) {
 
 }  // namespace
 
-void CorrectionLog::take(const Entry& entry, Time at) {
+void CorrectionLog::record(const Entry& entry, Time at) {
   std::vector<RecordedCorrection> found;
   const FactRecorded* reversed = nullptr;
   for (const Event& event : entry.events) {
-    if (const auto* command = std::get_if<ReverseFact>(&event.body)) requested_.emplace(command->key.text(), command->reason);
+    if (const auto* command = std::get_if<ReverseFact>(&event.body))
+      reversal_reasons_.emplace(command->key.text(), command->reason);
     if (const auto* fact = std::get_if<FactRecorded>(&event.body); fact && fact->status == FactStatus::reversed) reversed = fact;
     if (auto correction = correction_in(event.body)) found.push_back(*std::move(correction));
   }
   if (reversed) {
-    if (found.empty()) found.push_back({{}, requested_[std::string(reversed->key.text())]});
+    if (found.empty()) found.push_back({{}, reversal_reasons_[std::string(reversed->key.text())]});
     found.front().description = reversed_fact_label(*reversed->fact);
   }
   for (const RecordedCorrection& one : found) {

@@ -1,6 +1,6 @@
 // The corrections that changed each investor's books, with the reasons that the operators gave.
 //
-// A booking's title may name other investors, so a statement has only the kind of the correction.
+// A statement shows only the kind of correction, because a booking's title may name other investors.
 #pragma once
 
 #include <map>
@@ -12,11 +12,11 @@ namespace tally {
 
 class CorrectionLog {
  public:
-  void take(const Entry& entry, Time at);  // records the corrections in a journal entry
+  void record(const Entry& entry, Time at);  // records the corrections in a journal entry
   std::vector<StatementCorrection> of(InvestorId investor) const;
 
  private:
-  std::map<std::string, std::string> requested_;  // the reasons of ReverseFact, by key
+  std::map<std::string, std::string> reversal_reasons_;  // the reasons of ReverseFact, by key
   std::map<InvestorId, std::vector<StatementCorrection>> corrections_;
 };
 

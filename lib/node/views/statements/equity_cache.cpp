@@ -42,7 +42,7 @@ void EquityHistory::resume(const ReportSource& source) {
     lots_.restore(head.lots);
     late_.restore(std::move(head.late));
     samples_.set_zone(account_zone(books_));
-    for (std::size_t index = 0; index < all_.size(); ++index) watch_book(index);
+    for (std::size_t index = 0; index < all_.size(); ++index) subscribe_to_restatements(index);
     return true;
   });
 }

@@ -1,6 +1,6 @@
-// Builds the equity and time-weighted return history by applying (folding) journal entries in order and sampling valuations.
-// There is one book for the account (index 0), and one for each investor and signal source. A flow is a deposit or withdrawal,
-// and the tape is the venue's recorded bars. Amounts that are booked late restate the earlier returns.
+// Builds the history of equity and time-weighted returns by applying journal entries in order and sampling valuations. It keeps
+// one book for the account (index 0), and one for each investor and signal source. Amounts that are booked late restate the
+// earlier returns.
 #include "node/views/statements/equity_history.hpp"
 
 #include <algorithm>
@@ -40,7 +40,7 @@ bool needs_valuation(const Event& event) {
 
 EquityHistory::EquityHistory()
     : prices_(books_, {}, nullptr),
-      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
+      lots_(LotMatching::subscription, [this](const LedgerChange& change) { apply_change(change); }),
       late_(books_, prices_, [this](InvestorId investor) { return &book_of(investor).period; }) {
   open_book();
 }
@@ -100,8 +100,8 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
 
 // All reads of bars, which may throw, happen before the first event is applied, so a failed call can be repeated.
 void EquityHistory::fold(const Entry& entry) {
-  if (later_prices_) {
-    later_prices_.reset();
+  if (provisional_prices_) {
+    provisional_prices_.reset();
     samples_.erase_after(now_);
     sampled_through_ = now_;
   }
@@ -119,14 +119,14 @@ void EquityHistory::fold(const Entry& entry) {
   sample_until(at);
   if (std::ranges::any_of(entry.events, needs_valuation)) update_prices(prices_, at);
   for (auto window = accruing_.begin(); window != accruing_.end();)
-    window = window->enter(entry) && samples_.find(window->day_end()) ? window + 1 : accruing_.erase(window);
+    window = window->advance_to(entry) && samples_.find(window->day_end()) ? window + 1 : accruing_.erase(window);
   now_ = at;
   books_.offset = entry.offset;
   for (const Event& event : entry.events) fold(event.body);
   for (Book* book : assessed_flows_) book->period.revalue_flow(entry.offset, prices_);
   assessed_flows_.clear();
   for (Book* book : fee_recipients_) {
-    if (book->period.new_fee_income != Money{}) close_flows(*book);
+    if (book->period.new_fee_income != Money{}) compact_old_flows(*book);
     book->period.add_fee_flow(now_, entry.offset, prices_);
   }
   fee_recipients_.clear();
@@ -150,11 +150,11 @@ void EquityHistory::fold(const Message& event) {
     products_.push_back(product->product);
   books_.fold(event);
   late_.begin(event, books_.offset);
-  trades_.begin(event, books_);
+  trades_.begin_event(event, books_);
   lots_.fold(event);
   late_.finish(all_.front().period);
-  fold_sources(event);
-  take_accrual(event);
+  update_source_books(event);
+  apply_day_end_accrual(event);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
     late_.keep_prices(now_);
     add_flow(book_of(flow->investor), *flow);
@@ -167,7 +167,7 @@ void EquityHistory::fold(const Message& event) {
         assessed_flows_.push_back(&book);
   } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     Book& book = book_of(shortfall->investor);
-    close_flows(book);
+    compact_old_flows(book);
     late_.keep_prices(now_);
     book.period.add_shortfall(now_, books_.offset, shortfall->amount);
   } else if (const auto* closed = std::get_if<InvestorClosed>(&event)) {
@@ -181,45 +181,45 @@ void EquityHistory::fold(const Message& event) {
   }
 }
 
-void EquityHistory::fold_change(const LedgerChange& change) {
+void EquityHistory::apply_change(const LedgerChange& change) {
   const Multiplier multiplier = lots_.multiplier(change.product);
-  const std::vector<LateGain> gains = late_.take(change, multiplier, book_of(change.investor).period);
+  const std::vector<LateGain> gains = late_.apply_change(change, multiplier, book_of(change.investor).period);
   if (change.row && change.row->earned) fee_recipients_.push_back(&book_of(change.investor));
   if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);
-  fold_source_change(change, multiplier, gains);
-  trades_.take(change, books_);
+  apply_source_change(change, multiplier, gains);
+  trades_.apply_change(change, books_);
 }
 
 void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
-  close_flows(book);
+  compact_old_flows(book);
   book.period.add_flow(now_, books_.offset, flow, prices_);
-  count_flow(book, flow.amount);
+  add_to_net_deposits(book, flow.amount);
 }
 
-void EquityHistory::count_flow(Book& book, Money amount) const {
+void EquityHistory::add_to_net_deposits(Book& book, Money amount) const {
   book.net_deposits += amount;
   if (book.first_flow.amount == Money{}) {
     book.first_flow = book.period.flows.back();
-    if (book.first_flow.role == FlowRole::unmeasured) book.first_flow.equity -= amount;
+    if (book.first_flow.role == FlowRole::totals_only) book.first_flow.equity -= amount;
     book.first_prices = product_prices(prices_, first_prices_max);
   } else if (now_ <= std::max(book.first_flow.at, started_at_)) {
     book.first_flow.amount += amount;  // the first point includes all deposits made at that time
   }
 }
 
-void EquityHistory::close_flows(Book& book) const {
+void EquityHistory::compact_old_flows(Book& book) const {
   std::vector<CashFlow>& flows = book.period.flows;
   for (; flows.size() >= open_flows_max; flows.erase(flows.begin())) book.chain.add(flows.front(), books_.account.minimum_unit);
 }
 
 void EquityHistory::open_book() {
   all_.emplace_back();
-  watch_book(all_.size() - 1);
+  subscribe_to_restatements(all_.size() - 1);
 }
 
-void EquityHistory::watch_book(std::size_t index) {
+void EquityHistory::subscribe_to_restatements(std::size_t index) {
   all_[index].period.on_restated = [this, index](const EarningTime& earned, const ValueAt& change) {
     restate_samples(index, earned, change);
   };
@@ -234,7 +234,7 @@ void EquityHistory::restate_samples(std::size_t index, const EarningTime& earned
       continue;
     }
     book.late += sampled_units(change(one.at));
-    // The fee may stem from the error now corrected.
+    // Drop the estimated fee, because it may stem from the error that was just corrected.
     if (std::abs(book.late) >= std::abs(book.unassessed_fee)) book.unassessed_fee = 0;
   }
   Time& since = restated_.try_emplace(index, earned.from).first->second;
@@ -265,17 +265,17 @@ EquityHistory::Book& EquityHistory::book_of(InvestorId investor) {
 }
 
 void EquityHistory::follow_bars(BarTape* tape) {
-  if (!later_prices_) later_prices_.emplace(prices_);
-  later_prices_->read_from(tape);
+  if (!provisional_prices_) provisional_prices_.emplace(prices_);
+  provisional_prices_->read_from(tape);
   while (true) {
     const Time next = samples_.next_after(std::max(sampled_through_, now_), newest_);
-    const Time reached = later_prices_->bars_end(next);
+    const Time reached = provisional_prices_->bars_end(next);
     if (reached < next) {
-      latest_ = sample(*later_prices_, std::max(now_, reached));
+      latest_ = sample(*provisional_prices_, std::max(now_, reached));
       return;
     }
     newest_ = std::max(newest_, next);
-    samples_.add(sample(*later_prices_, next), newest_);
+    samples_.add(sample(*provisional_prices_, next), newest_);
     sampled_through_ = next;
   }
 }
@@ -338,7 +338,7 @@ std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) co
     if (query.from && one.at <= *query.from) chosen.clear();
     chosen.push_back(one);
   };
-  const auto take_sample = [&](const EquitySample& one) {
+  const auto add_sample = [&](const EquitySample& one) {
     if (index < one.books.size()) add_valuation({one.at, one.books[index], price_in(one.prices)});
   };
   const Time opened_at = std::max(first.at, started_at_);
@@ -346,9 +346,9 @@ std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) co
   if (deposit > 0)
     add_valuation({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, price_in(all_[index].first_prices)});
   for (const EquitySample& one : samples_.all())
-    if (one.at > opened_at && one.at < latest_->at) take_sample(one);
+    if (one.at > opened_at && one.at < latest_->at) add_sample(one);
   if (!chosen.empty() && chosen.back().at == latest_->at) chosen.pop_back();
-  take_sample(*latest_);
+  add_sample(*latest_);
 
   std::vector<EquityChartPoint> points;
   double first_growth = NAN, first_price = 0;

@@ -116,26 +116,26 @@ class EquityHistory {
   // The index of the queried account, investor or source in EquitySample::books.
   std::optional<std::size_t> index_of(const EquityQuery& query) const;
   const EquitySample* last_sample(std::optional<Time> to) const;
-  void take_accrual(const Message& event);
+  void apply_day_end_accrual(const Message& event);
   void add_last_fill(const LedgerChange& fill, EquitySample& day_end);
   void close_month(const PeriodSeal& seal);
   void resume(const ReportSource& source);  // these two are in equity_cache.cpp
   void save(const ReportSource& source, const ReportSlots& slots) const;
 
   // In source_books.cpp. The ledger changes of an event come before the event itself.
-  void fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains);
-  void fold_sources(const Message& event);
+  void apply_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains);
+  void update_source_books(const Message& event);
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
 
   void fold(const Entry& entry);
   void sample_until(Time at);
   void fold(const Message& event);
-  void fold_change(const LedgerChange& change);
+  void apply_change(const LedgerChange& change);
   void add_flow(Book& book, const InvestorLedgerUpdated& flow);
-  void count_flow(Book& book, Money amount) const;
-  void close_flows(Book& book) const;
+  void add_to_net_deposits(Book& book, Money amount) const;
+  void compact_old_flows(Book& book) const;
   void open_book();
-  void watch_book(std::size_t index);
+  void subscribe_to_restatements(std::size_t index);
   void restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change);
   void restate_growth(std::size_t index, Time since);
   Book& book_of(InvestorId investor);
@@ -171,7 +171,7 @@ class EquityHistory {
   Time newest_;      // the latest time in the journal or the bars
   EquitySamples samples_;
   // Prices from bars after the last entry. Their samples are provisional, because an entry with an earlier time may still arrive.
-  std::optional<ValuationPrices> later_prices_;
+  std::optional<ValuationPrices> provisional_prices_;
   Time sampled_through_;
   std::optional<EquitySample> latest_;
 

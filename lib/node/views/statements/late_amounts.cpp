@@ -1,6 +1,5 @@
-// The restatement of past valuations for amounts that were booked after they were earned. For each journal event, the caller runs
-// begin(), then take() for each ledger change, then finish(). A fact is a corporate action or non-trade payment, a drift is a
-// reconciliation break, and a flow is a deposit or withdrawal with the valuation at that time.
+// Restates past valuations for amounts that were booked after they were earned. Examples are corporate actions and non-trade
+// payments (facts), assigned reconciliation breaks (drifts) and corrected fees.
 #include "node/views/statements/late_amounts.hpp"
 
 #include <algorithm>
@@ -32,8 +31,8 @@ void restate_provider_share(Money accrued, PeriodBook& investor, const Valuation
   Ratio rate;
   for (const FeeBalance& fee : investor.fees)
     if (fee.kind == FactKind::provider_share) rate = std::max(rate, fee.rate);
-  const Money most = scaled(abs(late.amount), rate, Ratio::whole(1), Rounding::up);
-  const Money share = investor.net_gain(std::clamp(accrued, -most, most), prices);
+  const Money share_max = scaled(abs(late.amount), rate, Ratio::whole(1), Rounding::up);
+  const Money share = investor.net_gain(std::clamp(accrued, -share_max, share_max), prices);
   investor.restate(late.earned, [share](Time) { return share; });
 }
 
@@ -45,11 +44,12 @@ bool has_withdrawn_since(const PeriodBook& investor, Time at) {
 // that never existed.
 void drop_false_shortfalls(PeriodBook& investor, Time split_at, Money correction) {
   for (auto flow = investor.flows.rbegin(); flow != investor.flows.rend() && flow->at >= split_at; ++flow)
-    if (flow->amount == Money{} && flow->equity + correction >= Money{}) flow->role = FlowRole::mistake;
+    if (flow->amount == Money{} && flow->equity + correction >= Money{}) flow->role = FlowRole::reversed;
 }
 
-// The treasury restates fees only from an amount's effective time, and not at all before rules version 7. If the amount was
-// earned earlier, like a charge that covers a period, its fees are estimated in the valuations up to the returned time.
+// Returns the time up to which past valuations need an estimate of the fees on a late amount. The treasury recomputes fees only
+// from the amount's effective time, and not at all before rules version 7. The amount may have been earned earlier, as with a
+// charge that covers a period.
 Time fees_estimated_until(const LateAmountsState& state, const Message& event, const EarningTime& earned, Offset entry) {
   if (state.assessments.empty()) return Time{INT64_MAX};
   if (earned.reverses) return Time{INT64_MIN};  // PeriodBook::fact_parts includes the estimates
@@ -105,11 +105,11 @@ void LateAmounts::begin(const Message& event, Offset entry) {
   if (entry != entry_) {
     reaccrued_from_.reset();
     added_fees_.clear();
-    amends_ = false;
+    entry_has_amendment_ = false;
   }
   event_ = &event;
   entry_ = entry;
-  amends_ = amends_ || std::holds_alternative<BooksAmended>(event);
+  entry_has_amendment_ = entry_has_amendment_ || std::holds_alternative<BooksAmended>(event);
   if (const auto* reversed = std::get_if<BookingReversed>(&event)) {
     state_.mistake_at = reversed->booked_at;
     state_.reversed_at = reversed->at;
@@ -128,16 +128,16 @@ void LateAmounts::begin(const Message& event, Offset entry) {
     if (allocated->accrued && state_.accrued_until != Time{INT64_MIN})
       if (first_booking(state_.facts, allocated->fact, {entry}).entry != 0) state_.facts.at(allocated->fact).accrued = true;
   } else if (const auto* days = std::get_if<AccrualsRecorded>(&event)) {
-    take_accrued_days(*days);
+    record_accrued_days(*days);
   } else if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) {
-    take_corrected_fees(*basis);
+    restate_corrected_fees(*basis);
   } else if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split) {
     before_split_ = state_.prices[split->product];
     state_.prices[split->product].convert(*split, entry);
   }
 }
 
-void LateAmounts::take_accrued_days(const AccrualsRecorded& recorded) {
+void LateAmounts::record_accrued_days(const AccrualsRecorded& recorded) {
   Time& until = state_.accrued_until;
   if (recorded.drops_future_days) until = std::min(until, recorded.at);
   if (recorded.days.empty() || !recorded.days.front().carried.empty()) return;
@@ -160,7 +160,7 @@ void LateAmounts::add_daily_accrual(const CashRow& row, PeriodBook& book) const 
   const auto* cash = std::get_if<CashAttributed>(event_);
   if (!cash || cash->fact != 0 || (cash->kind == FactKind::performance_fee && book.performance_fee.rate != Ratio{})) return;
   for (auto flow = book.flows.rbegin(); flow != book.flows.rend() && flow->at >= cash->effective_at; ++flow)
-    if (flow->at == cash->effective_at && flow->amount == Money{} && flow->role == FlowRole::unmeasured)
+    if (flow->at == cash->effective_at && flow->amount == Money{} && flow->role == FlowRole::totals_only)
       flow->equity += book.net_gain(in_account_currency(row.amount(), prices_.rate(cash->currency)), prices_);
 }
 
@@ -192,10 +192,10 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
                      recorded->second.status == FactStatus::reversed};
 }
 
-std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
+std::vector<LateGain> LateAmounts::apply_change(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
   if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return {};
   if (change.kind == FactKind::write_off) {
-    take_write_off(change, investor);
+    restate_write_off(change, investor);
     return {};
   }
   const bool is_flow = fee_income_ == FeeIncome::cash_flow && change.row && change.row->earned;
@@ -217,7 +217,7 @@ std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier m
     state_.prices[change.product].start_with(change.price);
   }
   if (change.cause == ChangeCause::position_fact) state_.disputable.insert(change.product);
-  if (const auto* drift = std::get_if<DriftResolved>(event_)) return take_drift(*drift, std::move(amounts), investor);
+  if (const auto* drift = std::get_if<DriftResolved>(event_)) return restate_drift(*drift, std::move(amounts), investor);
   const auto earned = earning_time(change);
   if (!earned) return {};
   amounts.earned = *earned;
@@ -227,7 +227,7 @@ std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier m
 }
 
 // As in the fee calculation, only the investors who bear the loss are restated. The account's equity does not change.
-void LateAmounts::take_write_off(const LedgerChange& change, PeriodBook& investor) {
+void LateAmounts::restate_write_off(const LedgerChange& change, PeriodBook& investor) {
   if (change.investor == debtor_) return;
   DebtorDates& dates = state_.debtors[debtor_];
   if (change.cash < Money{})
@@ -237,7 +237,7 @@ void LateAmounts::take_write_off(const LedgerChange& change, PeriodBook& investo
     investor.restate(share->second, [&](Time) { return change.cash; });
 }
 
-std::vector<LateGain> LateAmounts::take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor) {
+std::vector<LateGain> LateAmounts::restate_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor) {
   const bool is_cash = drift.kind == DriftKind::cash;
   FirstBooking first{entry_};
   if (const auto& flat = investor.flat_since; is_cash && flat && has_withdrawn_since(investor, *flat)) first.earned_by = *flat;
@@ -257,7 +257,7 @@ std::vector<LateGain> LateAmounts::take_drift(const DriftResolved& drift, Amount
   return gains;
 }
 
-void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
+void LateAmounts::restate_corrected_fees(const FeeBasisRecorded& basis) {
   const Time at = basis.effective_at + (basis.occasion == FeeOccasion::day_end ? -1 : 0);  // within the day that it covers
   const EarningTime assessed{at, at, first_booking(state_.assessments, basis.assessment, {entry_}).entry, EarningKind::fee};
   std::map<InvestorId, Money> amounts;
@@ -275,7 +275,7 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
       earned.from = earned.to = book->flows.front().at;
     book->restate(earned, [&](Time) { return one.second; });
   }
-  for (std::size_t i = 1; amends_ && i < basis.rows.size(); i += 2) {
+  for (std::size_t i = 1; entry_has_amendment_ && i < basis.rows.size(); i += 2) {
     const FeeBasis &old_basis = basis.rows[i - 1], &new_basis = basis.rows[i];
     const bool is_pair = old_basis.investor == new_basis.investor && old_basis.kind == new_basis.kind;
     if (is_pair && new_basis.kind == FactKind::performance_fee && old_basis.rate == Ratio{}) estimate_added_fee(basis, new_basis);
@@ -303,9 +303,9 @@ void LateAmounts::estimate_added_fee(const FeeBasisRecorded& basis, const FeeBas
 
 void LateAmounts::add_to_account(const Amounts& amounts) {
   const auto sum = std::ranges::find_if(
-      sums_, [&](const Amounts& one) { return one.earned == amounts.earned && one.product == amounts.product; });
-  if (sum == sums_.end()) {
-    sums_.push_back(amounts);
+      account_totals_, [&](const Amounts& one) { return one.earned == amounts.earned && one.product == amounts.product; });
+  if (sum == account_totals_.end()) {
+    account_totals_.push_back(amounts);
   } else {
     sum->cash += amounts.cash;
     sum->quantity += amounts.quantity;
@@ -313,7 +313,7 @@ void LateAmounts::add_to_account(const Amounts& amounts) {
   }
 }
 
-LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
+LateGain LateAmounts::restate(const Amounts& amounts, bool belongs_to_subscription, PeriodBook& investor) {
   add_to_account(amounts);
   const Time estimated_until =
       corrects_accrued_days() ? Time{INT64_MIN} : fees_estimated_until(state_, *event_, amounts.earned, entry_);
@@ -322,7 +322,7 @@ LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, Peri
     estimates = estimates && at <= estimated_until;
     return at <= estimated_until ? investor.net_gain(value_at(amounts, at), prices_) : value_at(amounts, at);
   });
-  if (changed && estimates && amounts.earned.from <= estimated_until && of_subscription && !investor.fees.empty())
+  if (changed && estimates && amounts.earned.from <= estimated_until && belongs_to_subscription && !investor.fees.empty())
     investor.unassessed = {investor.unassessed.amount + value_at(amounts, Time{INT64_MAX}), amounts.earned};
   return {amounts.earned, [this, amounts](Time at) { return value_at(amounts, at); }};
 }
@@ -342,8 +342,8 @@ Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
 void LateAmounts::finish(PeriodBook& account) {
   if (const auto* cash = std::get_if<CashAttributed>(event_))
     for (const CashRow& row : cash->rows) add_daily_accrual(row, account);
-  for (const Amounts& sum : sums_) account.restate(sum.earned, [&](Time at) { return value_at(sum, at); });
-  sums_.clear();
+  for (const Amounts& sum : account_totals_) account.restate(sum.earned, [&](Time at) { return value_at(sum, at); });
+  account_totals_.clear();
 }
 
 }  // namespace tally

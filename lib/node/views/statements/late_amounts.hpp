@@ -72,8 +72,8 @@ class LateAmounts {
  public:
   using FindBook = std::function<PeriodBook*(InvestorId)>;  // returns null if the investor has no book
 
-  // `books` and `prices` must outlive this object. `books` must contain each fact (corporate action or payment) before take()
-  // receives its changes.
+  // `books` and `prices` must outlive this object. `books` must contain each fact (corporate action or payment) before
+  // apply_change() receives its changes.
   LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book,
               FeeIncome fee_income = FeeIncome::cash_flow)
       : books_(books), prices_(prices), find_book_(std::move(find_book)), fee_income_(fee_income) {}
@@ -81,10 +81,10 @@ class LateAmounts {
   // Records the current prices. Call it at each valuation, in time order. `at_bound` marks a period boundary.
   void keep_prices(Time at, bool at_bound = false);
 
-  // For each event, call begin(), then take() before each of its changes is booked, then finish(). take() restates the
-  // investor, and returns the gains for any other book that holds the change.
+  // For each event, call begin(), then apply_change() before each of its changes is booked, then finish(). apply_change()
+  // restates the investor, and returns the gains for any other book that holds the change.
   void begin(const Message& event, Offset entry);
-  std::vector<LateGain> take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
+  std::vector<LateGain> apply_change(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
   void finish(PeriodBook& account);
 
   const LateAmountsState& state() const { return state_; }
@@ -102,15 +102,15 @@ class LateAmounts {
   };
 
   std::optional<EarningTime> earning_time(const LedgerChange& change);
-  void take_write_off(const LedgerChange& change, PeriodBook& investor);
-  std::vector<LateGain> take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
-  void take_accrued_days(const AccrualsRecorded& recorded);
+  void restate_write_off(const LedgerChange& change, PeriodBook& investor);
+  std::vector<LateGain> restate_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
+  void record_accrued_days(const AccrualsRecorded& recorded);
   bool corrects_accrued_days() const;
   void add_daily_accrual(const CashRow& row, PeriodBook& book) const;
-  void take_corrected_fees(const FeeBasisRecorded& basis);
+  void restate_corrected_fees(const FeeBasisRecorded& basis);
   void estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row);
   void add_to_account(const Amounts& amounts);
-  LateGain restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
+  LateGain restate(const Amounts& amounts, bool belongs_to_subscription, PeriodBook& investor);
   Money value_at(const Amounts& amounts, Time at) const;
 
   const AccountBooks& books_;
@@ -121,14 +121,14 @@ class LateAmounts {
   RestatedFeeCosts fee_costs_;
   std::map<InvestorId, std::pair<Time, Money>> added_fees_;  // the last accrual that the present entry has added
   std::optional<Time> reaccrued_from_;  // the start of the first day that the present entry has computed again
-  bool amends_ = false;                 // the present entry contains a BooksAmended
+  bool entry_has_amendment_ = false;    // the present entry contains a BooksAmended
   InvestorId debtor_;                   // the debtor in the present entry's write-off
 
   // These describe the event that is being processed.
   const Message* event_ = nullptr;
   Offset entry_ = 0;
   PastPriceSeries before_split_;
-  std::vector<Amounts> sums_;
+  std::vector<Amounts> account_totals_;
 };
 
 }  // namespace tally

@@ -1,6 +1,5 @@
-// An investor's portfolio, and the valuations between which returns are measured. A flow is a deposit or withdrawal with the
-// equity just before it, and a bound is the valuation at a period's start or end. An amount that is booked late restates the
-// valuations since it was earned.
+// An investor's portfolio, and the valuations between which returns are measured. It is valued just before each cash flow, and at
+// each period's start and end. An amount that is booked late restates the valuations since it was earned.
 #include "node/views/statements/period_book.hpp"
 
 #include <algorithm>
@@ -18,7 +17,8 @@ Money net_of_performance_fee(const FeeBalance& fee, Money equity) {
   return equity + fee.accrued - scaled(gain, fee.rate, Ratio::whole(1), Rounding::down);
 }
 
-// Spreads an amount over its span by equity x time, so that hardly any falls on the days after a full withdrawal.
+// Distributes an amount over the time in which it was earned, weighted by equity. Almost none of it therefore falls on the days
+// after a full withdrawal.
 class EarningCurve {
  public:
   EarningCurve(const EarningTime& earned, const std::vector<CashFlow>& flows) : earned_(earned) {
@@ -75,36 +75,37 @@ Money record_fact_part(PeriodBook& book, const EarningTime& earned, ValuationId 
   return amount;
 }
 
-// This function and the next return the index of the flow that they changed or inserted.
+// Marks the reversed cash flow, and returns its index.
 std::optional<std::size_t> undo_flow(PeriodBook& book, const InvestorLedgerUpdated& reversal) {
-  const auto mistake = std::find_if(book.flows.rbegin(), book.flows.rend(), [&](const CashFlow& flow) {
+  const auto original = std::find_if(book.flows.rbegin(), book.flows.rend(), [&](const CashFlow& flow) {
     return flow.booked_at == reversal.reverses && flow.invested() == -reversal.amount;
   });
-  if (mistake == book.flows.rend()) return std::nullopt;
-  if (mistake->role == FlowRole::last) book.closed_at.reset();
-  if (mistake->role == FlowRole::dated) mistake->amount = {};
-  mistake->role = FlowRole::mistake;
-  return static_cast<std::size_t>(book.flows.rend() - mistake) - 1;
+  if (original == book.flows.rend()) return std::nullopt;
+  if (original->role == FlowRole::final_payout) book.closed_at.reset();
+  if (original->role == FlowRole::returns_only) original->amount = {};
+  original->role = FlowRole::reversed;
+  return static_cast<std::size_t>(book.flows.rend() - original) - 1;
 }
 
-// A flow is never backdated to before the investor's account was closed. A withdrawal counts only from the time when equity
-// covers it, such as after a deposit on the same day.
+// Inserts a cash flow at its value date, and returns its index. It is never placed before a final payout. A withdrawal is placed
+// only where equity covers it, such as after a deposit on the same day.
 std::optional<std::size_t> insert_dated_flow(PeriodBook& book, const InvestorLedgerUpdated& moved) {
   if (!moved.value_at || (book.closed_at && moved.amount < Money{})) return std::nullopt;
   std::vector<CashFlow>& flows = book.flows;
-  auto place =
+  auto position =
       std::ranges::find_if(flows, [&](const CashFlow& flow) { return flow.at >= moved.value_at && flow.is_valuation(); });
   const auto cannot_cover = [&](Money equity) { return moved.amount < Money{} && equity < -moved.amount; };
-  for (auto flow = place; flow != flows.end(); ++flow) {
-    if (flow->role == FlowRole::last || cannot_cover(flow->equity)) place = flow;
-    if (cannot_cover(flow->equity + flow->invested())) place = flow + 1;
+  for (auto flow = position; flow != flows.end(); ++flow) {
+    if (flow->role == FlowRole::final_payout || cannot_cover(flow->equity)) position = flow;
+    if (cannot_cover(flow->equity + flow->invested())) position = flow + 1;
   }
-  if (place == flows.end()) return std::nullopt;
+  if (position == flows.end()) return std::nullopt;
   for (PeriodBound* bound : {&book.period, &book.year, &book.end})
-    if (std::cmp_greater(bound->flows, place - flows.begin())) ++bound->flows;
-  const CashFlow dated{place->at, place->equity + place->invested(), moved.amount, moved.at, FlowRole::dated, place->entry};
-  place = flows.insert(place->is_valuation() ? place : place + 1, dated);
-  return static_cast<std::size_t>(place - flows.begin());
+    if (std::cmp_greater(bound->flows, position - flows.begin())) ++bound->flows;
+  const CashFlow dated{position->at,   position->equity + position->invested(), moved.amount, moved.at, FlowRole::returns_only,
+                       position->entry};
+  position = flows.insert(position->is_valuation() ? position : position + 1, dated);
+  return static_cast<std::size_t>(position - flows.begin());
 }
 
 }  // namespace
@@ -124,15 +125,15 @@ void PeriodBook::add_shortfall(Time at, Offset entry, Money amount) {
 }
 
 void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices) {
-  const bool is_past = restate_flow(moved), reverses = is_past && moved.reverses;
+  const bool restates_past = restate_flow(moved), reverses = restates_past && moved.reverses;
   const bool deposits = moved.amount > Money{} && !reverses;
-  awaits_assessment = !is_past;
+  awaits_assessment = !restates_past;
   if (deposits) closed_at.reset();
   CashFlow flow{at, deposits ? net_equity(prices) : portfolio.value(prices).equity(), moved.amount, moved.at};
   flow.entry = entry;
-  if (closed_at) flow.role = FlowRole::last;
-  if (is_past) {
-    flow.role = reverses ? FlowRole::reversal : FlowRole::unmeasured;
+  if (closed_at) flow.role = FlowRole::final_payout;
+  if (restates_past) {
+    flow.role = reverses ? FlowRole::reversal : FlowRole::totals_only;
     flow.equity += moved.amount;
   }
   flows.push_back(flow);
@@ -143,12 +144,12 @@ void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& mo
 void PeriodBook::add_fee_flow(Time at, Offset entry, const ValuationPrices& prices) {
   const Money amount = std::exchange(new_fee_income, {});
   if (amount == Money{} || closed_at) return;
-  flows.push_back({at, net_equity(prices) - amount, amount, {}, FlowRole::dated, entry});
+  flows.push_back({at, net_equity(prices) - amount, amount, {}, FlowRole::returns_only, entry});
   awaits_assessment = false;
 }
 
 void PeriodBook::add_valuation(Time at, Offset entry, const ValuationPrices& prices) {
-  flows.push_back({at, net_equity(prices), {}, {}, FlowRole::unmeasured, entry});
+  flows.push_back({at, net_equity(prices), {}, {}, FlowRole::totals_only, entry});
 }
 
 bool PeriodBook::restate_flow(const InvestorLedgerUpdated& moved) {
@@ -181,7 +182,7 @@ int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
   return opened;
 }
 
-// Only a recipient's fee income can be earned before the first deposit. Other amounts are moved up to that deposit.
+// Only fee income can be earned before the first deposit. Any other amount counts from that deposit at the earliest.
 bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
   const bool starts_empty = !flows.empty() && flows.front().equity == Money{};
   if (starts_empty && earned.kind != EarningKind::fee) earned.to = std::max(earned.to, flows.front().at);
@@ -189,13 +190,14 @@ bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
   if (on_restated) on_restated(earned, [&](Time at) { return curve.before(at, false, value); });
   if (earned.from > std::max({flows.empty() ? end.at : flows.back().at, period.at, year.at, end.at})) return false;
   std::pair<ValuationId, Money> last;
-  bool follows = false;  // the flow comes after the amount, at the same instant
+  bool flow_is_later = false;  // orders a flow and an amount that have the same time
   for (auto flow = std::ranges::lower_bound(flows, earned.from, {}, &CashFlow::at); flow != flows.end(); ++flow) {
     if (flow->at == earned.to && !(starts_empty && flow == flows.begin()))
-      follows = follows || flow->entry >= earned.entry || (earned.kind == EarningKind::income && flow->amount < Money{});
-    // The flows of one entry get the same part.
+      flow_is_later =
+          flow_is_later || flow->entry >= earned.entry || (earned.kind == EarningKind::income && flow->amount < Money{});
+    // Cash flows of the same journal entry are adjusted by the same amount.
     const ValuationId valuation{flow->at, flow->entry};
-    const Money amount = curve.before(flow->at, follows, value);
+    const Money amount = curve.before(flow->at, flow_is_later, value);
     if (valuation != last.first || (!earned.reverses && amount != last.second))
       last = {valuation, record_fact_part(*this, earned, valuation, amount)};
     flow->equity += last.second;
@@ -212,10 +214,10 @@ void PeriodBook::add_late(PeriodBound& bound, Money amount) const {
 }
 
 void PeriodBook::close(const InvestorClosed& closed) {
-  const bool is_later = closed_at && is_supplementary_payout(closed.key);
-  if (!is_later) closed_at = closed.at;
-  if (is_later && closed.paid > Money{}) later_payouts.push_back({closed.at, closed.paid});
-  if (!flows.empty() && closed.paid > Money{}) flows.back().role = FlowRole::last;
+  const bool is_supplement = closed_at && is_supplementary_payout(closed.key);
+  if (!is_supplement) closed_at = closed.at;
+  if (is_supplement && closed.paid > Money{}) later_payouts.push_back({closed.at, closed.paid});
+  if (!flows.empty() && closed.paid > Money{}) flows.back().role = FlowRole::final_payout;
 }
 
 }  // namespace tally

@@ -9,11 +9,12 @@
 
 namespace tally {
 
-// Income precedes a withdrawal of the same instant. Anything else keeps the order of the journal.
+// Orders an amount and a cash flow that have the same time. Income comes before a withdrawal, and the other kinds keep the
+// journal's order.
 enum class EarningKind : std::uint8_t { holding, income, fee };
 BOOST_DESCRIBE_ENUM(EarningKind, holding, income, fee)
 
-// A span, or one instant if both times are equal.
+// The interval over which an amount was earned. It is an instant if `from` equals `to`.
 struct EarningTime {
   Time from{};
   Time to{};

@@ -92,12 +92,13 @@ class CachedClose {
 // The version includes the number of value dates, because a new one needs a valuation that the cached state lacks.
 std::string PeriodLedger::cache_version(Time until) const {
   std::size_t count = 0;
-  for_each_value_date(index_.value_dates, through_, start_, start_, until, [&count](Time, InvestorId) { ++count; });
+  for_each_value_date(latest_books_.value_dates, last_entry_to_read_, start_, start_, until,
+                      [&count](Time, InvestorId) { ++count; });
   return seal_.time_zone + ':' + std::to_string(count) + ':' + std::to_string(seal_.layout);
 }
 
 bool PeriodLedger::resume_from(std::size_t number) {
-  const ClosedPeriod& period = earlier_[number];
+  const ClosedPeriod& period = closed_periods_[number];
   std::optional<StateAtClose> cached;
   try {
     cached = CachedClose(source_, number, period, cache_version(period.closed.seal.to)).read();
@@ -117,12 +118,12 @@ void PeriodLedger::restore(StateAtClose&& state) {
   late_.restore(std::move(state.late));
   investors_ = {state.investors.begin(), state.investors.end()};
   account_ = std::move(state.account);
-  held_ = std::move(state.held);
+  open_position_counts_ = std::move(state.held);
   shortfalls_ = std::move(state.shortfalls);
   now_ = data_end_ = state.now;
   year_from_ = state.year_from;
   next_entry_ = state.next_entry;
-  pulled_ = std::move(state.pulled);
+  applied_early_ = std::move(state.pulled);
   prices_.replay(now_);
 }
 
@@ -131,18 +132,18 @@ StateAtClose PeriodLedger::state() const {
           lots_.state(),
           {investors_.begin(), investors_.end()},
           account_,
-          held_,
+          open_position_counts_,
           shortfalls_,
           now_,
           year_from_,
           next_entry_,
-          pulled_,
+          applied_early_,
           {},
           late_.state()};
 }
 
 void PeriodLedger::cache_close(std::size_t number) {
-  const ClosedPeriod& period = earlier_[number];
+  const ClosedPeriod& period = closed_periods_[number];
   StateAtClose at_close = state();
   at_close.tape = prices_.tape_position(period.closed.seal.to);
   CachedClose(source_, number, period, cache_version(period.closed.seal.to)).write(at_close);
@@ -153,27 +154,29 @@ std::string PeriodLedger::running_cache_name() const {
   if (request_.purpose != LedgerPurpose::returns || request_.period != "all" || source_.journal_directory.empty() ||
       source_.venue_down)
     return {};
-  Offset changed_at = earlier_.empty() ? 0 : earlier_.back().command;
+  Offset changed_at = closed_periods_.empty() ? 0 : closed_periods_.back().command;
   for (const auto& [product, bookings] :
-       index_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
+       latest_books_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
     for (const auto& [split, entry] : bookings)
-      if (entry <= through_) changed_at = std::max(changed_at, entry);
+      if (entry <= last_entry_to_read_) changed_at = std::max(changed_at, entry);
   std::string name = "returns/3/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
-  name += wire::text_of(store_state(index_.clock.corrections));
+  name += wire::text_of(store_state(latest_books_.clock.corrections));
   kept_fold::add_layout<RunningReturns>(name);
   return name;
 }
 
 bool PeriodLedger::resume_running() {
   const std::string name = running_cache_name();
-  const auto try_restore = [this](const kept_fold::Row& row) { return row.offset <= through_ && restore_running(row); };
-  return !name.empty() && ReportCache{source_, name, index_.value_dates}.resume(try_restore);
+  const auto try_restore = [this](const kept_fold::Row& row) {
+    return row.offset <= last_entry_to_read_ && restore_running(row);
+  };
+  return !name.empty() && ReportCache{source_, name, latest_books_.value_dates}.resume(try_restore);
 }
 
 bool PeriodLedger::restore_running(const kept_fold::Row& row) {
   auto cached = read_state<RunningReturns>(row.state);
   if (!prices_.resume(std::move(cached.prices), *source_.journal, source_.account)) return false;
-  const auto extended = [&](Offset horizon) { return horizon == row.offset ? through_ : horizon; };
+  const auto extended = [&](Offset horizon) { return horizon == row.offset ? last_entry_to_read_ : horizon; };
   const auto extend = [&](auto& all) {
     for (auto& [subject, series] : all)
       for (PastPrice& point : series.points) point.horizon = extended(point.horizon);
@@ -189,7 +192,7 @@ bool PeriodLedger::restore_running(const kept_fold::Row& row) {
 }
 
 void PeriodLedger::cache_running() {
-  if (running_cache_name().empty() || next_entry_ != through_ + 1) return;
+  if (running_cache_name().empty() || next_entry_ != last_entry_to_read_ + 1) return;
   prices_.bars_end(now_);
   const PriceProgress& prices = prices_.progress();
   if (next_entry_ + prices.tape_next < resumed_at_ + kept_fold::worth_keeping) return;
@@ -200,15 +203,15 @@ void PeriodLedger::cache_running() {
 // No checkpoint is needed up to the last period close, because the cached states at the closes serve that purpose.
 void PeriodLedger::cache_checkpoint(Time next) {
   if (next_entry_ + prices_.progress().tape_next < kept_fold::worth_keeping) return;
-  if (!earlier_.empty() && next_entry_ <= earlier_.back().command) return;
-  if (const ReportSlots slots = checkpoint_slots(now_, next, index_.at); !slots.empty()) save_running(slots);
+  if (!closed_periods_.empty() && next_entry_ <= closed_periods_.back().command) return;
+  if (const ReportSlots slots = checkpoint_slots(now_, next, latest_books_.at); !slots.empty()) save_running(slots);
 }
 
 void PeriodLedger::save_running(const ReportSlots& slots) {
-  const ReportCache cache{source_, running_cache_name(), index_.value_dates};
+  const ReportCache cache{source_, running_cache_name(), latest_books_.value_dates};
   if (cache.name.empty() || awaits_accruals_) return;
   const RunningReturns running{state(), prices_.progress(), prices_.horizon(), next_boundary_, priced_at_};
-  cache.save(slots, start_, now_, {through_, store_state(running)});
+  cache.save(slots, start_, now_, {last_entry_to_read_, store_state(running)});
 }
 
 }  // namespace tally

@@ -1,5 +1,4 @@
-// The part of PeriodLedger, the builder of investor statements, that applies (folds) each journal event to its books. A fact is a
-// corporate action or non-trade payment, a flow is a deposit or withdrawal, and a layout is a version of the statement format.
+// The part of PeriodLedger, the builder of investor statements, that applies each journal event to its books.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -55,16 +54,16 @@ void PeriodLedger::fold(const Message& event) {
   if (!is_first_layout()) late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(account_);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return apply_flow(*flow);
   if (const auto* reached = std::get_if<PriceReached>(&event))
     return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return fold_assessment(*assessed);
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) return fold_shortfall(*shortfall);
+  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return apply_assessment(*assessed);
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) return apply_shortfall(*shortfall);
   if (const auto* closed = std::get_if<InvestorClosed>(&event)) return investors_[closed->investor].close(*closed);
   if (const auto* imported = std::get_if<BalancesImported>(&event)) import_key_ = imported->key;
 }
 
-void PeriodLedger::fold_shortfall(const ShortfallUpdated& shortfall) {
+void PeriodLedger::apply_shortfall(const ShortfallUpdated& shortfall) {
   if (shortfall.amount > Money{}) {
     late_.keep_prices(now_);
     investors_[shortfall.investor].add_shortfall(now_, books_.offset, shortfall.amount);
@@ -75,10 +74,10 @@ void PeriodLedger::fold_shortfall(const ShortfallUpdated& shortfall) {
   if (shortfalls_.insolvent.empty()) shortfalls_.flows.clear();
 }
 
-void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
+void PeriodLedger::apply_assessment(const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     PeriodBook& book = investors_[row.investor];
-    if (has_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
+    if (collects_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
     if (book.add_assessment(row, assessed.occasion, now_)) assessed_flows_.push_back(&book);
   }
 }
@@ -102,14 +101,14 @@ void PeriodLedger::add_fee_flows() {
   fee_recipients_.clear();
 }
 
-void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
+void PeriodLedger::apply_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   late_.keep_prices(now_);
   PeriodBook& book = investors_[flow.investor];
   for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, books_.offset, flow, prices_);
   if (is_first_layout() && flow.amount < Money{}) book.awaits_assessment = false;
   if (!shortfalls_.insolvent.empty()) shortfalls_.flows[flow.investor] += flow.amount;
-  if (!has_details(flow.investor)) return;
+  if (!collects_details(flow.investor)) return;
   const bool withdrawal = flow.reason != LedgerReason::deposit && (flow.amount < Money{} || flow.reverses);
   const LineKind line = withdrawal ? LineKind::withdrawals : LineKind::deposits;
   book.lines[line] += flow.amount;
@@ -121,19 +120,19 @@ void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   if (flow.value_at && !flow.reverses) label += ", value date " + zone_.date(flow.value_at->ns);
 }
 
-void PeriodLedger::fold_change(const LedgerChange& change) {
+void PeriodLedger::apply_change(const LedgerChange& change) {
   PeriodBook& book = investors_[change.investor];
   const Multiplier multiplier = lots_.multiplier(change.product);
-  if (!is_first_layout()) late_.take(change, multiplier, book);
+  if (!is_first_layout()) late_.apply_change(change, multiplier, book);
   if (book.new_fee_income != Money{}) fee_recipients_.push_back(&book);
   if (const int opened = book.add_change(change, multiplier); opened != 0) {
-    held_[change.product] += opened;
+    open_position_counts_[change.product] += opened;
     // A trade's price values the position only until the first mark.
     if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
   }
   account_.portfolio.apply(change, {}, multiplier);
   note_booking_rate(book, change, books_);
-  if (has_details(change.investor)) add_details(book, change);
+  if (collects_details(change.investor)) add_details(book, change);
 }
 
 void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {

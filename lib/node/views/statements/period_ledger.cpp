@@ -1,8 +1,7 @@
 // PeriodLedger builds all investors' books for one reporting period in a single pass over the journal. period_folds.cpp books
 // each event, and period_statement.cpp turns the result into statements.
 //
-// `index` is the account's books as of the end of the journal. A period's seal records its bounds, its last journal entry and its
-// layout, which is the version of the statement format.
+// A PeriodSeal records the period's bounds, its last journal entry and the version of the statement format (layout).
 #include "node/views/statements/period_ledger.hpp"
 
 #include <algorithm>
@@ -41,8 +40,8 @@ void read_entries_while(const ReportSource& source, Offset next, Offset last, Vi
   }
 }
 
-std::vector<ClosedPeriod> periods_through(const AccountBooks& index, const ClosedPeriod* last) {
-  return {index.periods.data(), last ? last + 1 : index.periods.data() + index.periods.size()};
+std::vector<ClosedPeriod> periods_through(const AccountBooks& latest_books, const ClosedPeriod* last) {
+  return {latest_books.periods.data(), last ? last + 1 : latest_books.periods.data() + latest_books.periods.size()};
 }
 
 std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const std::vector<ClosedPeriod>& periods,
@@ -70,26 +69,28 @@ bool is_paper_through(const ReportSource& source, Offset last) {
   return std::ranges::count_if(history.second, [&](Offset change) { return change <= last; }) % 2 == 0;
 }
 
-PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
-  const ReportPeriod period = resolve_period(index, request.period);
-  return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, request.layout, request.note, {}};
+PeriodSeal open_seal(const AccountBooks& latest_books, const PeriodRequest& request) {
+  const ReportPeriod period = resolve_period(latest_books, request.period);
+  return {period.label, account_zone(latest_books).name(), period.from, period.to, 0, {}, request.layout, request.note, {}};
 }
 
 }  // namespace
 
-Zone account_zone(const AccountBooks& index) { return Zone(index.account.time_zone.empty() ? "UTC" : index.account.time_zone); }
+Zone account_zone(const AccountBooks& latest_books) {
+  return Zone(latest_books.account.time_zone.empty() ? "UTC" : latest_books.account.time_zone);
+}
 
-const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label) {
+const ClosedPeriod* find_closed(const AccountBooks& latest_books, std::string_view label) {
   const auto found =
-      std::ranges::find_if(index.periods, [&](const ClosedPeriod& one) { return one.closed.seal.period == label; });
-  return found == index.periods.end() ? nullptr : &*found;
+      std::ranges::find_if(latest_books.periods, [&](const ClosedPeriod& one) { return one.closed.seal.period == label; });
+  return found == latest_books.periods.end() ? nullptr : &*found;
 }
 
 // If the account's time zone has changed, a period still begins where the closed one before it ended.
-ReportPeriod resolve_period(const AccountBooks& index, std::string_view text) {
-  ReportPeriod period = report_period(text, account_zone(index));
+ReportPeriod resolve_period(const AccountBooks& latest_books, std::string_view text) {
+  ReportPeriod period = report_period(text, account_zone(latest_books));
   if (!period.closable) return period;
-  for (const ClosedPeriod& one : index.periods)
+  for (const ClosedPeriod& one : latest_books.periods)
     for (Time* bound : {&period.from, &period.to})
       if (std::abs(*bound - one.closed.seal.to) <= zone_shift_max_ns) *bound = one.closed.seal.to;
   return period;
@@ -118,18 +119,18 @@ Time BookingClock::advance(const Entry& entry) {
   return now_;
 }
 
-PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index, const PeriodRequest& request)
+PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& latest_books, const PeriodRequest& request)
     : source_(source),
-      index_(index),
+      latest_books_(latest_books),
       request_(request),
-      closed_(find_closed(index, request.period)),
-      earlier_(periods_through(index, closed_)),
-      through_(index.offset),
-      seal_(closed_ ? closed_->closed.seal : open_seal(index, request)),
+      closed_period_(find_closed(latest_books, request.period)),
+      closed_periods_(periods_through(latest_books, closed_period_)),
+      last_entry_to_read_(latest_books.offset),
+      seal_(closed_period_ ? closed_period_->closed.seal : open_seal(latest_books, request)),
       zone_(seal_.time_zone),
-      start_(index.started_at),
-      prices_(books_, recorded_prices(source, earlier_, read_through_), closed_ ? nullptr : source.bars.get()),
-      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
+      start_(latest_books.started_at),
+      prices_(books_, recorded_prices(source, closed_periods_, read_through_), closed_period_ ? nullptr : source.bars.get()),
+      lots_(LotMatching::subscription, [this](const LedgerChange& change) { apply_change(change); }),
       late_(
           books_, prices_,
           [this](InvestorId investor) { return investors_.contains(investor) ? &investors_.at(investor) : nullptr; },
@@ -138,16 +139,16 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
     throw Failure("the period " + seal_.period + " was closed by a newer version of Tallystick. Use that version to read it");
   if (start_ == Time{})
     throw BadRequest("the account has no dates yet, because it has seen no price. `tally statement` shows its present state");
-  if (closed_) through_ = read_through_.at(seal_.to);
+  if (closed_period_) last_entry_to_read_ = read_through_.at(seal_.to);
   if (seal_.from == Time{}) seal_.from = start_;
   if (seal_.to <= start_)
     throw BadRequest("the period " + seal_.period + " ends before the account's first day, " + zone_.date(start_.ns));
   now_ = year_from_ = data_end_ = start_;
-  opened_ = seal_.from <= start_;
+  in_period_ = seal_.from <= start_;
   next_boundary_ = boundary_after(start_);
   if (!is_first_layout()) start_from_last_close();
-  if (!index.splits.empty()) prices_.expect_splits(*source.journal, source.account, next_entry_);
-  if (!closed_) prices_.read_closing_marks(*source.journal, source.account);
+  if (!latest_books.splits.empty()) prices_.expect_splits(*source.journal, source.account, next_entry_);
+  if (!closed_period_) prices_.read_closing_marks(*source.journal, source.account);
   read_journal();
   cache_running();
   finish();
@@ -157,17 +158,17 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   // An investor whose only activity in the period is a backdated flow gets no statement for it.
   std::erase_if(investors_, [this](const auto& one) {
     const PeriodBook& book = one.second;
-    return book.portfolio.balances.empty() && !book.flows.empty() && !index_.value_dates.empty();
+    return book.portfolio.balances.empty() && !book.flows.empty() && !latest_books_.value_dates.empty();
   });
-  if (seal_.layout >= 3 && request.purpose != LedgerPurpose::returns) paper_ = is_paper_through(source, through_);
+  if (seal_.layout >= 3 && request.purpose != LedgerPurpose::returns) paper_ = is_paper_through(source, last_entry_to_read_);
 }
 
 // Returns since inception can start from the last close too. They need only the valuations at cash flows, which its cached state
 // includes.
 void PeriodLedger::start_from_last_close() {
-  const Time latest = opened_ && request_.purpose == LedgerPurpose::returns ? seal_.to + -1 : seal_.from;
-  for (; settled_ < earlier_.size() && earlier_[settled_].closed.seal.to <= latest; ++settled_)
-    settled_end_ = earlier_[settled_].closed.seal.to;
+  const Time latest = in_period_ && request_.purpose == LedgerPurpose::returns ? seal_.to + -1 : seal_.from;
+  for (; settled_ < closed_periods_.size() && closed_periods_[settled_].closed.seal.to <= latest; ++settled_)
+    settled_end_ = closed_periods_[settled_].closed.seal.to;
   if (resume_running()) return;
   for (std::size_t count = settled_; count > 0; --count)
     if (resume_from(count - 1)) return;
@@ -181,12 +182,12 @@ void PeriodLedger::read_later_bookings() {
     const auto book = investors_.find(change.investor);
     if (book == investors_.end() || change.cause == ChangeCause::transfer) return;
     if (change.moves_position()) book->second.flat_since.reset();
-    late_.take(change, lots_.multiplier(change.product), book->second);
+    late_.apply_change(change, lots_.multiplier(change.product), book->second);
   };
-  read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
+  read_entries_while(source_, next_entry_, last_entry_to_read_, [&](const Entry& entry) {
     for (std::size_t i = 0; i < entry.events.size(); ++i) {
       const Message& event = entry.events[i].body;
-      if (pulled_.contains({entry.offset, i})) continue;
+      if (applied_early_.contains({entry.offset, i})) continue;
       if (std::holds_alternative<FactRecorded>(event)) books_.fold(event);
       if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && investors_.contains(flow->investor))
         for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->restate_flow(*flow);
@@ -199,8 +200,8 @@ void PeriodLedger::read_later_bookings() {
 }
 
 void PeriodLedger::read_journal() {
-  BookingClock clock(now_, earlier_, index_.clock.corrections);
-  read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
+  BookingClock clock(now_, closed_periods_, latest_books_.clock.corrections);
+  read_entries_while(source_, next_entry_, last_entry_to_read_, [&](const Entry& entry) {
     const Time at = clock.advance(entry);
     cache_checkpoint(at);
     data_end_ = std::min(at, seal_.to);
@@ -209,11 +210,11 @@ void PeriodLedger::read_journal() {
     prices_.replay(at);
     books_.offset = entry.offset;
     for (std::size_t i = 0; i < entry.events.size(); ++i)
-      if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
+      if (applied_early_.empty() || applied_early_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
     revalue_flows();
     add_fee_flows();
-    if (opened_ && request_.purpose != LedgerPurpose::returns) corrections_.take(entry, at);
-    if (corrected_time(index_.clock.corrections, entry) != entry.at) books_.date_prices_by(at);
+    if (in_period_ && request_.purpose != LedgerPurpose::returns) corrections_.record(entry, at);
+    if (corrected_time(latest_books_.clock.corrections, entry) != entry.at) books_.date_prices_by(at);
     next_entry_ = entry.offset + 1;
     return true;
   });
@@ -222,18 +223,18 @@ void PeriodLedger::read_journal() {
 // Returns false once the period has ended.
 bool PeriodLedger::cross_boundaries(Time until) {
   while (now_ < seal_.to && next_boundary_ <= until) {
-    pass_value_dates(next_boundary_);
-    cross(next_boundary_);
+    value_backdated_flows(next_boundary_);
+    cross_boundary(next_boundary_);
     next_boundary_ = boundary_after(now_);
   }
   if (now_ >= seal_.to) return false;
-  pass_value_dates(until);
+  value_backdated_flows(until);
   return true;
 }
 
 // Records a valuation at the value date of each backdated cash flow before `until`.
-void PeriodLedger::pass_value_dates(Time until) {
-  for_each_value_date(index_.value_dates, through_, start_, now_, until, [this](Time at, InvestorId investor) {
+void PeriodLedger::value_backdated_flows(Time until) {
+  for_each_value_date(latest_books_.value_dates, last_entry_to_read_, start_, now_, until, [this](Time at, InvestorId investor) {
     update_prices(at, false);
     late_.keep_prices(at);
     for (PeriodBook* book : {&investors_[investor], &account_}) book->add_valuation(at, next_entry_, prices_);
@@ -244,20 +245,20 @@ void PeriodLedger::pass_value_dates(Time until) {
 // Continues with bars after the last journal entry. A period that is still running ends at the last entry or bar, whichever is
 // later.
 void PeriodLedger::finish() {
-  const bool complete = closed_ || request_.purpose == LedgerPurpose::closing;
+  const bool complete = closed_period_ || request_.purpose == LedgerPurpose::closing;
   while (now_ < seal_.to) {
     data_end_ = std::max(data_end_, prices_.bars_end(next_boundary_));
     if (!complete && data_end_ < next_boundary_) break;
     cross_boundaries(next_boundary_);
   }
   if (now_ < seal_.to) {
-    if (!opened_)
+    if (!in_period_)
       throw BadRequest("the period " + seal_.period + " has not begun. The account's records end on " + zone_.date(data_end_.ns));
     seal_.to = now_ = data_end_;
     update_prices(now_, true);
     add_curve_points(now_);
   }
-  if (closed_) return;
+  if (closed_period_) return;
   seal_.last_entry = next_entry_ - 1;
   const std::string entry =
       boost::json::serialize(to_json(*source_.journal->read(source_.account, seal_.last_entry, 1).at(0), source_.account));
@@ -276,10 +277,10 @@ Time PeriodLedger::boundary_after(Time at) const {
 bool PeriodLedger::is_closed_end(Time at) const { return read_through_.contains(at); }
 
 // Values all investors at a boundary, and records their opening values if a year or the period starts there.
-void PeriodLedger::cross(Time at) {
+void PeriodLedger::cross_boundary(Time at) {
   if (at == settled_end_ && at != cached_end_) cache_close(settled_ - 1);
   const bool new_year = at == year_start(at, zone_), is_period_bound = at == seal_.from || at == seal_.to;
-  if (is_period_bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
+  if (is_period_bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) apply_accruals_early(at);
   now_ = at;
   update_prices(at, is_period_bound || at == year_start(seal_.from, zone_));
   add_fee_flows();
@@ -293,7 +294,7 @@ void PeriodLedger::cross(Time at) {
     restart(&PeriodBook::year);
   }
   if (at == seal_.from) {
-    opened_ = true;
+    in_period_ = true;
     restart(&PeriodBook::period);
     for (auto& [investor, book] : investors_) open_fee_steps(book, books_.account.minimum_unit);
   }
@@ -303,48 +304,49 @@ void PeriodLedger::cross(Time at) {
 // The last journal entry that may affect a valuation at this time.
 Offset PeriodLedger::horizon_at(Time at) const {
   const auto closed_end = read_through_.lower_bound(at);
-  return closed_end == read_through_.end() ? through_ : closed_end->second;
+  return closed_end == read_through_.end() ? last_entry_to_read_ : closed_end->second;
 }
 
 // Reads ahead for accruals that were booked after the boundary `at` but cover the time before it, and applies them now.
-void PeriodLedger::pull_accruals(Time at) {
-  AccrualWindow window(at, std::min(seal_.layout, layout_at(earlier_, at)));
+void PeriodLedger::apply_accruals_early(Time at) {
+  AccrualWindow window(at, std::min(seal_.layout, layout_at(closed_periods_, at)));
   bool is_open = true;
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
-    is_open = window.enter(entry);
+    is_open = window.advance_to(entry);
     if (!is_open) return false;
     for (std::size_t i = 0; i < entry.events.size(); ++i)
-      if (window.take(entry.events[i].body) && pulled_.emplace(entry.offset, i).second) fold(entry.events[i].body);
+      if (window.belongs_to_day(entry.events[i].body) && applied_early_.emplace(entry.offset, i).second)
+        fold(entry.events[i].body);
     return true;
   });
-  awaits_accruals_ = awaits_accruals_ || (is_open && horizon_at(at) == through_);
+  awaits_accruals_ = awaits_accruals_ || (is_open && horizon_at(at) == last_entry_to_read_);
 }
 
 // Bars are applied only once per point in time, so that replaying the recorded bars gives every valuation the same prices.
 void PeriodLedger::update_prices(Time at, bool essential) {
   prices_.replay(at);
   prices_.set_horizon(horizon_at(at));
-  if (closed_ || at == priced_at_ || is_closed_end(at) || at < settled_end_) return;
+  if (closed_period_ || at == priced_at_ || is_closed_end(at) || at < settled_end_) return;
   const bool closing = request_.purpose == LedgerPurpose::closing;
   if (closing && !read_through_.empty() && at < read_through_.rbegin()->first) return;
   priced_at_ = at;
   const std::set<ProductId>& disputable = late_.state().disputable;
   std::vector<ProductId> products(disputable.begin(), disputable.end());
-  for (const auto& [product, count] : held_)
+  for (const auto& [product, count] : open_position_counts_)
     if (count > 0 && !disputable.contains(product)) products.push_back(product);
   const std::vector<ValuationPrice> bars = prices_.newer_bars(at, products);
-  if (closing && !essential && used_bars_.size() + bars.size() > (opened_ ? optional_bars_max : earlier_bars_max)) return;
+  if (closing && !essential && used_bars_.size() + bars.size() > (in_period_ ? optional_bars_max : earlier_bars_max)) return;
   for (const ValuationPrice& bar : bars) prices_.apply(bar);
   if (closing) used_bars_.insert(used_bars_.end(), bars.begin(), bars.end());
 }
 
-bool PeriodLedger::has_details(InvestorId investor) const {
-  return opened_ && request_.purpose != LedgerPurpose::returns && (!request_.only || *request_.only == investor);
+bool PeriodLedger::collects_details(InvestorId investor) const {
+  return in_period_ && request_.purpose != LedgerPurpose::returns && (!request_.only || *request_.only == investor);
 }
 
 void PeriodLedger::add_curve_points(Time at) {
   for (auto& [investor, book] : investors_) {
-    if (!has_details(investor)) continue;
+    if (!collects_details(investor)) continue;
     if (!book.curve.empty() && book.curve.back().at == at) book.curve.pop_back();
     book.curve.push_back({at, book.portfolio.value(prices_).equity()});
   }

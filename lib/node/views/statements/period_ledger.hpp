@@ -33,9 +33,9 @@ struct PeriodRequest {
 };
 
 // Parses a period, and aligns its boundaries with those of adjacent closed periods.
-ReportPeriod resolve_period(const AccountBooks& index, std::string_view text);
-Zone account_zone(const AccountBooks& index);
-const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label);
+ReportPeriod resolve_period(const AccountBooks& latest_books, std::string_view text);
+Zone account_zone(const AccountBooks& latest_books);
+const ClosedPeriod* find_closed(const AccountBooks& latest_books, std::string_view label);
 ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& closed);
 
 // The time at which each entry counts. It never decreases, follows corrections of the clock, and ignores a time in the future.
@@ -61,8 +61,8 @@ struct StateAtClose;
 
 class PeriodLedger {
  public:
-  // `index` is the account's books as of the end of its journal. It and `source` outlive the ledger.
-  PeriodLedger(const ReportSource& source, const AccountBooks& index, const PeriodRequest& request);
+  // `latest_books` is the account's books as of the end of its journal. It and `source` outlive the ledger.
+  PeriodLedger(const ReportSource& source, const AccountBooks& latest_books, const PeriodRequest& request);
   PeriodLedger(const PeriodLedger&) = delete;
   PeriodLedger& operator=(const PeriodLedger&) = delete;
 
@@ -82,7 +82,7 @@ class PeriodLedger {
  private:
   bool is_first_layout() const { return seal_.layout == 1; }
   void start_from_last_close();
-  // Caching of the state at a period close (period_cache.cpp). `number` is an index into `earlier_`.
+  // Caching of the state at a period close (period_cache.cpp). `number` is an index into `closed_periods_`.
   bool resume_from(std::size_t number);
   void cache_close(std::size_t number);
   std::string cache_version(Time until) const;
@@ -99,38 +99,38 @@ class PeriodLedger {
   void read_later_bookings();
   void share_shortfalls();
   bool cross_boundaries(Time until);
-  void pass_value_dates(Time until);
+  void value_backdated_flows(Time until);
   void finish();
   Time boundary_after(Time at) const;
   bool is_closed_end(Time at) const;
-  void cross(Time at);  // values all investors at a day, month or period boundary
+  void cross_boundary(Time at);  // values all investors at a day, month or period boundary
   Offset horizon_at(Time at) const;
-  void pull_accruals(Time at);
+  void apply_accruals_early(Time at);
   void update_prices(Time at, bool essential);
   void add_curve_points(Time at);
   // These apply (fold) journal events to the books. See period_folds.cpp.
   void fold(const Message& event);
-  void fold_assessment(const FeesAssessed& assessed);
+  void apply_assessment(const FeesAssessed& assessed);
   void revalue_flows();
   void add_fee_flows();
-  void fold_flow(const InvestorLedgerUpdated& flow);
-  void fold_shortfall(const ShortfallUpdated& shortfall);
-  void fold_change(const LedgerChange& change);
+  void apply_flow(const InvestorLedgerUpdated& flow);
+  void apply_shortfall(const ShortfallUpdated& shortfall);
+  void apply_change(const LedgerChange& change);
   void add_details(PeriodBook& book, const LedgerChange& change);
-  bool has_details(InvestorId investor) const;
+  bool collects_details(InvestorId investor) const;
   const PeriodBook& book_of(InvestorId investor) const;
   PeriodReturns returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const;
   void add_positions(PeriodStatement& statement, const PeriodBook& book) const;
   void add_fees(PeriodStatement& statement, const PeriodBook& book) const;
 
   const ReportSource& source_;
-  const AccountBooks& index_;
+  const AccountBooks& latest_books_;
   PeriodRequest request_;
-  const ClosedPeriod* closed_;           // null unless the requested period is closed
-  std::vector<ClosedPeriod> earlier_;    // the closed periods whose bounds and prices apply
-  std::map<Time, Offset> read_through_;  // the last entry that each close read, by period end
-  Offset through_;                       // the last journal entry to read
-  PeriodSeal seal_;                      // the period's bounds, last journal entry and statement format version (layout)
+  const ClosedPeriod* closed_period_;         // null unless the requested period is closed
+  std::vector<ClosedPeriod> closed_periods_;  // the closed periods whose bounds and prices apply
+  std::map<Time, Offset> read_through_;       // the last entry that each close read, by period end
+  Offset last_entry_to_read_;                 // the last journal entry to read
+  PeriodSeal seal_;                           // the period's bounds, last journal entry and statement format version (layout)
   Zone zone_;
   Time start_;  // the account's start
 
@@ -140,14 +140,14 @@ class PeriodLedger {
   LateAmounts late_;
   std::unordered_map<InvestorId, PeriodBook> investors_;
   PeriodBook account_;
-  std::map<ProductId, int> held_;  // the number of open positions
+  std::map<ProductId, int> open_position_counts_;  // the number of open positions
   OpenShortfalls shortfalls_;
   std::map<InvestorId, Money> held_back_;  // each investor's share of shortfalls at the period's end
   IdempotencyKey import_key_;              // the key of the newest import of opening balances
   CorrectionLog corrections_;
   bool paper_ = false;
 
-  std::size_t settled_ = 0;       // the number of leading periods in `earlier_` that need no details
+  std::size_t settled_ = 0;       // the number of leading periods in `closed_periods_` that need no details
   Time settled_end_{INT64_MIN};   // the end of the last of them
   Time cached_end_;               // the end of the closed period that was fully restored from the cache
   Offset resumed_at_ = 0;         // the entries and bars that the running cache covers
@@ -159,10 +159,10 @@ class PeriodLedger {
   Time priced_at_;
   Time data_end_;
   Offset next_entry_ = 1;
-  bool opened_ = false;                              // the pass has reached the start of the period
-  std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
-  std::vector<PeriodBook*> assessed_flows_;          // books whose cash flow had a fee assessed in the current entry
-  std::vector<PeriodBook*> fee_recipients_;          // books that earned a fee in the current entry
+  bool in_period_ = false;                                  // the pass has reached the start of the period
+  std::set<std::pair<Offset, std::size_t>> applied_early_;  // events that were folded ahead of their entry
+  std::vector<PeriodBook*> assessed_flows_;                 // books whose cash flow had a fee assessed in the current entry
+  std::vector<PeriodBook*> fee_recipients_;                 // books that earned a fee in the current entry
   std::vector<ValuationPrice> used_bars_;
 };
 

@@ -100,7 +100,7 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
 // they were booked.
 PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const {
   CashFlow opening{std::max(from, start_), start.value.equity() + start.late, {}};
-  if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::last) opening.role = FlowRole::last;
+  if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::final_payout) opening.role = FlowRole::final_payout;
   std::optional<Time> flat_since;
   if (!is_first_layout() && book.portfolio.positions.empty()) flat_since = book.flat_since.value_or(start_);
   const auto ending_with = [&](Money equity) {
@@ -131,7 +131,7 @@ std::optional<std::pair<std::string, Time>> PeriodLedger::oldest_price() const {
   const auto consider = [&](std::string_view name, Time at) {
     if (!oldest || at < oldest->second) oldest.emplace(name, at);
   };
-  for (const auto& [product, count] : held_)
+  for (const auto& [product, count] : open_position_counts_)
     if (count > 0) consider(product.text(), prices_.price(product).at);
   for (const auto& [currency, balance] : account_.portfolio.balances)
     if (!currency.empty() && balance.cash != Money{}) consider(currency, prices_.dated_rate(currency).at);
@@ -164,10 +164,11 @@ void PeriodLedger::share_shortfalls() {
 
 // The manager is the recipient of the investor's fees, or else the investor named `manager`.
 void PeriodLedger::add_fees(PeriodStatement& statement, const PeriodBook& book) const {
-  statement.manager = index_.name_of(InvestorId("manager"), through_);
+  statement.manager = latest_books_.name_of(InvestorId("manager"), last_entry_to_read_);
   statement.fees = closed_fee_steps(book, statement.minimum_unit);
   for (StatementFee& fee : statement.fees) {
-    if (std::string name = index_.name_of(InvestorId(fee.recipient), through_); !name.empty()) fee.recipient = std::move(name);
+    if (std::string name = latest_books_.name_of(InvestorId(fee.recipient), last_entry_to_read_); !name.empty())
+      fee.recipient = std::move(name);
     if (fee.kind != FactKind::provider_share) statement.manager = fee.recipient;
   }
 }
@@ -178,14 +179,14 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   PeriodStatement statement;
   statement.account = AccountId(source_.account);
   statement.investor = investor;
-  statement.name = index_.name_of(investor, through_);
+  statement.name = latest_books_.name_of(investor, last_entry_to_read_);
   statement.currency = books_.account.currency;
   statement.minimum_unit = books_.account.minimum_unit;
   statement.period = seal_.period;
   statement.time_zone = seal_.time_zone;
   statement.from = seal_.from;
   statement.to = seal_.to;
-  statement.closed = closed_ || request_.purpose == LedgerPurpose::closing;
+  statement.closed = closed_period_ || request_.purpose == LedgerPurpose::closing;
   statement.last_entry = seal_.last_entry;
   statement.entry_hash = seal_.entry_hash;
   statement.note = seal_.note;

@@ -73,7 +73,7 @@ bool ReportCache::resume(const std::function<bool(const kept_fold::Row&)>& try_r
 void ReportCache::save(const ReportSlots& slots, Time start, Time now, const kept_fold::Row& state) const {
   for (const std::string& slot : slots) {
     CachedRows file(source.journal_directory, source.account, slot + name);
-    if (!file.begin_anew()) continue;
+    if (!file.begin_replace()) continue;
     file.add(store_state(passed_value_dates(dates, start, now)));
     file.finish(*source.journal, state);
   }

@@ -1,4 +1,4 @@
-// Time-weighted and money-weighted (IRR) returns. FlowRole::last marks an investor's final payout.
+// Time-weighted and money-weighted (IRR) returns.
 #include "node/views/statements/returns.hpp"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ std::optional<Ratio> rate_as_ratio(double rate) {
 }
 
 std::optional<Ratio> time_weighted_return(const CashFlow& opening, std::span<const CashFlow> flows, Money closing, Money unit) {
-  GrowthChain chain(opening.equity, opening.role == FlowRole::last);
+  GrowthChain chain(opening.equity, opening.role == FlowRole::final_payout);
   for (const CashFlow& flow : flows) chain.add(flow, unit);
   const auto growth = chain.growth(closing, unit);
   return growth ? return_of_growth(*growth) : std::nullopt;
@@ -29,7 +29,7 @@ std::optional<Ratio> time_weighted_return(const CashFlow& opening, std::span<con
 
 struct InvestedAmount {
   double amount = 0;
-  double share = 0;  // the fraction of the period for which the amount is invested
+  double time_fraction = 0;  // the fraction of the period for which the amount is invested
 };
 
 // Solves for the internal rate of return: the log growth over the period at which the compounded amounts sum to zero. Returns the
@@ -37,20 +37,22 @@ struct InvestedAmount {
 std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amounts) {
   const auto value_at = [&](double log_growth) {
     double sum = 0;
-    for (const InvestedAmount& one : amounts) sum += one.amount * std::exp(log_growth * one.share);
+    for (const InvestedAmount& one : amounts) sum += one.amount * std::exp(log_growth * one.time_fraction);
     return sum;
   };
   const double value_at_zero = value_at(0);
   if (value_at_zero == 0) return 0;
-  const auto crossed = [&](double log_growth) { return value_at_zero > 0 ? value_at(log_growth) < 0 : value_at(log_growth) > 0; };
+  const auto changes_sign = [&](double log_growth) {
+    return value_at_zero > 0 ? value_at(log_growth) < 0 : value_at(log_growth) > 0;
+  };
   for (int doublings = 12; doublings >= 0; --doublings) {
     const double bracket = std::ldexp(log_growth_max, -doublings);
     for (double outer : {bracket, -bracket}) {
-      if (!crossed(outer)) continue;
+      if (!changes_sign(outer)) continue;
       double inner = 0;
       for (int step = 0; step < 60; ++step) {
         const double middle = (inner + outer) / 2;
-        (crossed(middle) ? outer : inner) = middle;
+        (changes_sign(middle) ? outer : inner) = middle;
       }
       return outer;
     }
@@ -58,8 +60,8 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
   return std::nullopt;
 }
 
-// When the investor left: the final payout, or the withdrawal that left only a small, idle remainder. Without this end date, the
-// rate of the invested days would be compounded over all the days since.
+// Returns when the investor left, which is at the final payout or at the withdrawal that left only a small, idle remainder.
+// Without this end date, the return of the invested days would be compounded over all later days.
 std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closing, std::optional<Time> flat_since,
                                     const Zone& zone) {
   std::optional<Time> left_at;
@@ -67,7 +69,7 @@ std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closi
   Money remainder = abs(closing);  // the largest equity since this flow
   for (const CashFlow& flow : std::views::reverse(flows)) {
     if (flow.invested() == Money{}) continue;
-    closed = closed && flow.role == FlowRole::last;
+    closed = closed && flow.role == FlowRole::final_payout;
     remainder = std::max(remainder, abs(flow.equity + flow.amount));
     const bool idle = flat_since && zone.day_number(flat_since->ns) <= zone.day_number(flow.at.ns);
     if (closed || (idle && money_as_double(remainder) <= leaver_remainder_max * money_as_double(-flow.amount))) left_at = flow.at;
@@ -84,8 +86,8 @@ void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows,
   std::vector<InvestedAmount> amounts{{money_as_double(returns.opening), 1}, {-money_as_double(returns.closing), 0}};
   for (const CashFlow& flow : flows) {
     const auto remaining = static_cast<double>(last_day - zone.day_number(std::min(flow.at, left_at.value_or(flow.at)).ns));
-    const double within_one_day = flow.amount > Money{} ? 1 : 0;
-    amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : within_one_day});
+    const double same_day_fraction = flow.amount > Money{} ? 1 : 0;
+    amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : same_day_fraction});
   }
   const auto log_growth = solve_log_growth(amounts);
   if (!log_growth) return;
@@ -104,7 +106,7 @@ void GrowthChain::add(const CashFlow& flow, Money minimum_unit) {
     invested_ = true;
   }
   start_ = flow.equity + flow.amount;
-  if (flow.amount != Money{}) closed_ = flow.role == FlowRole::last;
+  if (flow.amount != Money{}) closed_ = flow.role == FlowRole::final_payout;
 }
 
 std::optional<double> GrowthChain::growth(Money closing, Money minimum_unit) const {
@@ -125,7 +127,7 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
   returns.opening = opening.equity;
   returns.closing = closing.equity;
   for (const CashFlow& flow : flows) {
-    if (flow.role == FlowRole::dated) continue;
+    if (flow.role == FlowRole::returns_only) continue;
     if ((flow.amount > Money{}) != (flow.role == FlowRole::reversal))
       returns.deposits += flow.amount;
     else
@@ -134,7 +136,7 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
   returns.profit = returns.closing - returns.opening - returns.deposits + returns.withdrawals;
   returns.time_weighted = time_weighted_return(opening, flows, closing.equity, minimum_unit);
   const auto is_deposit = [](const CashFlow& flow) { return flow.invested() > Money{}; };
-  if ((opening.equity >= minimum_unit && opening.role != FlowRole::last) || std::ranges::any_of(flows, is_deposit))
+  if ((opening.equity >= minimum_unit && opening.role != FlowRole::final_payout) || std::ranges::any_of(flows, is_deposit))
     add_money_weighted(returns, flows, time_of_leaving(flows, closing.equity, flat_since, zone), zone);
   return returns;
 }

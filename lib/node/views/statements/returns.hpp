@@ -10,13 +10,20 @@
 
 namespace tally {
 
+// Determines whether a cash flow counts in the rates of return, in the totals of deposits and withdrawals, or in both.
 enum class FlowRole : std::uint8_t {
-  ordinary,
-  last,     // a final payout, after which the remainder is not invested
-  mistake,  // a reversed flow. It and its reversal count towards the totals, but not towards a return
-  reversal,
-  dated,      // a flow on its value date, or fee income. It counts towards a return, but not towards the totals
-  unmeasured  // the booking of such a flow, which counts only towards the totals, or a valuation without an amount
+  ordinary,      // counts in both
+  final_payout,  // counts in both. Any remaining equity is treated as not invested
+  reversed,      // was later reversed, so it counts only in the totals
+  reversal,      // cancels a reversed flow, and counts only in the totals
+  returns_only,  // a backdated flow at its value date, or fee income
+  totals_only,   // a backdated flow at its booking time, or a valuation with no amount
+
+  // The serialized names.
+  last = final_payout,
+  mistake = reversed,
+  dated = returns_only,
+  unmeasured = totals_only
 };
 BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal, dated, unmeasured)
 
@@ -25,26 +32,24 @@ struct CashFlow {
   Time at;
   Money equity;
   Money amount;
-  Time booked_at{};  // the time in the flow's event
+  Time booked_at{};  // the timestamp of the journal event that booked the flow
   FlowRole role = FlowRole::ordinary;
   std::uint64_t entry = 0;  // the last journal entry that `equity` includes
 
-  // Whether the flow is excluded from rates of return.
-  bool is_undone() const { return role >= FlowRole::mistake && role != FlowRole::dated; }
+  bool is_undone() const { return role >= FlowRole::reversed && role != FlowRole::returns_only; }
   bool is_valuation() const { return amount == Money{} && is_undone(); }
   Money invested() const { return is_undone() ? Money{} : amount; }
 };
 BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role, entry))
 
-// The growth of one unit of money, chained over the spans between cash flows. Equity within `minimum_unit` of zero counts as
-// zero.
+// The growth factor, compounded over the intervals between cash flows. Equity within `minimum_unit` of zero counts as zero.
 class GrowthChain {
  public:
   GrowthChain() = default;
   explicit GrowthChain(Money opening, bool closed = false) : start_(opening), closed_(closed) {}
 
   void add(const CashFlow& flow, Money minimum_unit);
-  // The factor up to a closing equity. None if equity was negative, or nothing was invested.
+  // Returns the growth factor for the given closing equity, or nullopt if equity was ever negative or nothing was invested.
   std::optional<double> growth(Money closing, Money minimum_unit) const;
 
  private:
@@ -78,9 +83,11 @@ BOOST_DESCRIBE_STRUCT(PeriodReturns, (),
                       (from, to, opening, deposits, withdrawals, closing, profit, time_weighted, money_weighted,
                        money_weighted_annualized, corrections, booked_later))
 
-// `opening` and `closing` have no amount, and `flows` ascend between them. Equity within `minimum_unit` of zero counts as zero.
-// The money-weighted return counts whole days in `zone`, and ends when the investor left. Only an investor who was closed, or
-// who has had no position since `flat_since`, can have left.
+// Computes the returns between the valuations `opening` and `closing`, whose amounts are zero. `flows` must lie between them,
+// sorted by time. Equity within `minimum_unit` of zero counts as zero.
+//
+// The money-weighted return counts whole days in `zone`, and ends early if the investor has left. That requires a final payout,
+// or a withdrawal of nearly everything with no position open. `flat_since` is when the last position was closed.
 PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> flows, const CashFlow& closing,
                              Money minimum_unit, const Zone& zone, std::optional<Time> flat_since = {});
 

@@ -50,7 +50,7 @@ std::vector<SourceReturn> EquityHistory::source_returns(std::optional<Time> to) 
 }
 
 // Applies a subscription's ledger change to the book of the source that it follows.
-void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
+void EquityHistory::apply_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
   const auto value = [&] {
     Portfolio moved;
     moved.apply(change, {}, multiplier);
@@ -86,7 +86,7 @@ void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier mu
 }
 
 // Tracks new subscriptions and capital movements, and records the event's cash flows in the sources' books.
-void EquityHistory::fold_sources(const Message& event) {
+void EquityHistory::update_source_books(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
     const auto [index, added] = source_index_.try_emplace(updated->source, all_.size());
     if (added) open_book();
@@ -104,10 +104,10 @@ void EquityHistory::fold_sources(const Message& event) {
     if (!flows.empty() && flows.back().entry == books_.offset && flows.back().equity + flows.back().amount == before) {
       flows.back().amount += amount;  // merges one entry's flows, such as several fees
     } else {
-      close_flows(book);
+      compact_old_flows(book);
       flows.push_back({now_, before, amount, {}, FlowRole::ordinary, books_.offset});
     }
-    count_flow(book, amount);
+    add_to_net_deposits(book, amount);
   }
   source_flows_.clear();
 }

@@ -1,5 +1,5 @@
 // The yearly tax export of realized gains and income. It is built in one pass over the journal, with each investor's lots matched
-// across their subscriptions. A fact is a corporate action or non-trade payment, and a drift is a reconciliation break.
+// across their subscriptions.
 #include <algorithm>
 
 #include "actors/capital.hpp"
@@ -11,24 +11,24 @@ namespace {
 
 class TaxYear {
  public:
-  TaxYear(const AccountBooks& index, std::optional<InvestorId> only, ReportPeriod period)
-      : index_(index),
-        only_(only),
+  TaxYear(const AccountBooks& latest_books, std::optional<InvestorId> only, ReportPeriod period)
+      : latest_books_(latest_books),
+        investor_filter_(only),
         period_(std::move(period)),
-        zone_(account_zone(index)),
-        clock_(index.started_at, index.periods, index.clock.corrections),
-        lots_(LotMatching::tax, [this](const LedgerChange& change) { fold_change(change); }) {}
+        zone_(account_zone(latest_books)),
+        clock_(latest_books.started_at, latest_books.periods, latest_books.clock.corrections),
+        lots_(LotMatching::tax, [this](const LedgerChange& change) { apply_change(change); }) {}
 
   void fold(const Entry& entry) {
     now_ = clock_.advance(entry);
     for (const Event& event : entry.events) {
       books_.fold(event.body);
-      fold_as_corrected(event.body);
+      apply_with_corrections(event.body);
     }
   }
 
   YearlyExport result() && {
-    YearlyExport year{period_.label, index_.account.currency, std::move(gains_), {}};
+    YearlyExport year{period_.label, latest_books_.account.currency, std::move(gains_), {}};
     std::erase_if(year.gains, [](const RealizedGain& gain) { return gain.investor.empty(); });
     std::ranges::stable_sort(year.gains, {}, &RealizedGain::investor);
     for (auto& [key, total] : income_)
@@ -39,17 +39,17 @@ class TaxYear {
  private:
   // A fill counts at its corrected price, and a busted fill is skipped. The correction event then contributes only its fee
   // change.
-  void fold_as_corrected(const Message& event) {
-    if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_sold_parts(*lot);
+  void apply_with_corrections(const Message& event) {
+    if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_cost_of_closed_lots(*lot);
     if (const auto* correction = std::get_if<FillCorrected>(&event)) {
-      if (!index_.corrections.at({correction->order, correction->execution})) return;
+      if (!latest_books_.corrections.at({correction->order, correction->execution})) return;
       FillCorrected fees = *correction;
       for (CorrectedRow& row : fees.rows) row.quantity = {};
       return lots_.fold(fees);
     }
     const auto* fill = std::get_if<FillSplit>(&event);
-    const auto price = fill ? index_.corrections.find({fill->order, fill->execution}) : index_.corrections.end();
-    if (price == index_.corrections.end()) return lots_.fold(event);
+    const auto price = fill ? latest_books_.corrections.find({fill->order, fill->execution}) : latest_books_.corrections.end();
+    if (price == latest_books_.corrections.end()) return lots_.fold(event);
     if (!price->second) return;
     FillSplit corrected = *fill;
     corrected.price = *price->second;
@@ -58,8 +58,8 @@ class TaxYear {
 
   // A corporate action or payment (a fact) that is booked late counts in the year in which it took effect. A daily accrual is
   // stamped at the following midnight, so it is moved back into its day.
-  void fold_change(const LedgerChange& change) {
-    if (only_ && *only_ != change.investor) return;
+  void apply_change(const LedgerChange& change) {
+    if (investor_filter_ && *investor_filter_ != change.investor) return;
     const std::string currency(change.currency);
     const Time at = change.at == Time{} ? now_ : change.at + (change.row && change.fact == 0 ? -1 : 0);
     if (!currency.empty() && change.quantity != Quantity{}) rates_[currency][at] = books_.rate_of(currency);
@@ -84,11 +84,11 @@ class TaxYear {
 
   bool is_taxable(const LedgerChange& change) const {
     if (change.kind == FactKind::opening_balance || change.kind == FactKind::conversion) return false;
-    const auto fact = index_.facts.find(change.fact);
-    return fact == index_.facts.end() || fact->second.status != FactStatus::reversed;
+    const auto fact = latest_books_.facts.find(change.fact);
+    return fact == latest_books_.facts.end() || fact->second.status != FactStatus::reversed;
   }
 
-  void correct_sold_parts(const PositionsConverted& correction) {
+  void correct_cost_of_closed_lots(const PositionsConverted& correction) {
     for (const std::size_t row : gains_by_lot_[*correction.corrected_lot]) {
       RealizedGain& gain = gains_[row];
       const bool is_short = gain.quantity < Quantity{};
@@ -99,12 +99,12 @@ class TaxYear {
     }
   }
 
-  // Only marks the gains, so that the indices stay valid. result() removes them.
+  // Drops the gains of a reversed reconciliation adjustment. It only marks them, so that indices stay valid until result().
   void drop_gains(const ExecutionId& drift) {
     for (const std::size_t row : gains_by_drift_[drift]) gains_[row].investor = {};
   }
 
-  // A corrected settlement price, or a fee that is reported later, belongs to the lots that its fact closed.
+  // Spreads a corrected settlement price, or a late fee, over the lots that the same corporate action closed.
   bool amend_gains(const LedgerChange& change) {
     const auto rows = gains_by_fact_.find({change.investor, change.fact});
     if (rows == gains_by_fact_.end() || change.basis != Money{}) return false;
@@ -135,18 +135,18 @@ class TaxYear {
 
   void add_gain(const LedgerChange& change, const TradeMatch& match, Time at) {
     const std::string currency(change.currency);
-    const auto product = index_.products.find(change.product);
+    const auto product = latest_books_.products.find(change.product);
     const bool is_short = match.quantity < Quantity{};
     const Money exit_value = match.cost + match.realized;
     RealizedGain gain;
     gain.investor = change.investor;
     gain.product = change.product;
-    if (product != index_.products.end()) gain.isin = product->second.isin;
+    if (product != latest_books_.products.end()) gain.isin = product->second.isin;
     gain.quantity = match.quantity;
     gain.opened = zone_.date(match.opened_at.ns);
     gain.closed = zone_.date(at.ns);
     gain.days_held = zone_.day_number(at.ns) - zone_.day_number(match.opened_at.ns);
-    gain.currency = currency.empty() ? index_.account.currency : currency;
+    gain.currency = currency.empty() ? latest_books_.account.currency : currency;
     gain.proceeds = is_short ? -match.cost : exit_value;
     gain.cost = is_short ? -exit_value : match.cost;
     gain.gain = match.realized;
@@ -164,14 +164,14 @@ class TaxYear {
     total.investor = change.investor;
     total.kind = key_of(line);
     total.product = change.product;
-    total.currency = currency.empty() ? index_.account.currency : currency;
+    total.currency = currency.empty() ? latest_books_.account.currency : currency;
     total.amount += amount;
     total.from_issuer += from_issuer;
     total.account_amount += in_account_currency(amount, books_.rate_of(currency));
   }
 
-  const AccountBooks& index_;
-  std::optional<InvestorId> only_;
+  const AccountBooks& latest_books_;
+  std::optional<InvestorId> investor_filter_;
   ReportPeriod period_;
   Zone zone_;
   BookingClock clock_;
@@ -190,12 +190,12 @@ class TaxYear {
 }  // namespace
 
 YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {
-  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const AccountBooks latest_books = account_books(*source.journal, source.account, {});
   const auto has_income = [&](const auto& totals) { return totals.first.first == *only; };
-  if (only && !index.flows.contains(*only) && std::ranges::none_of(index.income, has_income))
+  if (only && !latest_books.flows.contains(*only) && std::ranges::none_of(latest_books.income, has_income))
     throw NotFound("there is no investor '" + std::string(only->text()) + "'. `tally statement` lists all investors.");
-  TaxYear year(index, only, resolve_period(index, period));
-  for_each_entry(*source.journal, source.account, 1, index.offset, [&](const Entry& entry) { year.fold(entry); });
+  TaxYear year(latest_books, only, resolve_period(latest_books, period));
+  for_each_entry(*source.journal, source.account, 1, latest_books.offset, [&](const Entry& entry) { year.fold(entry); });
   return std::move(year).result();
 }
 

@@ -41,7 +41,7 @@ bool ValuationPrices::resume(PriceProgress cached, const Journal& journal, Symbo
   if (cached.last_read.first == 0) cached.tape_next = 1;
   if (cached.last_read.first != 0 && !has_entry(cached.last_read)) return false;
   if (cached.awaits_bars()) {
-    while (cached.ahead.empty() && read_piece(cached)) continue;
+    while (cached.ahead.empty() && read_chunk(cached)) continue;
     if (!cached.ahead.empty() && cached.ahead.front().second.at <= cached.valued_at) return false;
   }
   bool missed = false;
@@ -71,7 +71,7 @@ void ValuationPrices::read_closing_marks(const Journal& journal, Symbol account)
   });
 }
 
-void ValuationPrices::take_bar(ProductId product, const DatedPrice& bar) {
+void ValuationPrices::record_bar(ProductId product, const DatedPrice& bar) {
   if (DatedPrice& last = progress_.last_bars[product]; last.at <= bar.at) last = bar;
   progress_.last_bar_at = std::max(progress_.last_bar_at, bar.at);
 }
@@ -79,25 +79,25 @@ void ValuationPrices::take_bar(ProductId product, const DatedPrice& bar) {
 void ValuationPrices::read_bars(Time until) {
   for (auto close = progress_.closes_ahead.begin(); close != progress_.closes_ahead.end() && close->first.first <= until;
        close = progress_.closes_ahead.erase(close))
-    take_bar(close->first.second, {close->second, close->first.first});
+    record_bar(close->first.second, {close->second, close->first.first});
   while (true) {
     for (; !progress_.ahead.empty(); progress_.ahead.pop_front()) {
       const auto& [product, bar] = progress_.ahead.front();
       if (bar.at > until) return;
-      take_bar(product, bar);
+      record_bar(product, bar);
     }
-    if (!read_piece(progress_)) return;
+    if (!read_chunk(progress_)) return;
   }
 }
 
 // Reads the next chunk of bars, and returns false at the end. A MarkCaptured stands in for a bar that the archive has pruned.
-bool ValuationPrices::read_piece(PriceProgress& progress) {
+bool ValuationPrices::read_chunk(PriceProgress& progress) {
   if (progress.tape_next > tape_end_) return false;
   const BarTape::Piece piece = tape_->read(progress.tape_next);
   progress.tape_next = piece.through < progress.tape_next ? tape_end_ + 1 : piece.through + 1;
   if (!piece.entries.empty()) {
     progress.last_read = {piece.entries.back()->offset, piece.entries.back()->recorded_at};
-    piece_start_ = {piece.entries.front()->offset, piece.entries.front()->recorded_at};
+    chunk_start_ = {piece.entries.front()->offset, piece.entries.front()->recorded_at};
   }
   for (const EntryPtr& entry : piece.entries) {
     const auto add = [&](ProductId product, const DatedPrice& close) {
@@ -115,7 +115,7 @@ bool ValuationPrices::read_piece(PriceProgress& progress) {
 
 ValuationPrices::TapePosition ValuationPrices::tape_position(Time at) {
   read_bars(at);
-  return piece_start_;
+  return chunk_start_;
 }
 
 bool ValuationPrices::skip_to(const TapePosition& position) {
@@ -153,20 +153,20 @@ SplitBookings split_bookings(const Journal& journal, Symbol account) {
 }
 
 void ValuationPrices::expect_splits(const Journal& journal, Symbol account, Offset from) {
-  splits_ = split_bookings(journal, account);
-  for (auto& [product, bookings] : splits_)
+  pending_splits_ = split_bookings(journal, account);
+  for (auto& [product, bookings] : pending_splits_)
     std::erase_if(bookings, [from](const auto& booking) { return booking.second < from; });
 }
 
 void ValuationPrices::pass_split(const Message& event) {
   if (const PositionsConverted* split = split_in(event))
-    if (auto& bookings = splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
+    if (auto& bookings = pending_splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
 }
 
 DatedPrice ValuationPrices::price(ProductId product) const {
   DatedPrice newest = newest_price(product);
-  const auto all = splits_.find(product);
-  if (all == splits_.end()) return newest;
+  const auto all = pending_splits_.find(product);
+  if (all == pending_splits_.end()) return newest;
   for (const auto& [split, entry] : all->second)
     if (entry <= horizon_ && newest.at > split.effective_at)
       newest.price = price_after_split(newest.price, split.old_shares, split.new_shares);
@@ -175,15 +175,16 @@ DatedPrice ValuationPrices::price(ProductId product) const {
 
 DatedPrice ValuationPrices::newest_price(ProductId product) const {
   const auto mark = books_.marks.find(product);
-  const DatedPrice own = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
+  const DatedPrice account_mark = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
   const auto bar = progress_.applied.find(product);
-  if (bar == progress_.applied.end() || bar->second.at <= own.at) return own;
+  if (bar == progress_.applied.end() || bar->second.at <= account_mark.at) return account_mark;
   return {split_adjusted(books_.splits, product, bar->second.price, bar->second.at), bar->second.at};
 }
 
 DatedPrice ValuationPrices::dated_rate(const std::string& currency) const {
-  const auto own = books_.rates.find(currency);
-  DatedPrice newest = own == books_.rates.end() ? DatedPrice{} : DatedPrice{own->second.price, own->second.at};
+  const auto account_mark = books_.rates.find(currency);
+  DatedPrice newest =
+      account_mark == books_.rates.end() ? DatedPrice{} : DatedPrice{account_mark->second.price, account_mark->second.at};
   for (const auto& [product, quote] : books_.rate_quotes) {
     const auto bar = progress_.applied.find(product);
     if (quote.currency == currency && bar != progress_.applied.end() && bar->second.at > newest.at && bar->second.price > Price{})

@@ -75,8 +75,8 @@ class ValuationPrices {
   const PriceProgress& progress() const { return progress_; }
   bool resume(PriceProgress cached, const Journal& journal, Symbol account);
 
-  // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
-  // booked up to the horizon count, because a closed period cannot know the others.
+  // If a stock split is booked late, positions stay in pre-split shares until then, so post-split prices are converted back. Only
+  // splits booked up to the journal entry horizon() count, because a closed period must ignore later ones.
   void expect_splits(const Journal& journal, Symbol account, Offset from);
   void pass_split(const Message& event);  // call it for each event applied to the books
   void set_horizon(Offset horizon) { horizon_ = horizon; }
@@ -88,21 +88,21 @@ class ValuationPrices {
 
  private:
   bool has_entry(const TapePosition& position) const;
-  bool read_piece(PriceProgress& progress);
+  bool read_chunk(PriceProgress& progress);
   void read_bars(Time until);
-  void take_bar(ProductId product, const DatedPrice& bar);
+  void record_bar(ProductId product, const DatedPrice& bar);
   DatedPrice newest_price(ProductId product) const;
 
   const AccountBooks& books_;
   std::vector<ValuationPrice> recorded_;
   std::size_t replayed_ = 0;
 
-  SplitBookings splits_;  // splits that are not yet applied to the books
+  SplitBookings pending_splits_;  // splits that are not yet applied to the books
   Offset horizon_ = 0;
 
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
-  TapePosition piece_start_{};
+  TapePosition chunk_start_{};
   PriceProgress progress_;
 };
 
