@@ -1,5 +1,4 @@
-// Collects each node's release for `tally cluster status`. `knows` is the newest journal format that a node supports, and
-// `format_unsaid` is the format assumed for a node that reports none.
+// Collects each node's release and newest supported journal format (the JSON key "knows") for `tally cluster status`.
 #include "node/cluster/node_versions.hpp"
 
 #include <boost/json.hpp>
@@ -18,12 +17,12 @@ namespace {
 boost::json::object peer_version(boost::json::object version) {
   try {
     throw_if_failed(version);
-  } catch (const BadRequest&) {  // the first release does not know this call
+  } catch (const BadRequest&) {  // the first release lacks this call, so assume its format
     version["knows"] = AccountDirectory::format_unsaid;
   } catch (const Failure&) {
     return {};
   }
-  // Every release that does not report these is numbered 0.1.0.
+  // Releases that report no version or commit are all numbered 0.1.0.
   version.emplace("version", "0.1.0");
   version.emplace("commit", "unknown");
   return version;
@@ -31,16 +30,16 @@ boost::json::object peer_version(boost::json::object version) {
 
 }  // namespace
 
-boost::json::object own_version(std::uint16_t knows) {
-  return {{"knows", knows}, {"version", build_version}, {"commit", build_commit}};
+boost::json::object own_version(std::uint16_t newest_supported_format) {
+  return {{"knows", newest_supported_format}, {"version", build_version}, {"commit", build_commit}};
 }
 
-void add_node_versions(boost::json::object& status, std::uint16_t knows, NodeCalls& calls) {
+void add_node_versions(boost::json::object& status, std::uint16_t newest_supported_format, NodeCalls& calls) {
   std::map<std::string, boost::json::object> peers;
   for (const auto& [peer, response] : calls.ask_all({{"op", "format"}})) peers[id_text(peer)] = peer_version(response);
   for (boost::json::value& node : status.at("nodes").as_array()) {
     boost::json::object& row = node.as_object();
-    boost::json::object version = row.at("self").as_bool() ? own_version(knows) : peers[text_at(row, "id")];
+    boost::json::object version = row.at("self").as_bool() ? own_version(newest_supported_format) : peers[text_at(row, "id")];
     for (const char* key : {"version", "commit", "knows"}) row[key] = version[key];
   }
 }

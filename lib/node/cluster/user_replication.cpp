@@ -1,5 +1,5 @@
-// Replicates the log of user accounts to every other node, without a leader. A log's epoch changes when the log is rewritten, and
-// the transfer then starts again from the first record.
+// Replicates the log of user accounts to every other node, without a leader. An epoch identifies one generation of a log. It
+// changes when the log is rewritten, and the transfer then starts again from the first record.
 #include "node/cluster/user_replication.hpp"
 
 #include <spdlog/spdlog.h>
@@ -16,7 +16,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t user_batch_max = 500;
-constexpr auto user_round = std::chrono::milliseconds(200);
+constexpr auto user_replication_interval = std::chrono::milliseconds(200);
 constexpr auto user_probe_interval = std::chrono::seconds(2);  // an empty request detects a peer that has lost its log
 constexpr auto user_call_timeout = std::chrono::seconds(3);
 
@@ -25,7 +25,7 @@ constexpr auto user_call_timeout = std::chrono::seconds(3);
 void UserReplication::start() {
   worker_.start({.name = "user-replication",
                  .step = [this] { step(); },
-                 .interval = user_round,
+                 .interval = user_replication_interval,
                  .consequence = "changes to users do not reach the other nodes"});
 }
 
@@ -66,16 +66,17 @@ void UserReplication::send_to(consensus::NodeId peer, const UserLogContents& log
   Progress& progress = progress_[peer];
   if (progress.own_epoch != log.epoch) progress = {log.epoch, {}, 0};
   if (log.records.empty()) return;
-  // A peer's epoch changes when it archives activity, which a long transfer can cause. The next round continues after that.
+  // A long transfer can make the peer archive old records, which changes its epoch. After three such restarts, the rest is left
+  // for the next round.
   for (int restarts = 0; restarts < 3 && (std::exchange(probe, false) || progress.confirmed < log.records.size());) {
     const std::size_t end = std::min(log.records.size(), progress.confirmed + user_batch_max);
     boost::json::array lines;
     for (std::size_t i = progress.confirmed; i < end; ++i) lines.emplace_back(user_record_line(*log.records[i]));
     const boost::json::object response = calls_.ask(peer, {{"op", "users"}, {"records", std::move(lines)}}, user_call_timeout);
     const std::string epoch = text_at(response, "epoch");
-    const bool continues = std::exchange(progress.peer_epoch, epoch) == epoch || progress.confirmed == 0;
-    if (!continues) ++restarts;
-    progress.confirmed = number_at(response, "digest") == log.digest ? log.records.size() : continues ? end : 0;
+    const bool same_peer_log = std::exchange(progress.peer_epoch, epoch) == epoch || progress.confirmed == 0;
+    if (!same_peer_log) ++restarts;
+    progress.confirmed = number_at(response, "digest") == log.digest ? log.records.size() : same_peer_log ? end : 0;
   }
 }
 

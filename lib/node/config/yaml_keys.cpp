@@ -31,7 +31,7 @@ std::string yaml_flow_text(const YAML::Node& node) {
   return node.IsMap() ? '{' + text + '}' : '[' + text + ']';
 }
 
-// The key that identifies each item of a list, or null.
+// Returns the key whose value uniquely identifies each item of a list, or null if there is none.
 const char* yaml_item_key(const YAML::Node& list) {
   if (!list.IsSequence() || list.size() == 0) return nullptr;
   for (const char* key : {"product", "file", "feed"}) {
@@ -52,15 +52,15 @@ struct FlatYaml {
 
   void add(const YamlPath& path, const YAML::Node& node) {
     if (!nodes.emplace(path, node).second) throw ProfileError(name + ": " + yaml_path_text(path) + " is specified twice");
-    const auto below = [&](std::string segment) {
+    const auto child_path = [&](std::string segment) {
       YamlPath longer = path;
       longer.push_back(std::move(segment));
       return longer;
     };
     if (node.IsMap() && (node.size() > 0 || path.empty())) {
-      for (const auto& child : node) add(below(child.first.Scalar()), child.second);
+      for (const auto& child : node) add(child_path(child.first.Scalar()), child.second);
     } else if (const char* key = yaml_item_key(node)) {
-      for (const YAML::Node& item : node) add(below('[' + item[key].Scalar() + ']'), item);
+      for (const YAML::Node& item : node) add(child_path('[' + item[key].Scalar() + ']'), item);
     } else {
       leaves.emplace_back(path, yaml_flow_text(node));
     }
@@ -73,20 +73,21 @@ struct FlatYaml {
 
 void change_yaml_leaves(YamlLeaves& leaves, const YamlChange& change) {
   YamlPath path = change.path;
-  const auto is_below = [&](const auto& leaf) { return is_yaml_prefix(path, leaf.first); };
-  const auto same = std::ranges::find(leaves, path, &YamlLeaves::value_type::first);
+  const auto is_under_path = [&](const auto& leaf) { return is_yaml_prefix(path, leaf.first); };
+  const auto existing = std::ranges::find(leaves, path, &YamlLeaves::value_type::first);
   const auto is_empty = [](const std::optional<std::string>& value) { return value == "{}" || value == "[]"; };
-  if (same == leaves.end() && is_empty(change.after ? change.after : change.before) && std::ranges::any_of(leaves, is_below))
+  if (existing == leaves.end() && is_empty(change.after ? change.after : change.before) &&
+      std::ranges::any_of(leaves, is_under_path))
     return;
   if (!change.after) {
     const std::string item = path.size() > 1 ? path[path.size() - 2] : "";
-    const bool is_name = path.back() == "product" || path.back() == "file" || path.back() == "feed";
-    if (is_name && is_yaml_item(item)) path.pop_back();  // removing the identifying key removes the whole list item
-    std::erase_if(leaves, is_below);
-  } else if (same != leaves.end()) {
-    same->second = *change.after;
+    const bool is_identifying_key = path.back() == "product" || path.back() == "file" || path.back() == "feed";
+    if (is_identifying_key && is_yaml_item(item)) path.pop_back();  // removing the identifying key removes the whole list item
+    std::erase_if(leaves, is_under_path);
+  } else if (existing != leaves.end()) {
+    existing->second = *change.after;
   } else {
-    std::erase_if(leaves, [&](const auto& leaf) { return is_below(leaf) || is_yaml_prefix(leaf.first, path); });
+    std::erase_if(leaves, [&](const auto& leaf) { return is_under_path(leaf) || is_yaml_prefix(leaf.first, path); });
     leaves.emplace_back(path, *change.after);
   }
 }
@@ -109,7 +110,8 @@ void write_yaml_leaves(std::span<YamlLeaves::value_type> leaves, std::size_t dep
   }
 }
 
-// Replaces plain values and inserts keys. The caller verifies the result, because this does not cover all of YAML.
+// Edits the text in place, which keeps its comments. It only replaces scalars and inserts keys, so the caller must verify the
+// result.
 std::string patched_yaml(std::string text, const FlatYaml& document, const std::vector<YamlChange>& changes) {
   std::map<std::size_t, std::pair<std::size_t, std::string>, std::greater<>> patches;  // by position: length and replacement
   for (const YamlChange& change : changes) {
@@ -128,7 +130,7 @@ std::string patched_yaml(std::string text, const FlatYaml& document, const std::
       const bool is_escaped = text.compare(begin, escaped.size(), escaped) == 0;
       patches[begin] = {is_escaped ? escaped.size() : node.Scalar().size() + (quoted ? 2 : 0), value};
     } else if (!entry.empty() && node.IsMap() && node.size() > 0) {
-      const YAML::Mark next = std::next(node.begin(), node.size() > 1 ? 1 : 0)->first.Mark();  // an item's name stays first
+      const YAML::Mark next = std::next(node.begin(), node.size() > 1 ? 1 : 0)->first.Mark();  // insert after the identifying key
       const bool is_flow = node.Style() == YAML::EmitterStyle::Flow;
       entry += is_flow ? ", " : '\n' + std::string(static_cast<std::size_t>(next.column), ' ');
       patches[static_cast<std::size_t>(next.pos)].second += entry;

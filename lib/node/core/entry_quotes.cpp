@@ -7,13 +7,13 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t entry_quote_valid_ns = 10 * ns_per_s;
-constexpr std::int64_t entry_quote_shared_ns = ns_per_s / 2;  // a burst of signals needs one request
+constexpr std::int64_t entry_quote_refresh_ns = ns_per_s / 2;  // a burst of signals needs one request
 
 }  // namespace
 
 void EntryQuotes::take(const HoursReply& reply) {
   const std::lock_guard lock(mutex_);
-  if (reply.status != QueryStatus::try_again) has_queries_ = reply.status == QueryStatus::ok;
+  if (reply.status != QueryStatus::try_again) supports_queries_ = reply.status == QueryStatus::ok;
   for (const MarketSession& session : reply.sessions) products_[session.product].has_sessions = session.next_change.has_value();
   if (!reply.terms) return;
   for (const TradingTerms& terms : *reply.terms) products_[terms.product].terms = terms;
@@ -30,16 +30,16 @@ EntryQuotes::CachedProduct EntryQuotes::cached_product(ProductId product) const 
   const std::lock_guard lock(mutex_);
   const auto found = products_.find(product);
   CachedProduct result = found == products_.end() ? CachedProduct{} : found->second;
-  if (!has_queries_) result.reply.status = QueryStatus::unsupported;
+  if (!supports_queries_) result.reply.status = QueryStatus::unsupported;
   return result;
 }
 
-// In a closed market, a request only shows whether the broker has quotes.
+// While the market is closed, a request is needed only to learn whether the broker provides quotes at all.
 bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const {
   const Time replied_at = cached_product(product).replied_at;
   const bool has_quoted = cached_product(product).reply.status == QueryStatus::ok;  // after a refusal, keep retrying
   if (has_quoted && !closures.empty() && is_closed(closures.back(), now)) return false;
-  return now < replied_at || now - replied_at >= entry_quote_shared_ns;
+  return now < replied_at || now - replied_at >= entry_quote_refresh_ns;
 }
 
 BrokerQuote EntryQuotes::quote(ProductId product, std::span<const MarketClosure> closures, Time now) const {

@@ -31,7 +31,7 @@ class EntryQuotes {
 
   mutable std::mutex mutex_;
   std::map<ProductId, CachedProduct> products_;
-  bool has_queries_ = true;  // false: the broker has neither market hours nor quotes
+  bool supports_queries_ = true;  // false: the broker has neither market hours nor quotes
 };
 
 }  // namespace tally

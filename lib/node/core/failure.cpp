@@ -26,7 +26,7 @@ bool is_a(const std::exception& error) {
   return dynamic_cast<const T*>(&error) != nullptr;
 }
 
-int number_of(const std::exception& error) {
+int failure_number_of(const std::exception& error) {
   if (is_a<BadRequest>(error)) return FailureNumber::bad_request;
   if (is_a<Denied>(error)) return FailureNumber::denied;
   if (is_a<Refused>(error)) return FailureNumber::refused;
@@ -38,15 +38,15 @@ int number_of(const std::exception& error) {
 }
 
 // Older nodes send no "kind", so it is derived from the first word of the error.
-std::string_view kind_in(const json::object& response, std::string_view error) {
+std::string_view failure_kind_in(const json::object& response, std::string_view error) {
   if (const json::value* kind = response.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
   if (error.starts_with("UNKNOWN")) return kind_unknown;
   return error.starts_with(text_of(Code::NO_LEADER)) || error.starts_with("BUSY") ? kind_again : "";
 }
 
-std::string without_first_word(const std::string& error) {  // OutcomeUnknown adds the prefix again
-  constexpr std::string_view word = "UNKNOWN: ";
-  return error.starts_with(word) ? error.substr(word.size()) : "the command may or may not have been recorded";
+std::string without_unknown_prefix(const std::string& error) {  // OutcomeUnknown adds the prefix again
+  constexpr std::string_view prefix = "UNKNOWN: ";
+  return error.starts_with(prefix) ? error.substr(prefix.size()) : "the command may or may not have been recorded";
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ void throw_if_not_recorded(const Outcome& outcome) {
 
 json::object failure_json(const std::exception& error) {
   const std::string_view kind = is_a<OutcomeUnknown>(error) ? kind_unknown : is_a<TryAgain>(error) ? kind_again : "";
-  json::object response{{"error", error.what()}, {"code", number_of(error)}, {"kind", kind}, {"ok", false}};
+  json::object response{{"error", error.what()}, {"code", failure_number_of(error)}, {"kind", kind}, {"ok", false}};
   if (const auto* refused = dynamic_cast<const Refused*>(&error)) response[refusal_code_key] = refused->code;
   return response;
 }
@@ -79,8 +79,8 @@ json::object failure_json(const std::exception& error) {
 void throw_if_failed(const json::object& response) {
   if (const json::value* ok = response.if_contains("ok"); ok && ok->as_bool()) return;
   const std::string error(response.at("error").as_string());
-  const std::string_view kind = kind_in(response, error);
-  if (kind == kind_unknown) throw OutcomeUnknown(without_first_word(error));
+  const std::string_view kind = failure_kind_in(response, error);
+  if (kind == kind_unknown) throw OutcomeUnknown(without_unknown_prefix(error));
   if (kind == kind_again) throw TryAgain(error);
   switch (response.at("code").to_number<int>()) {
     case FailureNumber::bad_request:

@@ -24,36 +24,36 @@ class StreamEnds {
     const int result =
         input ? ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends_.data()) : ::pipe2(ends_.data(), O_CLOEXEC);
     if (result != 0) throw std::system_error(errno, std::generic_category(), "cannot create a pipe");
-    ::fcntl(ours(), F_SETFL, O_NONBLOCK);
+    ::fcntl(parent_fd(), F_SETFL, O_NONBLOCK);
   }
   ~StreamEnds() {
-    close_ours();
-    close_theirs();
+    close_parent_fd();
+    close_child_fd();
   }
   StreamEnds(const StreamEnds&) = delete;
   StreamEnds& operator=(const StreamEnds&) = delete;
 
-  int ours() const { return ends_[0]; }
-  int theirs() const { return ends_[1]; }
-  void close_ours() { close(ends_[0]); }
-  void close_theirs() { close(ends_[1]); }
+  int parent_fd() const { return ends_[0]; }
+  int child_fd() const { return ends_[1]; }
+  void close_parent_fd() { close(ends_[0]); }
+  void close_child_fd() { close(ends_[1]); }
 
   // Appends what is available, up to one byte beyond `bytes_max`.
   void read_into(std::string& text, std::size_t bytes_max) {
     std::array<char, 65'536> buffer;
-    while (ours() >= 0 && text.size() <= bytes_max) {
-      const ssize_t count = ::read(ours(), buffer.data(), std::min(buffer.size(), bytes_max + 1 - text.size()));
+    while (parent_fd() >= 0 && text.size() <= bytes_max) {
+      const ssize_t count = ::read(parent_fd(), buffer.data(), std::min(buffer.size(), bytes_max + 1 - text.size()));
       if (count > 0) text.append(buffer.data(), static_cast<std::size_t>(count));
       if (count < 0 && (errno == EAGAIN || errno == EINTR)) return;
-      if (count <= 0) close_ours();
+      if (count <= 0) close_parent_fd();
     }
   }
 
   void write_from(std::string_view& text) {
-    if (text.empty() || ours() < 0) return;
-    const ssize_t count = ::send(ours(), text.data(), text.size(), MSG_NOSIGNAL);
+    if (text.empty() || parent_fd() < 0) return;
+    const ssize_t count = ::send(parent_fd(), text.data(), text.size(), MSG_NOSIGNAL);
     if (count >= 0) text.remove_prefix(static_cast<std::size_t>(count));
-    if (count < 0 && errno != EAGAIN && errno != EINTR) close_ours();
+    if (count < 0 && errno != EAGAIN && errno != EINTR) close_parent_fd();
   }
 
  private:
@@ -92,7 +92,7 @@ struct PipedProcess::Streams {
 PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions options)
     : output_bytes_max_(options.output_bytes_max),
       stop_(options.stop),
-      beat_(options.beat),
+      heartbeat_(options.beat),
       streams_(std::make_unique<Streams>()) {
   const std::filesystem::path executable = find_executable(command.at(0), options.directory);
   if (executable.empty())
@@ -103,11 +103,11 @@ PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions option
                      .close_other_files = true,
                      .environment = std::move(options.environment)};
   child.prepare = [&] {
-    return ::dup2(streams_->input.theirs(), STDIN_FILENO) >= 0 && ::dup2(streams_->output.theirs(), STDOUT_FILENO) >= 0 &&
-           ::dup2(streams_->errors.theirs(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0;
+    return ::dup2(streams_->input.child_fd(), STDIN_FILENO) >= 0 && ::dup2(streams_->output.child_fd(), STDOUT_FILENO) >= 0 &&
+           ::dup2(streams_->errors.child_fd(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0;
   };
   child_ = std::make_unique<ChildProcess>(command, child);
-  for (StreamEnds* stream : {&streams_->input, &streams_->output, &streams_->errors}) stream->close_theirs();
+  for (StreamEnds* stream : {&streams_->input, &streams_->output, &streams_->errors}) stream->close_child_fd();
 }
 
 PipedProcess::~PipedProcess() = default;
@@ -124,8 +124,8 @@ bool PipedProcess::write(std::string_view input, std::chrono::milliseconds timeo
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   StreamEnds& in = streams_->input;
   for (in.write_from(input); !input.empty(); in.write_from(input)) {
-    if (in.ours() < 0 || std::chrono::steady_clock::now() >= deadline) return false;
-    pollfd watched{in.ours(), POLLOUT, 0};
+    if (in.parent_fd() < 0 || std::chrono::steady_clock::now() >= deadline) return false;
+    pollfd watched{in.parent_fd(), POLLOUT, 0};
     ::poll(&watched, 1, 20);
   }
   return true;
@@ -134,7 +134,7 @@ bool PipedProcess::write(std::string_view input, std::chrono::milliseconds timeo
 void PipedProcess::await_output(const Wakeup& wakeup, std::chrono::milliseconds timeout) const {
   constexpr std::chrono::milliseconds exit_poll{10};  // a child that has closed its output is about to end
   auto& [in, out, errors] = *streams_;
-  wakeup.wait(out.ours() < 0 ? exit_poll : timeout, {out.ours(), errors.ours()});
+  wakeup.wait(out.parent_fd() < 0 ? exit_poll : timeout, {out.parent_fd(), errors.parent_fd()});
 }
 
 PipeResponse PipedProcess::pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit) {
@@ -150,19 +150,19 @@ PipeResponse PipedProcess::pump(std::string_view input, std::chrono::millisecond
   for (;;) {
     const bool running = child_->running();  // before reading, so that its last output is not missed
     in.write_from(input);
-    if (until_exit && input.empty()) in.close_ours();
-    const std::size_t seen = response.output.size();
+    if (until_exit && input.empty()) in.close_parent_fd();
+    const std::size_t previous_size = response.output.size();
     out.read_into(response.output, output_bytes_max_);
     errors.read_into(response.errors, error_bytes_max);
     if (response.output.size() > output_bytes_max_ || response.errors.size() > error_bytes_max)
       return finish_with(PipeOutcome::flooded);
-    if (!until_exit && response.output.find('\n', seen) != std::string::npos) return finish_with(PipeOutcome::done);
+    if (!until_exit && response.output.find('\n', previous_size) != std::string::npos) return finish_with(PipeOutcome::done);
     if (!running) return finish_with(until_exit && child_->ended() == "exit 0" ? PipeOutcome::done : PipeOutcome::ended);
     if (stop_.stop_requested()) timeout = std::min(timeout, timeout_after_stop);
     if (std::chrono::steady_clock::now() >= began + timeout) return finish_with(PipeOutcome::timed_out);
-    if (beat_) beat_();
+    if (heartbeat_) heartbeat_();
     std::array<pollfd, 3> watched{
-        {{input.empty() ? -1 : in.ours(), POLLOUT, 0}, {out.ours(), POLLIN, 0}, {errors.ours(), POLLIN, 0}}};
+        {{input.empty() ? -1 : in.parent_fd(), POLLOUT, 0}, {out.parent_fd(), POLLIN, 0}, {errors.parent_fd(), POLLIN, 0}}};
     ::poll(watched.data(), watched.size(), poll_ms);
   }
 }

@@ -63,7 +63,7 @@ class PipedProcess {
 
   std::size_t output_bytes_max_;
   std::stop_token stop_;
-  std::function<void()> beat_;
+  std::function<void()> heartbeat_;
   std::unique_ptr<Streams> streams_;
   std::unique_ptr<ChildProcess> child_;
 };

@@ -1,6 +1,5 @@
-// A supervised background worker, implemented as a CAF actor. It runs a recurring function (the step) and one-off tasks. Each
-// Turn message makes it run at most one of each. One supervisor thread per process runs the timers and measures how long each
-// worker has been silent (without a heartbeat).
+// A supervised background worker, implemented as a CAF actor. It runs a recurring function (the step) and one-off tasks. One
+// supervisor thread per process runs the timers, and detects workers that stop sending heartbeats (silent workers).
 #include "node/core/worker.hpp"
 
 #include <pthread.h>
@@ -29,32 +28,32 @@ namespace worker_runtime {
 
 using Clock = std::chrono::steady_clock;
 using Lock = std::unique_lock<std::mutex>;
-using Turn = caf::atom_constant<caf::atom("turn")>;
+using RunPending = caf::atom_constant<caf::atom("turn")>;
 
 constexpr SupervisionPolicy policy;
 constexpr std::chrono::seconds injected_silence_limit{1};
 constexpr std::chrono::milliseconds fault_read_interval{100};
-constexpr std::uint32_t relapses_max = 5;
-// A busy worker's silence limit is this many times longer, so a long replay is not restarted forever.
-constexpr int computing_allowance = 20;
-constexpr int computing_stop_seconds_max = 45, stop_seconds_max = 15, silent_stop_seconds_max = 3;
+constexpr std::uint32_t intermittent_failures_max = 5;
+// A CPU-bound worker may go this many times longer without a heartbeat, so that a long replay is not restarted forever.
+constexpr int cpu_bound_silence_factor = 20;
+constexpr int cpu_bound_stop_seconds_max = 45, stop_seconds_max = 15, silent_stop_seconds_max = 3;
 
 class Supervisor;
 
-// Its mutex also guards every Worker::Body, and is never held while an owner's code runs.
+// All workers of the process. The mutex also guards every Worker::Body, and is never held while a step or task runs.
 struct Registry {
   std::mutex mutex;
   std::vector<Worker::Body*> started;
   std::weak_ptr<Supervisor> supervisor;  // exists while a worker does
   std::condition_variable timers_changed;
-  Clock::time_point next_round;
+  Clock::time_point next_tick;
   std::string faults;
   std::function<void(const std::string&)> escalate;
 };
 
 Registry& registry() {
-  static auto* const all = new Registry;  // never destroyed, because a static object may own a worker
-  return *all;
+  static auto* const workers = new Registry;  // never destroyed, because a static object may own a worker
+  return *workers;
 }
 
 // Timers fall on multiples of their interval, so that the processor wakes once for all of them.
@@ -68,36 +67,36 @@ struct Worker::Body {
   using Clock = worker_runtime::Clock;
 
   bool is_silent() const {
-    return silence >= (hangs_on_purpose ? worker_runtime::injected_silence_limit : options.silence_limit);
+    return silence >= (in_injected_hang ? worker_runtime::injected_silence_limit : options.silence_limit);
   }
   bool is_failing() const {
     return std::max(step_failures, task_failures) >= worker_runtime::policy.attempts_max ||
-           relapses >= worker_runtime::relapses_max;
+           intermittent_failures >= worker_runtime::intermittent_failures_max;
   }
-  bool step_is_due() const { return woken && !backs_off; }
+  bool step_is_due() const { return step_requested && !in_backoff; }
   std::string title() const { return options.account.empty() ? options.name : options.name + " of " + options.account; }
 
-  // If it returns true, the caller must send the actor a turn.
-  bool claims_turn() {
+  // Returns true if work is due and no run is scheduled yet. The caller must then send RunPending to the actor.
+  bool try_mark_scheduled() {
     return actor && !stop.stop_requested() && (step_is_due() || !tasks.empty()) && !std::exchange(scheduled, true);
   }
 
   void schedule() {
-    if (claims_turn()) caf::anon_send(actor, worker_runtime::Turn::value);
+    if (try_mark_scheduled()) caf::anon_send(actor, worker_runtime::RunPending::value);
   }
 
   void wake() {
-    woken = true;
+    step_requested = true;
     schedule();
   }
 
   void set_timer(Clock::time_point steady, Time wall) {
     due = std::min(due, steady);
     wall_due = std::min(wall_due, wall);
-    worker_runtime::Registry& all = worker_runtime::registry();
-    if (due >= all.next_round) return;
-    all.next_round = due;
-    all.timers_changed.notify_all();
+    worker_runtime::Registry& workers = worker_runtime::registry();
+    if (due >= workers.next_tick) return;
+    workers.next_tick = due;
+    workers.timers_changed.notify_all();
   }
 
   void clear_timer() {
@@ -110,8 +109,8 @@ struct Worker::Body {
     silence = {};
   }
 
-  // Steps and tasks alternate, so that neither starves the other.
-  void take_turn() {
+  // Runs at most one task and one step, so that neither starves the other.
+  void run_pending() {
     worker_runtime::Lock lock(worker_runtime::registry().mutex);
     ::pthread_getcpuclockid(::pthread_self(), &cpu_clock);
     running = true;
@@ -132,15 +131,15 @@ struct Worker::Body {
   }
 
   void run_step(worker_runtime::Lock& lock) {
-    woken = false;
+    step_requested = false;
     clear_timer();
     ++steps_begun;
     const Time began = wall_clock();
     const bool succeeded = attempt(lock, options.step, fault == WorkerFault::crash);
     ++steps_ended;
-    backs_off = !succeeded;
-    if (backs_off) {
-      if (step_failures == 0 && fault != WorkerFault::crash) ++relapses;
+    in_backoff = !succeeded;
+    if (in_backoff) {
+      if (step_failures == 0 && fault != WorkerFault::crash) ++intermittent_failures;
       const auto pause =
           std::min(worker_runtime::policy.backoff_ms << std::min(step_failures++, 16U), worker_runtime::policy.backoff_ms_max);
       clear_timer();
@@ -151,16 +150,16 @@ struct Worker::Body {
       set_timer(worker_runtime::next_multiple(Clock::now(), options.interval), began + options.interval.count() * ns_per_ms);
   }
 
-  bool attempt(worker_runtime::Lock& lock, const std::function<void()>& work, bool crashes) {
-    hangs_on_purpose = true;
+  bool attempt(worker_runtime::Lock& lock, const std::function<void()>& work, bool inject_crash) {
+    in_injected_hang = true;
     changed.wait(lock,
                  [this] { return fault != WorkerFault::deadlock && (fault != WorkerFault::hang || stop.stop_requested()); });
-    hangs_on_purpose = false;
+    in_injected_hang = false;
     beat();
     if (stop.stop_requested()) return true;
     const bool is_repeated = step_failures + task_failures > 0;
     lock.unlock();
-    const std::optional<std::string> error = error_of(work, crashes);
+    const std::optional<std::string> error = run_and_catch(work, inject_crash);
     if (error && !stop.stop_requested() && (!is_repeated || *error != last_failure))
       spdlog::warn("restarting the worker {} after a failure: {}", title(), *error);
     lock.lock();
@@ -170,14 +169,14 @@ struct Worker::Body {
     ++restarts;
     last_failure = *error;
     failed_at = Clock::now();
-    woken = true;
+    step_requested = true;
     return false;
   }
 
-  std::optional<std::string> error_of(const std::function<void()>& work, bool crashes) const {
+  std::optional<std::string> run_and_catch(const std::function<void()>& work, bool inject_crash) const {
     try {
       if (needs_restart && options.restart) options.restart();
-      if (crashes) throw std::runtime_error("the rehearsal injected a fault");
+      if (inject_crash) throw std::runtime_error("the rehearsal injected a fault");
       if (work) work();
       return std::nullopt;
     } catch (const std::exception& error) {
@@ -187,30 +186,30 @@ struct Worker::Body {
     }
   }
 
-  // A thread counts as computing if it uses more than 2 % of a core. One that only polls uses far less.
+  // A thread counts as CPU-bound if it uses more than 2 % of a core. A thread that only polls uses far less.
   void count_silence(Clock::duration elapsed) {
     timespec spec{};
     ::clock_gettime(cpu_clock, &spec);
     const Clock::duration used = std::chrono::seconds(spec.tv_sec) + std::chrono::nanoseconds(spec.tv_nsec);
-    computes = used - std::exchange(cpu_used, used) > elapsed / 50;
-    silence += computes ? elapsed / worker_runtime::computing_allowance : elapsed;
+    is_cpu_bound = used - std::exchange(cpu_used, used) > elapsed / 50;
+    silence += is_cpu_bound ? elapsed / worker_runtime::cpu_bound_silence_factor : elapsed;
   }
 
   void supervise(Clock::time_point now, Time wall, Clock::duration elapsed) {
     if (std::exchange(beats_seen, beats) == beats && running) count_silence(elapsed);
     if (!running) silence = {};
-    if (now - failed_at > std::chrono::milliseconds(worker_runtime::policy.window_ms)) task_failures = relapses = 0;
+    if (now - failed_at > std::chrono::milliseconds(worker_runtime::policy.window_ms)) task_failures = intermittent_failures = 0;
     if (now < due && wall < wall_due) return;
     clear_timer();
-    backs_off = false;
-    woken = true;
+    in_backoff = false;
+    step_requested = true;
   }
 
   void apply_injected_faults(const std::string& faults) {
     const WorkerFault injected = worker_fault_in(faults, options.name);
     if (std::exchange(fault, injected) == injected) return;
     changed.notify_all();
-    backs_off = false;
+    in_backoff = false;
     wake();
   }
 
@@ -233,8 +232,8 @@ struct Worker::Body {
   std::condition_variable changed;
 
   std::deque<std::function<void()>> tasks;
-  bool woken = true;
-  bool scheduled = false;  // the actor has a turn queued or running
+  bool step_requested = true;
+  bool scheduled = false;  // a RunPending message is queued or being handled
   bool running = false;
   Clock::time_point due = Clock::time_point::max();
   Time wall_due{INT64_MAX};
@@ -244,16 +243,16 @@ struct Worker::Body {
   Clock::duration silence{};
   clockid_t cpu_clock{};
   Clock::duration cpu_used{};
-  bool computes = false;
+  bool is_cpu_bound = false;
   std::uint32_t step_failures = 0, task_failures = 0;  // in a row
-  std::uint32_t relapses = 0;  // recent failures after a success; catches a step that fails often, but never twice in a row
+  std::uint32_t intermittent_failures = 0;             // recent failures that followed a success
   std::uint64_t restarts = 0;
   std::string last_failure;
   Clock::time_point failed_at;
   bool needs_restart = false;
-  bool backs_off = false;
+  bool in_backoff = false;
   WorkerFault fault = WorkerFault::none;
-  bool hangs_on_purpose = false;
+  bool in_injected_hang = false;
 };
 
 namespace worker_runtime {
@@ -288,7 +287,7 @@ class Supervisor {
 
     caf::behavior make_behavior() override {
       ::pthread_setname_np(::pthread_self(), body_->options.name.substr(0, 15).c_str());
-      return {[this](Turn) { body_->take_turn(); }};
+      return {[this](RunPending) { body_->run_pending(); }};
     }
 
    private:
@@ -297,25 +296,25 @@ class Supervisor {
 
   void run() {
     ::pthread_setname_np(::pthread_self(), "supervisor");
-    Registry& all = registry();
+    Registry& workers = registry();
     Clock::time_point previous = Clock::now();
-    for (Lock lock(all.mutex); !ending_;) {
+    for (Lock lock(workers.mutex); !ending_;) {
       const Clock::time_point now = Clock::now();
       if (clock_is_shifted() && now >= next_multiple(previous, fault_read_interval)) inject_faults();
       // A longer gap means that the process was suspended, and its workers with it.
-      const Clock::duration elapsed = std::min<Clock::duration>(now - std::exchange(previous, now), 2 * round_interval_);
+      const Clock::duration elapsed = std::min<Clock::duration>(now - std::exchange(previous, now), 2 * tick_interval_);
       const Time wall = wall_clock();
-      all.next_round = next_multiple(now, round_interval_);
+      workers.next_tick = next_multiple(now, tick_interval_);
       std::vector<caf::actor> ready;
-      for (Worker::Body* body : all.started) {
+      for (Worker::Body* body : workers.started) {
         body->supervise(now, wall, elapsed);
-        if (body->claims_turn()) ready.push_back(body->actor);
-        all.next_round = std::min(all.next_round, body->due);
+        if (body->try_mark_scheduled()) ready.push_back(body->actor);
+        workers.next_tick = std::min(workers.next_tick, body->due);
       }
       lock.unlock();  // otherwise each woken worker would immediately block on the mutex
-      for (const caf::actor& actor : std::exchange(ready, {})) caf::anon_send(actor, Turn::value);
+      for (const caf::actor& actor : std::exchange(ready, {})) caf::anon_send(actor, RunPending::value);
       lock.lock();
-      if (const Clock::time_point next = all.next_round; !ending_) all.timers_changed.wait_until(lock, next);
+      if (const Clock::time_point next = workers.next_tick; !ending_) workers.timers_changed.wait_until(lock, next);
     }
   }
 
@@ -325,7 +324,7 @@ class Supervisor {
     for (Worker::Body* body : registry().started) body->apply_injected_faults(faults);
   }
 
-  const Clock::duration round_interval_ = clock_check_interval();
+  const Clock::duration tick_interval_ = clock_check_interval();
   Configuration configuration_;
   caf::actor_system system_;
   bool ending_ = false;
@@ -352,12 +351,15 @@ class SpawnSignalGuard {
   sigset_t previous_{};
 };
 
-// Counts waits instead of reading a clock, so that a suspension does not count.
-void await_end(Worker::Body& body, Lock& lock) {
+// Waits for the running step or task, and escalates if it hangs. It counts one-second waits instead of reading a clock, which
+// excludes time in which the process was suspended.
+void wait_until_idle(Worker::Body& body, Lock& lock) {
   std::uint64_t beats = body.beats;
   for (int seconds = 0; !body.changed.wait_for(lock, std::chrono::seconds(1), [&] { return !body.running; });) {
     seconds = std::exchange(beats, body.beats) == body.beats ? seconds + 1 : 0;
-    if (seconds < (body.is_silent() ? silent_stop_seconds_max : body.computes ? computing_stop_seconds_max : stop_seconds_max))
+    if (seconds < (body.is_silent()    ? silent_stop_seconds_max
+                   : body.is_cpu_bound ? cpu_bound_stop_seconds_max
+                                       : stop_seconds_max))
       continue;
     seconds = 0;
     lock.unlock();
@@ -371,17 +373,17 @@ void await_end(Worker::Body& body, Lock& lock) {
 Worker::Worker() : body_(std::make_shared<Body>()) {}
 
 void Worker::start(WorkerOptions options) {
-  worker_runtime::Registry& all = worker_runtime::registry();
-  const worker_runtime::Lock lock(all.mutex);
+  worker_runtime::Registry& workers = worker_runtime::registry();
+  const worker_runtime::Lock lock(workers.mutex);
   if (stopping() || body_->supervisor) return;
   const worker_runtime::SpawnSignalGuard spawning;
   body_->options = std::move(options);
-  body_->supervisor = all.supervisor.lock();
-  if (!body_->supervisor) all.supervisor = body_->supervisor = std::make_shared<worker_runtime::Supervisor>();
+  body_->supervisor = workers.supervisor.lock();
+  if (!body_->supervisor) workers.supervisor = body_->supervisor = std::make_shared<worker_runtime::Supervisor>();
   body_->actor = body_->supervisor->spawn(body_);
-  all.started.push_back(body_.get());
-  all.timers_changed.notify_all();
-  body_->apply_injected_faults(all.faults);
+  workers.started.push_back(body_.get());
+  workers.timers_changed.notify_all();
+  body_->apply_injected_faults(workers.faults);
   body_->schedule();
 }
 
@@ -394,7 +396,7 @@ void Worker::request_stop() {
 void Worker::stop() {
   request_stop();
   worker_runtime::Lock lock(worker_runtime::registry().mutex);
-  worker_runtime::await_end(*body_, lock);
+  worker_runtime::wait_until_idle(*body_, lock);
   std::erase(worker_runtime::registry().started, body_.get());
   // These are destroyed without the lock, and the supervisor last.
   const auto supervisor = std::exchange(body_->supervisor, nullptr);

@@ -14,7 +14,7 @@ namespace {
 
 constexpr int probe_connect_seconds = 1;
 
-// An earlier release lacks some of the keys.
+// Parses the broker process's status. Older releases omit some keys.
 BrokerCondition broker_condition_in(const boost::json::object& status, const BrokerCondition& previous) {
   const auto text = [](const boost::json::value& object, const char* key) { return std::string(object.at(key).as_string()); };
   BrokerCondition condition{"connected"};
@@ -43,7 +43,7 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
 
 }  // namespace
 
-// A failed request changes nothing. If the process is down, the account's own session ends too.
+// If the request fails, the previous status is kept. A process that is down is detected through `has_session` instead.
 const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token& stop) {
   if (!has_session) {
     socket_.reset();

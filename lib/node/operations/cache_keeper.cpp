@@ -64,31 +64,31 @@ CacheKeeper::CacheKeeper(std::shared_ptr<const Journal> journal, Update update)
 
 void CacheKeeper::start(std::chrono::seconds interval) {
   // The existing entries were verified when the journal was opened.
-  for (const Symbol shard : journal_->shards()) progress_[shard].checked = journal_->committed(shard);
+  for (const Symbol shard : journal_->shards()) progress_[shard].verified_through = journal_->committed(shard);
   worker_.start({.name = "caches",
                  .step = [this] { step(); },
                  .interval = interval,
                  .consequence = "starts, takeovers and bookings become slower"});
 }
 
-void CacheKeeper::note_read() {
+void CacheKeeper::heartbeat_or_abort() {
   if (worker_.stopping()) throw CacheKeeperStopped();
   worker_.beat();
 }
 
 void CacheKeeper::step() {
-  const ObservedJournal journal(*journal_, [this](std::size_t) { note_read(); });
+  const ObservedJournal journal(*journal_, [this](std::size_t) { heartbeat_or_abort(); });
   if (data_ && ++idle_steps_ < eager_cache_steps) worker_.wake_after(std::chrono::milliseconds(500));
   for (const Symbol shard : journal.shards()) {
     if (!is_decided_shard(shard) || !journal_->accepts_commands()) continue;  // caches must not use the disk's reserve
     Progress& progress = progress_[shard];
     try {
-      if (const Offset end = journal.committed(shard); end >= progress.folded + kept_fold::worth_keeping) {
-        progress.folded = end;
+      if (const Offset end = journal.committed(shard); end >= progress.cached_through + kept_fold::worth_keeping) {
+        progress.cached_through = end;
         idle_steps_ = 0;
         worker_.wake_after(std::chrono::milliseconds(500));
         update_(journal, shard);
-        extend_checked_part(journal, shard, progress);
+        verify_new_entries(journal, shard, progress);
       }
       if (data_ && is_account_shard(shard)) update_reports(journal, shard, progress);
     } catch (const CacheKeeperStopped&) {
@@ -100,26 +100,26 @@ void CacheKeeper::step() {
 }
 
 // Verifies new entries in the background. Otherwise the next start would have to verify everything that this run has written.
-void CacheKeeper::extend_checked_part(const Journal& journal, Symbol shard, Progress& progress) const {
+void CacheKeeper::verify_new_entries(const Journal& journal, Symbol shard, Progress& progress) const {
   const auto* on_disk = dynamic_cast<const RocksDbJournal*>(journal_.get());
   if (!on_disk) return;
   const RocksDbJournal::ChainHead head = on_disk->chain_head(shard);
-  if (!checked_part::is_worth_keeping(progress.checked, head.offset, 0)) return;
-  for_each_entry(journal, shard, progress.checked + 1, head.offset, [](const Entry&) {});
+  if (!checked_part::is_worth_keeping(progress.verified_through, head.offset, 0)) return;
+  for_each_entry(journal, shard, progress.verified_through + 1, head.offset, [](const Entry&) {});
   checked_part::put(journal.cache(), shard, {head.offset, head.offset, head.link});
-  progress.checked = head.offset;
+  progress.verified_through = head.offset;
 }
 
 void CacheKeeper::update_reports(const Journal& journal, Symbol account, Progress& progress) {
   const auto archive = std::make_shared<BarArchive>(ServiceDirectory(*data_, account).path, Symbol());
   const Offset end = journal.committed(account) + archive->end().value_or(0);
-  if (end < progress.reported + report_cache_every) return;
-  progress.reported = end;
+  if (end < progress.size_at_last_report + report_cache_every) return;
+  progress.size_at_last_report = end;
   if (!std::filesystem::exists(ServiceDirectory(*data_, account).path)) return;
   const ServiceSettings service = profile_in_force(*data_, account).service;
   if (!service.console || !service.runs_broker() || account_books(journal, account, {}).flows.size() > reported_investors_max)
     return;
-  const ReportSource source{&journal, account, std::make_shared<ObservedTape>(archive, [this] { note_read(); }), false,
+  const ReportSource source{&journal, account, std::make_shared<ObservedTape>(archive, [this] { heartbeat_or_abort(); }), false,
                             data_->journal()};
   returns_report(source, std::nullopt, "all");
   EquityHistory().follow(source, false);

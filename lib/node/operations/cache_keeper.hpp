@@ -24,15 +24,15 @@ class CacheKeeper {
 
  private:
   struct Progress {
-    Offset checked = 0;   // the last entry whose integrity has been verified
-    Offset folded = 0;    // the last entry that the caches cover
-    Offset reported = 0;  // entries plus bars at the last update of the reports
+    Offset verified_through = 0;     // the last entry whose integrity has been verified
+    Offset cached_through = 0;       // the last entry that the caches cover
+    Offset size_at_last_report = 0;  // entries plus bars at the last update of the reports
   };
 
   void start(std::chrono::seconds interval);
-  void note_read();
+  void heartbeat_or_abort();
   void step();
-  void extend_checked_part(const Journal& journal, Symbol shard, Progress& progress) const;
+  void verify_new_entries(const Journal& journal, Symbol shard, Progress& progress) const;
   void update_reports(const Journal& journal, Symbol account, Progress& progress);
 
   const std::shared_ptr<const Journal> journal_;

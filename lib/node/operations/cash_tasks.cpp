@@ -1,5 +1,5 @@
-// Operator tasks for open transfers, and for the cash differences with the broker (drifts) that they may explain. A remedy is the
-// advice shown with a task. A transfer has `moved` if the broker's balance appears to include it.
+// Builds the operator tasks for open transfers, and for the cash differences with the broker (drifts) that they may explain. Each
+// task includes a suggested remedy.
 #include "node/operations/cash_tasks.hpp"
 
 #include <algorithm>
@@ -21,18 +21,18 @@ namespace {
 
 constexpr std::size_t named_suspects_max = 3;
 constexpr int deposit_working_days = 5;
-constexpr Int128 transfer_per_likely_fee = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
+constexpr Int128 transfer_to_fee_ratio_min = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
 
 struct CashView {
   const TreasuryState& treasury;
-  const ReconciliationState& books;
+  const ReconciliationState& reconciliation;
   const TransfersState& transfers;
-  const CashRange& range;
+  const CashRange& range;  // shows which pending transfers the broker's balance appears to include (`moved`)
   Time now;
 
   std::string display_amount(Money amount) const { return task_amount(treasury, amount); }
   std::string command_argument(Money amount) const { return task_argument(treasury, amount); }
-  bool is_outdated() const { return books.request && awaited_cash_check(treasury, 0); }
+  bool is_outdated() const { return reconciliation.request && awaited_cash_check(treasury, 0); }
 };
 
 std::string pending_text(const CashView& cash, const PendingTransfer& transfer) {
@@ -41,9 +41,10 @@ std::string pending_text(const CashView& cash, const PendingTransfer& transfer) 
          money_text(transfer.amount, cash.treasury.minimum_unit) + " by " + std::string(transfer.investor.text()) + ')';
 }
 
-// A configured account.cashTransitMs replaces the working days.
+// A deposit is overdue after deposit_working_days, or after account.cashTransitMs if that is configured.
 bool is_overdue(const CashView& cash, Time recorded) {
-  if (cash.books.transit_ms != default_cash_transit_ms) return (cash.now - recorded) / ns_per_ms >= cash.books.transit_ms;
+  if (cash.reconciliation.transit_ms != default_cash_transit_ms)
+    return (cash.now - recorded) / ns_per_ms >= cash.reconciliation.transit_ms;
   for (int days = 0; days < deposit_working_days;) {
     recorded = recorded + ns_per_day;
     days += std::chrono::weekday(std::chrono::sys_days(std::chrono::days(recorded.ns / ns_per_day))).iso_encoding() <= 5 ? 1 : 0;
@@ -58,8 +59,8 @@ const PendingTransfer* transfer_with_fee(const CashView& cash) {
     if (transfer.moved && cash.range.match == BalanceMatch::none) moved.push_back(&transfer);
   for (const PendingTransfer& transfer : cash.range.confirmed) moved.push_back(&transfer);
   const Money fee = -cash.range.residual;
-  const bool is_likely =
-      moved.size() == 1 && fee >= cash.treasury.minimum_unit && fee.units() <= moved[0]->amount.units() / transfer_per_likely_fee;
+  const bool is_likely = moved.size() == 1 && fee >= cash.treasury.minimum_unit &&
+                         fee.units() <= moved[0]->amount.units() / transfer_to_fee_ratio_min;
   return is_likely && !awaited_cash_check(cash.treasury, 0) ? moved[0] : nullptr;
 }
 
@@ -78,14 +79,14 @@ std::string fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
 
 // Returns the command that reverses a deposit. `undo` is preferred because it also reverses interest and fees, but it requires
 // the money to be uninvested.
-std::string deposit_reversal(const CashView& cash, std::uint64_t transfer, const std::string& reason = "did not arrive") {
+std::string deposit_reversal_command(const CashView& cash, std::uint64_t transfer, const std::string& reason = "did not arrive") {
   for (const auto& [serial, booking] : std::views::reverse(cash.treasury.bookings.kept))
     if (booking.transfer == transfer && !check_booking_reversal(cash.treasury, booking.id))
       return "`tally undo deposit " + std::to_string(booking.id.number) + " --reason '" + reason + "'`";
   return "`tally transfer reverse " + std::to_string(transfer) + " --reason '" + reason + "'`";
 }
 
-std::string unclear_text(const CashView& cash) {
+std::string ambiguous_balance_text(const CashView& cash) {
   const std::string text = " The broker's balance does not show whether it has moved.";
   const Money suspense = suspense_of(cash.treasury);
   return text + (suspense > missing_cash(cash.treasury) ? " Up to " + cash.display_amount(suspense) +
@@ -109,46 +110,47 @@ std::string sending_remedy(const CashView& cash, const Transfer& payout) {
 
 // `compared` is this transfer's row in the last cash reconciliation, or null.
 void add_transfer_task(const CashView& cash, const Transfer& transfer, const PendingTransfer* compared,
-                       const PendingTransfer* with_fee, TaskList& tasks) {
+                       const PendingTransfer* fee_candidate, TaskList& tasks) {
   const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
   if (transfer.awaits_approval())
     return tasks.add(Code::APPROVAL_PENDING, number, name + ", waits for a second operator.",
                      "Run `tally transfer approve " + number +
                          (transfer.status == TransferStatus::requested ? "` or `tally transfer reject " + number : "") + "`.");
   if (transfer.status == TransferStatus::approved) return;
-  const bool is_unclear = compared && cash.range.match != BalanceMatch::one;
+  const bool is_ambiguous = compared && cash.range.match != BalanceMatch::one;
   if (transfer.status == TransferStatus::collected)
-    return tasks.add(Code::MONEY_TO_SEND, number, name + ", is not marked as sent yet." + (is_unclear ? unclear_text(cash) : ""),
+    return tasks.add(Code::MONEY_TO_SEND, number,
+                     name + ", is not marked as sent yet." + (is_ambiguous ? ambiguous_balance_text(cash) : ""),
                      sending_remedy(cash, transfer));
 
-  const bool has_arrived = compared && compared->moved && !is_unclear;
-  if (transfer.is_recorded_deposit() && !is_unclear && !is_overdue(cash, transfer.requested_at)) return;
-  if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // it is only counted
+  const bool has_arrived = compared && compared->moved && !is_ambiguous;
+  if (transfer.is_recorded_deposit() && !is_ambiguous && !is_overdue(cash, transfer.requested_at)) return;
+  if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // counted, but not listed
   std::string text = name + ", is not confirmed yet.";
   std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
   if (has_arrived) text += " The broker's balance has risen by that amount.";
-  if (is_unclear) text += unclear_text(cash);
+  if (is_ambiguous) text += ambiguous_balance_text(cash);
   const bool is_announced = transfer.status == TransferStatus::announced;
   const bool is_late = transfer.kind == TransferKind::deposit && !has_arrived && is_overdue(cash, transfer.requested_at);
   const auto cancel_command = [&] {
-    return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal(cash, transfer.number);
+    return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal_command(cash, transfer.number);
   };
-  if (with_fee && is_unclear && (compared == with_fee || with_fee == cash.range.confirmed.data())) {
-    remedy = fee_remedy(cash, *with_fee) + " Otherwise, when the broker shows " +
-             (compared == with_fee ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
+  if (fee_candidate && is_ambiguous && (compared == fee_candidate || fee_candidate == cash.range.confirmed.data())) {
+    remedy = fee_remedy(cash, *fee_candidate) + " Otherwise, when the broker shows " +
+             (compared == fee_candidate ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
   } else if (is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer)) {
     text = name + ", resembles a deposit that is recorded already.";
     remedy = "If both are one payment, run " + cancel_command() +
              ". Otherwise, when the broker shows it, run `tally transfer confirm " + number + " --another`.";
-  } else if (transfer.is_recorded_deposit() && !is_unclear) {
+  } else if (transfer.is_recorded_deposit() && !is_ambiguous) {
     text = name + ", has not arrived since " + local_date_text(cash.treasury, transfer.requested_at) + '.';
     remedy = "Ask the investor.";
   }
-  if (transfer.is_recorded_deposit() && is_unclear)
-    remedy += " If you recorded a wrong amount, run " + deposit_reversal(cash, transfer.number, "wrong amount") +
+  if (transfer.is_recorded_deposit() && is_ambiguous)
+    remedy += " If you recorded a wrong amount, run " + deposit_reversal_command(cash, transfer.number, "wrong amount") +
               ", and record it again.";
-  if (is_late || (is_announced && is_unclear)) remedy += " If it will not arrive, run " + cancel_command() + '.';
-  if (is_unclear && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != with_fee)
+  if (is_late || (is_announced && is_ambiguous)) remedy += " If it will not arrive, run " + cancel_command() + '.';
+  if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
   tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
 }
@@ -163,40 +165,43 @@ std::string sole_investor(const TreasuryState& treasury) {
   return std::string(present.size() == 1 ? present.front().text() : "INVESTOR");
 }
 
-std::string dated_withdrawal(const CashView& cash, std::string_view investor, Money amount, const UnassignedDrift& drift) {
+std::string backdated_withdrawal_command(const CashView& cash, std::string_view investor, Money amount,
+                                         const UnassignedDrift& drift) {
   return "`tally investor withdraw " + std::string(investor) + ' ' + cash.command_argument(amount) + " --date " +
          local_date_text(cash.treasury, drift.origin.last_at) + '`';
 }
 
 // The remedy if the missing cash may be a withdrawal that was sent before it was booked. Otherwise it is empty.
-std::string sent_first_remedy(const CashView& cash, const UnassignedDrift& drift) {
-  const auto fits = [&](Money amount) { return may_differ_by_fee(-drift.origin.unexplained, amount); };
-  const auto completion = [&](InvestorId investor, Money amount, bool sells) {
+std::string unbooked_withdrawal_remedy(const CashView& cash, const UnassignedDrift& drift) {
+  const auto matches_drift = [&](Money amount) { return may_differ_by_fee(-drift.origin.unexplained, amount); };
+  const auto completion = [&](InvestorId investor, Money amount, bool awaits_sales) {
     return "If you have already sent the waiting withdrawal of " + cash.display_amount(amount) +
-           (sells ? ", wait for its sales, and then run " : ", run ") + dated_withdrawal(cash, investor.text(), amount, drift) +
+           (awaits_sales ? ", wait for its sales, and then run " : ", run ") +
+           backdated_withdrawal_command(cash, investor.text(), amount, drift) +
            ". That completes it. Otherwise see docs/operations.md#missing-cash.";
   };
   for (const auto& [investor, payout] : cash.treasury.payouts)
-    if (fits(payout.request.amount)) return completion(investor, payout.request.amount, !payout.due);
+    if (matches_drift(payout.request.amount)) return completion(investor, payout.request.amount, !payout.due);
   for (const auto& [number, transfer] : cash.transfers.open)
-    if (transfer.kind == TransferKind::withdrawal && transfer.status == TransferStatus::requested && fits(transfer.amount))
+    if (transfer.kind == TransferKind::withdrawal && transfer.status == TransferStatus::requested &&
+        matches_drift(transfer.amount))
       return completion(transfer.investor, transfer.amount, false);
   for (const PendingTransfer& transfer : cash.range.pending)
-    if (transfer.kind == PendingKind::payout && fits(transfer.amount))
+    if (transfer.kind == PendingKind::payout && matches_drift(transfer.amount))
       return "If the broker shows " + pending_text(cash, transfer) + ", run `tally transfer confirm " +
              std::to_string(transfer.number) + "`. Otherwise see docs/operations.md#missing-cash.";
   return "";
 }
 
-// The remedy if the difference equals transfers that count as posted. Otherwise it is empty.
-std::string suspect_remedy(const CashView& cash, const UnassignedDrift& drift) {
+// Returns the remedy if the difference equals the amount of a transfer that was assumed to be posted. Otherwise it is empty.
+std::string unposted_transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
   const std::vector<PendingTransfer>& suspects = cash.range.suspects;
   std::string remedy;
   for (std::size_t i = suspects.size(); i-- > suspects.size() - std::min(suspects.size(), named_suspects_max);)
     remedy += "If the broker does not show " + pending_text(cash, suspects[i]) + ", or the bank has returned it, " +
               (suspects[i].kind == PendingKind::payout
                    ? "make sure that the payment is ordered. "
-                   : "and it will not arrive, run " + deposit_reversal(cash, suspects[i].number) + ". ");
+                   : "and it will not arrive, run " + deposit_reversal_command(cash, suspects[i].number) + ". ");
   return remedy.empty()
              ? ""
              : remedy + "Otherwise see docs/operations.md#" + (drift.amount < Money{} ? "missing-cash." : "cash-drift.");
@@ -206,8 +211,8 @@ std::string suspect_remedy(const CashView& cash, const UnassignedDrift& drift) {
 std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
   if (cash.is_outdated())
     return "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
-  if (std::string remedy = sent_first_remedy(cash, drift); !remedy.empty()) return remedy;
-  if (std::string remedy = suspect_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (std::string remedy = unbooked_withdrawal_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (std::string remedy = unposted_transfer_remedy(cash, drift); !remedy.empty()) return remedy;
   if (const PendingTransfer* transfer = transfer_with_fee(cash))
     return fee_remedy(cash, *transfer) + " Otherwise see docs/operations.md#missing-cash.";
   if (cash.range.match != BalanceMatch::none || cash.range.pending.empty()) return "";
@@ -219,17 +224,17 @@ std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) 
 }
 
 std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const UnassignedDrift& drift) {
-  const auto is_its_trade = [&](const auto& other) {
+  const auto is_related_position_drift = [&](const auto& other) {
     return other.second.kind == DriftKind::position && other.second.product == drift.product;
   };
-  if (std::ranges::any_of(cash.treasury.drifts, is_its_trade))
+  if (std::ranges::any_of(cash.treasury.drifts, is_related_position_drift))
     return "Assign the product's position first, because this may be that trade's fee.";
   const bool is_outflow = drift.amount < Money{};
   std::string remedy = std::string("Reverse a wrong booking with `tally undo`. Book ") + (is_outflow ? "a charge" : "income") +
                        " with `tally fact`";
   if (!drift.currency.empty()) return remedy + ". Otherwise assign it as `tally drift resolve --help` describes.";
   const std::string investor = sole_investor(cash.treasury);
-  // The broker has reported it, so a second booking would count it twice.
+  // The broker has reported this payment, so booking it by hand would count it twice.
   if (drift.origin.unexplained == Money{} && drift.product.empty())
     return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + " --investor " +
            investor + " --reason 'booked by the broker'`.";
@@ -242,15 +247,16 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
       remedy.insert(0, "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. ");
     if (!cash.range.pending.empty())  // a transfer may have been posted before it was recorded
       remedy.insert(0, "First confirm each pending transfer that the broker shows. ");
-    remedy += is_outflow ? ", and an unrecorded withdrawal with " + dated_withdrawal(cash, investor, drift.amount, drift)
-                         : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
-                               cash.command_argument(drift.amount) + '`';
+    remedy += is_outflow
+                  ? ", and an unrecorded withdrawal with " + backdated_withdrawal_command(cash, investor, drift.amount, drift)
+                  : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
+                        cash.command_argument(drift.amount) + '`';
   }
   return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) +
          (!drift.product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }
 
-void add_unknown_result_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
+void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
   tasks.add(Code::CASH_UNASSIGNED, number,
             "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
                 ". Their P&L is unknown, so the possible loss is held back.",
@@ -268,10 +274,10 @@ void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& t
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
   if (missing == Money{}) return;
-  const bool stops = missing_cash_stops_payouts(treasury), is_exact = cash.range.match != BalanceMatch::none;
-  tasks.add(problem_of(Code::CASH_MISSING, stops ? Severity::critical : Severity::warning,
+  const bool blocks_payouts = missing_cash_stops_payouts(treasury), is_exact = cash.range.match != BalanceMatch::none;
+  tasks.add(problem_of(Code::CASH_MISSING, blocks_payouts ? Severity::critical : Severity::warning,
                        (is_exact ? "" : "At least ") + cash.display_amount(missing) + " is missing at the broker" +
-                           (stops ? ", so no withdrawal is paid." : ". It is held back, and withdrawals continue."),
+                           (blocks_payouts ? ", so no withdrawal is paid." : ". It is held back, and withdrawals continue."),
                        treasury.currency, std::move(remedy)));
 }
 
@@ -283,7 +289,7 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
     if (drift.kind == DriftKind::position)
       missing_remedy = "The exact amount is known when the position drifts are resolved (see `tally drift list`).";
     else if (drift.quantity != Quantity{})
-      add_unknown_result_task(std::to_string(number), drift, tasks);
+      add_unknown_pnl_task(std::to_string(number), drift, tasks);
     else if (is_missing)
       missing_remedy = cash_drift_remedy(cash, number, drift);
     else
@@ -299,17 +305,18 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
 }  // namespace
 
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
-  static const CashRange uncompared;
+  static const CashRange empty_range;
   const TreasuryState& treasury = reading.state<Treasury>(account);
   const CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
-                      treasury.proof.doubt ? treasury.proof.doubt->range : uncompared, now};
+                      treasury.proof.doubt ? treasury.proof.doubt->range : empty_range, now};
   add_difference_tasks(cash, tasks);
   add_overdraft_tasks(reading, account, now, tasks);
   std::map<std::uint64_t, const PendingTransfer*> compared;
   for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
   // Only one task mentions the fee.
-  const PendingTransfer* with_fee = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;
-  for (const auto& [number, transfer] : cash.transfers.open) add_transfer_task(cash, transfer, compared[number], with_fee, tasks);
+  const PendingTransfer* fee_candidate = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;
+  for (const auto& [number, transfer] : cash.transfers.open)
+    add_transfer_task(cash, transfer, compared[number], fee_candidate, tasks);
 }
 
 }  // namespace tally

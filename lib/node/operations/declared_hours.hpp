@@ -14,8 +14,8 @@ class DeclaredHours {
  public:
   explicit DeclaredHours(const strategy::Program& program);
 
-  // The time at which the bar after `last` should open. `usual` is that time according to the previous weeks.
-  Time next_open(const LastBar& last, Time usual) const;
+  // The time at which the bar after `last` should open. `historical_open` is that time according to the previous weeks.
+  Time next_open(const LastBar& last, Time historical_open) const;
 
  private:
   Time instant_on(std::int64_t day, std::int64_t time_of_day_ns) const;

@@ -21,27 +21,28 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   std::vector<Symbol> matches;  // subscriptions whose whole position or last exit equals the drift
   std::set<SignalSourceId> holding_sources;
   Quantity net;
-  bool one_is_flat = false;
+  bool has_flat_follower = false;
   bool may_repeat_exit = false;  // the drift may be a late duplicate exit, which is not the remaining holders' trade
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    const bool holds = state.position != Quantity{} && abs(state.position) >= state.lot;
-    const Quantity last_exit = !holds && state.intent ? state.intent->close : Quantity{};
-    if (state.product != drift.product || (!holds && !state.terms.active && last_exit != drift.difference)) return;
+    const bool has_position = state.position != Quantity{} && abs(state.position) >= state.lot;
+    const Quantity last_exit = !has_position && state.intent ? state.intent->close : Quantity{};
+    if (state.product != drift.product || (!has_position && !state.terms.active && last_exit != drift.difference)) return;
     may_repeat_exit = may_repeat_exit || (sign(last_exit) == sign(drift.difference) && abs(drift.difference) <= abs(last_exit));
-    if (drift.difference == (holds ? -state.position : last_exit)) matches.push_back(name);
+    if (drift.difference == (has_position ? -state.position : last_exit)) matches.push_back(name);
     followers.push_back(name);
-    one_is_flat = one_is_flat || !holds;
-    if (!holds) return;
+    has_flat_follower = has_flat_follower || !has_position;
+    if (!has_position) return;
     net += state.position;
     holding_sources.insert(state.source);
   });
   if (followers.size() == 1) return "--assign " + std::string(followers.front().text());
-  const bool is_for_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !one_is_flat);
-  if (!may_repeat_exit && (is_for_holders || drift.difference == -net)) return "--pro-rata";
+  const bool belongs_to_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !has_flat_follower);
+  if (!may_repeat_exit && (belongs_to_holders || drift.difference == -net)) return "--pro-rata";
   return "--assign " + std::string(matches.size() == 1 ? matches.front().text() : "SUBSCRIPTION");
 }
 
-// Returns the command that books a stock split. It includes a ratio only if the position and the last price jump imply the same.
+// Returns the command that books a stock split. It includes the ratio only if the position difference and the last price jump
+// agree on one.
 std::string split_command(const TreasuryState& treasury, ProductId product, const NettingBook::State& book) {
   constexpr std::int64_t ratio_max = 100;
   constexpr Ratio price_tolerance = Ratio::from_units(1'250'000'000);
@@ -71,25 +72,25 @@ std::string drift_assignment(std::uint64_t number, const std::string& owners, co
                      book.drift_cash ? netting::price_of_drift(book).text() : "PRICE");
 }
 
-// The advice for an exit that a drift blocks. If the broker's trade is larger than the blocked exits, two commands are offered.
-// The first leaves the other holders' positions unchanged.
-std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& book, OpenDrift rest, Time now) {
+// Returns the advice for exits that a drift blocks. If the broker's trade exceeds those exits, it offers two commands. The first
+// gives the excess to an exiting subscription, and the second divides it among the other holders.
+std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& book, OpenDrift excess, Time now) {
   std::map<SubscriptionId, Quantity> shares;
   const std::vector<netting::HeldExit> exits = netting::held_exits(book, now);
   for (const netting::HeldExit& exit : exits) {
     shares[exit.subscription] += exit.quantity;
-    rest.difference -= exit.quantity;
+    excess.difference -= exit.quantity;
   }
   std::string remedy = "If that trade was the exit, run `" + netting::assignment_command(book, now) + "`.";
-  if (abs(rest.difference) < book.lot) return remedy;
+  if (abs(excess.difference) < book.lot) return remedy;
   remedy += fmt::format(" It exceeds the exit by {0}, which goes to {1} and is traded back if {1} is to be flat.",
-                        abs(rest.difference).text(), exits.back().subscription.text());
+                        abs(excess.difference).text(), exits.back().subscription.text());
   std::vector<DriftHolder> holders;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    if (state.product == rest.product && sign(state.position) == -sign(rest.difference) && !unwanted(state))
+    if (state.product == excess.product && sign(state.position) == -sign(excess.difference) && !unwanted(state))
       holders.push_back({SubscriptionId(name), state.position});
   });
-  const std::vector<DriftShare> others = pro_rata(rest, holders, book.lot);
+  const std::vector<DriftShare> others = pro_rata(excess, holders, book.lot);
   for (const DriftShare& share : others) shares[share.subscription] += share.quantity.value_or(Quantity{});
   if (others.empty()) return remedy;
   std::string owners;
@@ -101,20 +102,20 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
 }  // namespace
 
 void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition) {
-  const ReconciliationState& books = reading.state<Reconciliation>(account);
-  for (const auto& [number, drift] : books.drifts) {
+  const ReconciliationState& reconciliation = reading.state<Reconciliation>(account);
+  for (const auto& [number, drift] : reconciliation.drifts) {
     if (drift.kind != DriftKind::position) continue;
     const std::string name(drift.product.text());
     const NettingBook::State& book = reading.state<NettingBook>(drift.product.symbol());
-    const bool holds_exit = !netting::held_exits(book, now).empty();
-    const std::string assignment =
-        holds_exit ? netting::assignment_command(book, now) : drift_assignment(number, drift_remedy_owners(reading, drift), book);
+    const bool blocks_exit = !netting::held_exits(book, now).empty();
+    const std::string assignment = blocks_exit ? netting::assignment_command(book, now)
+                                               : drift_assignment(number, drift_remedy_owners(reading, drift), book);
     std::string remedy = "Reverse the trade at the broker, or assign it with `" + assignment + "`.";
     if (!book.drift_cash)
       remedy = untraded_drift_remedy(split_command(reading.state<Treasury>(account), drift.product, book), assignment);
-    else if (holds_exit)
+    else if (blocks_exit)
       remedy = held_exit_remedy(reading, book, drift, now);
-    if (holds_exit) {
+    if (blocks_exit) {
       condition.problems.push_back(problem_of(
           Code::EXIT_HELD,
           fmt::format("An exit in {} is held back, because the broker's position differs by {}.", name, drift.difference.text()),

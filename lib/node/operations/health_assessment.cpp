@@ -21,7 +21,7 @@ std::int64_t live_bar_length(const BarProgress& progress) {
 }
 
 // Returns the product's last bar. If none has arrived yet, it assumes the last bar that closed before the node started.
-LastBar expected_bars(const HealthObservations& observed, ProductId product, std::int64_t default_length_ns = 0) {
+LastBar last_or_assumed_bar(const HealthObservations& observed, ProductId product, std::int64_t default_length_ns = 0) {
   if (const LastBar last = observed.market.last_bar(product); last.length_ns > 0) return last;
   const std::int64_t live = live_bar_length(observed.bars), length = live > 0 ? live : default_length_ns;
   return length > 0 ? LastBar{observed.started_at + -(observed.started_at.ns % std::min(length, ns_per_day)), length} : LastBar{};
@@ -44,7 +44,7 @@ bool has_stale_price(const HealthObservations& observed, ProductId product) {
   const std::int64_t age_ms_max = observed.account.mark_age_ms_max;
   const auto mark = observed.market.mark(product);
   if (mark && open_time_between(mark->at, observed.now, closures) / ns_per_ms <= age_ms_max) return false;
-  const LastBar last = expected_bars(observed, product);
+  const LastBar last = last_or_assumed_bar(observed, product);
   const bool closed = !closures.empty() && is_closed(closures.back(), observed.now);
   const std::int64_t grace_ns = std::min(age_ms_max, stalled_after_ns / ns_per_ms) * ns_per_ms;
   if (last.length_ns == 0 || (!closed && last.length_ns <= grace_ns)) return true;
@@ -69,7 +69,7 @@ CatchUpHealth catch_up_of(const HealthObservations& observed) {
 std::string missing_bars_text(const HealthObservations& observed, const StrategyProgress& strategy) {
   constexpr std::int64_t bar_ahead_ns_max = 15 * ns_per_s;
   for (const StrategyProgress::Product& bound : strategy.products) {
-    const LastBar last = expected_bars(observed, bound.product, bound.bar_ns);
+    const LastBar last = last_or_assumed_bar(observed, bound.product, bound.bar_ns);
     // The broker process accepted this bar before a clock correction.
     if (!observed.bars.interval.empty() && last.closed_at - observed.now > bar_ahead_ns_max)
       return "the last bar of " + std::string(bound.product.text()) + " is dated " + iso_time(last.closed_at) +
@@ -85,7 +85,7 @@ std::string missing_bars_text(const HealthObservations& observed, const Strategy
 
 void add_strategy_health(const HealthObservations& observed, const StrategyProgress& strategy, HostedHealth& health) {
   const std::string name(strategy.strategy.text());
-  const bool holds = observed.account.holding_sources.contains(strategy.strategy);
+  const bool has_position = observed.account.holding_sources.contains(strategy.strategy);
   StrategyHealth row{name, std::string(strategy.state_name()), strategy.text,
                      std::max<std::int64_t>(strategy.evaluated_through.ns, 0)};
   const auto add = [&](ProblemCode code, bool critical, const std::string& text) {
@@ -93,7 +93,7 @@ void add_strategy_health(const HealthObservations& observed, const StrategyProgr
         problem_of(code, critical_if(critical), "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name));
   };
   const std::string missing = observed.live_clock && health.catch_up.step.empty() ? missing_bars_text(observed, strategy) : "";
-  const bool may_signal = strategy.on || holds;  // a strategy that is switched off still sends its exits
+  const bool may_signal = strategy.on || has_position;  // a strategy that is switched off still sends its exits
   if (may_signal && strategy.is_stopped()) {
     add(strategy.state == StrategyProgress::State::paused ? ProblemCode(Code::STRATEGY_PAUSED)
                                                           : ProblemCode(Code::STRATEGY_STALLED),
@@ -101,7 +101,7 @@ void add_strategy_health(const HealthObservations& observed, const StrategyProgr
   } else if (may_signal && !missing.empty()) {
     row.state = "stalled";
     row.detail = missing;
-    add(Code::STRATEGY_STALLED, holds || observed.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
+    add(Code::STRATEGY_STALLED, has_position || observed.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
   } else if (!strategy.on) {
     row.state = "off";
   } else if (strategy.state == StrategyProgress::State::warming_up && observed.live_clock) {
@@ -125,7 +125,7 @@ HealthProblem unprotected_position_problem(const std::string& name) {
 }
 
 void add_stuck_products(const HealthObservations& observed, HostedHealth& health) {
-  constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // the hours and the instrument are reported separately
+  constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // market hours and instrument status arrive separately
   std::map<ProductId, std::string> stuck;
   for (const auto& [product, reason] : observed.account.blocked) {
     const bool open =
@@ -149,7 +149,7 @@ void add_position_problems(const HealthObservations& observed, HostedHealth& hea
   for (const std::string& name : observed.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   const auto open_ns = [&](ProductId product, Time since) {
     const bool needs_bar = observed.broker.fills_on_bars || observed.hidden_sessions.contains(product);
-    const std::int64_t wait_for_bar = needs_bar ? expected_bars(observed, product).length_ns : 0;
+    const std::int64_t wait_for_bar = needs_bar ? last_or_assumed_bar(observed, product).length_ns : 0;
     return open_time_between(since, observed.now, expected_closures(observed, product)) - wait_for_bar;
   };
   const auto gap_open_ns = [&](const PositionGap& gap) { return open_ns(gap.row.product, gap.since); };
@@ -162,7 +162,7 @@ void add_position_problems(const HealthObservations& observed, HostedHealth& hea
   if (health.catch_up.step.empty()) add_delayed_resizes(observed.account.resizes, open_ns, health.tasks);
 }
 
-void add_key_problem(const HealthObservations& observed, HostedHealth& health) {
+void add_key_expiry_problem(const HealthObservations& observed, HostedHealth& health) {
   const std::optional<Time> expiry = observed.broker.key_expires;
   if (!expiry || *expiry - observed.now > key_warning_ns) return;
   health.problems.push_back(problem_of(Code::KEY_EXPIRING, "The broker's API key is valid until " + iso_time(*expiry) +
@@ -209,28 +209,30 @@ void add_rate_problems(const HealthObservations& observed, HostedHealth& health)
   }
 }
 
-// An exit that the node watches needs a price that is current, confirmed, and not put in doubt by a reconciliation break.
-void mark_blocked_watches(const AccountCondition& account, HostedHealth& health) {
-  const auto is_guarded = [&](const std::string& product) { return account.guarded.contains(ProductId(product)); };
-  // A loss limit acts on any price that arrives.
-  const auto is_watched = [&](const std::string& product) {
-    return is_guarded(product) || account.loss_limited.contains(ProductId(product));
+// Raises a problem to critical if it blocks a node-monitored exit, such as a protective stop. Such an exit needs a current,
+// confirmed price, and no open reconciliation break.
+void escalate_blocked_exits(const AccountCondition& account, HostedHealth& health) {
+  const auto has_monitored_exit = [&](const std::string& product) { return account.guarded.contains(ProductId(product)); };
+  // A loss limit also acts on unconfirmed prices, so only a missing price blocks it.
+  const auto needs_current_price = [&](const std::string& product) {
+    return has_monitored_exit(product) || account.loss_limited.contains(ProductId(product));
   };
   for (HealthProblem& problem : health.problems) {
-    const bool doubts_price = problem.code == Code::PRICE_UNCONFIRMED || problem.code == Code::DRIFT_OPEN;
-    const bool lacks_price = problem.code == Code::PRICES_STALE && std::ranges::any_of(health.stale_products, is_watched);
-    if (!lacks_price && !(doubts_price && is_guarded(problem.subject))) continue;
+    const bool is_price_suspect = problem.code == Code::PRICE_UNCONFIRMED || problem.code == Code::DRIFT_OPEN;
+    const bool lacks_price =
+        problem.code == Code::PRICES_STALE && std::ranges::any_of(health.stale_products, needs_current_price);
+    if (!lacks_price && !(is_price_suspect && has_monitored_exit(problem.subject))) continue;
     problem.severity = "critical";
     problem.text += " Meanwhile, an exit that the node watches, such as a protective stop, cannot trigger.";
   }
 }
 
 // When replayed bars drive the clock, a price can be stale only because other products' bars have advanced the clock.
-bool plays_only_other_products(const HealthObservations& observed) {
-  const auto is_left_behind = [&](const auto& follower) { return has_stale_price(observed, follower.first.second); };
+bool replay_omits_followed_products(const HealthObservations& observed) {
+  const auto is_stale = [&](const auto& follower) { return has_stale_price(observed, follower.first.second); };
   const auto is_current = [&](const MarkCaptured& mark) { return mark.at >= observed.now; };
   const auto& followers = observed.account.followed.followers;
-  return !followers.empty() && std::ranges::all_of(followers, is_left_behind) &&
+  return !followers.empty() && std::ranges::all_of(followers, is_stale) &&
          std::ranges::any_of(observed.market.marks(), is_current);
 }
 
@@ -276,7 +278,7 @@ HostedHealth assess_health(const HealthObservations& observed) {
   add_price_rows(observed, health);
   if (!health.stale_products.empty()) health.problems.push_back(problem_of(Code::PRICES_STALE, stale_prices_text(health)));
   if (!observed.live_clock || health.catch_up.step.empty()) add_rate_problems(observed, health);
-  if (!observed.live_clock && plays_only_other_products(observed))
+  if (!observed.live_clock && replay_omits_followed_products(observed))
     health.tasks.push_back(problem_of(Code::PRICES_NOT_PLAYED,
                                       "No followed product has a current price, so every entry is denied.", "",
                                       "Include their bars in `tally play`."));
@@ -286,8 +288,8 @@ HostedHealth assess_health(const HealthObservations& observed) {
     return open_time_between(since, observed.now, expected_closures(observed, product));
   };
   add_protection_health(observed.account, observed.market, observed.now, open_ns, health);
-  add_key_problem(observed, health);
-  mark_blocked_watches(observed.account, health);
+  add_key_expiry_problem(observed, health);
+  escalate_blocked_exits(observed.account, health);
   return health;
 }
 

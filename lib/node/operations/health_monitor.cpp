@@ -23,7 +23,7 @@ constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between 
 constexpr int refresh_pause_factor = 30;              // reading the account's state takes about 3 % of a core at most
 
 // A strategy lags briefly whenever a bar arrives. Progress is sampled repeatedly, so that this is not reported as a catch-up.
-std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
+std::vector<StrategyProgress> debounced_strategy_progress(const StrategyRunner& runner) {
   constexpr int samples_max = 15;
   constexpr std::chrono::milliseconds sample_interval{20};
   const Time deadline = wall_clock() + ns_per_s;  // after a jump of the clock, the last report is out of date
@@ -61,7 +61,7 @@ NodeHealth HealthMonitor::report() const {
 
 void HealthMonitor::catch_up() {
   if (published_as_of_ == node_.journal().committed(node_.account())) return;
-  is_awaited_ = true;
+  refresh_requested_ = true;
   worker_.flush(std::chrono::seconds(2));
 }
 
@@ -93,7 +93,7 @@ HealthObservations HealthMonitor::initial_observations() const {
   if (!node_.venue_is_remote()) observed.broker = {.connection = "connected", .fills_on_bars = true};
   observed.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
   observed.venue = node_.profile().venue.venue.text();
-  observed.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
+  observed.simulated = node_.venue_connected() ? node_.venue_is_simulated() : projection_.facts().simulated;
   observed.products = node_.profile().products;
   observed.rate_age_ms_max = node_.profile().account.rate_age_ms_max;
   observed.started_at = started_at_;
@@ -109,12 +109,13 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;
   observed.former_strategies = *recorded_strategies_;
   if (const StrategyRunner* runner = node_.strategies()) {
-    observed.strategies = observed.live_clock && health_.catch_up.step.empty() ? lasting_progress(*runner) : runner->progress();
+    observed.strategies =
+        observed.live_clock && health_.catch_up.step.empty() ? debounced_strategy_progress(*runner) : runner->progress();
     for (const SignalSourceId name : runner->names()) observed.former_strategies.erase(name);
   }
   refresh_condition();
   if (observed.live_clock) {
-    observed.usual_pauses = pauses_.under_way(node_.tape(), observed);
+    observed.usual_pauses = pauses_.current_closures(node_.tape(), observed);
     observed.hidden_sessions = pauses_.with_hidden_sessions(node_.tape(), observed);
     observed.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), observed.strategies);
   }
@@ -129,27 +130,27 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (auto warnings = stop_distances_.check(observed, Clock::now(), condition_current_at_); !warnings.empty())
     node_.node().submit(node_.account(), std::vector<Message>(warnings.begin(), warnings.end()), node_.name());
   HostedHealth health = assess_health(observed);
-  const StatusFacts& facts = fold_.facts();
+  const StatusFacts& facts = projection_.facts();
   health.alerts_checked_through = alerts_checked_through_.ns;
   if (facts.venue_unreachable) health.alert_causes.push_back({std::string(text_of(Code::VENUE_UNREACHABLE))});
   if (facts.fees_deferred) health.alert_causes.push_back({std::string(text_of(Code::FEES_DEFERRED))});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
   if (users_) check_tokens(observed, health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, observed.now, health);
-  add_alert_tasks(fold_.open_alerts(), health);
+  add_alert_tasks(projection_.open_alerts(), health);
   return health;
 }
 
 void HealthMonitor::refresh_condition() {
-  if (is_awaited_.exchange(false)) refresh_not_before_ = {};
+  if (refresh_requested_.exchange(false)) refresh_not_before_ = {};
   const auto checked_at = Clock::now();
   const Offset committed = node_.journal().committed(node_.account());
   if (committed == condition_as_of_) condition_current_at_ = checked_at;
   if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
-  fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
-  const Time newest_alert_at = fold_.facts().newest_alert_at;
+  projection_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
+  const Time newest_alert_at = projection_.facts().newest_alert_at;
   const auto began = Clock::now();
-  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), fold_);
+  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), projection_);
   alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
   condition_current_at_ = checked_at;

@@ -42,7 +42,7 @@ class HealthMonitor {
   Time started_at_;
   Published<HostedHealth> published_;
   std::atomic<Offset> published_as_of_{0};
-  std::atomic<bool> is_awaited_{false};
+  std::atomic<bool> refresh_requested_{false};
 
   // The rest belongs to the worker.
   HostedHealth health_;    // as last published
@@ -56,7 +56,7 @@ class HealthMonitor {
   std::optional<UserLog> users_;
   TokenWatch tokens_;
   StopDistanceWatch stop_distances_;
-  StatusFold fold_;
+  StatusFold projection_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
   Clock::time_point condition_current_at_{};

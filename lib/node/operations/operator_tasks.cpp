@@ -46,14 +46,15 @@ void add_reserve_task(const std::string& investor, const std::string& text, Task
                 "`.");
 }
 
-// Adds the tasks for leavers (investors who are closing or closed). A leaver's share of an uncovered reserve varies with the
-// other investors' equity. A payout smaller than that share is postponed, because otherwise every price change would cause one.
+// Adds the tasks for investors whose accounts are closing or closed (leavers). If an investor cannot cover their own reserve for
+// borrow fees and interest, a share of it is withheld from the others. That share moves with prices. A payout below it is
+// therefore postponed, or else every price change would cause another payout.
 void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorSolvency>& solvency, TaskList& tasks) {
   if (treasury.leavers.empty()) return;
-  const auto shown = [&](Money amount) { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; };
-  const Money least = small_balance_limit(treasury.minimum_unit);
+  const auto amount_text = [&](Money amount) { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; };
+  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
   InvestorAmounts uncovered = uncovered_reserves(treasury, {});
-  std::erase_if(uncovered, [&](const auto& reserve) { return reserve.second < least; });
+  std::erase_if(uncovered, [&](const auto& reserve) { return reserve.second < minimum_amount; });
   Money total;
   for (const auto& [debtor, amount] : uncovered) total += amount;
   const bool may_pay = !missing_cash_stops_payouts(treasury);
@@ -66,28 +67,30 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
                 "The closing of " + std::string(investor.text()) + " waits for their positions to be sold.",
                 "It is paid when its sales are filled.");
     if (!closed) continue;
-    const InvestorSolvency& own = solvency[index];
-    if (own.equity < least && !uncovered.contains(investor)) continue;
+    const InvestorSolvency& investor_solvency = solvency[index];
+    if (investor_solvency.equity < minimum_amount && !uncovered.contains(investor)) continue;
     const bool is_automatic = pays_leavers(treasury.rules) && treasury.supplements.awaited.contains(investor);
     const std::string name(investor.text());
-    const Money share = std::min(total, own.held_back() - own.shortfall_share - own.reserve - own.unconfirmed);
-    delays_leaver = delays_leaver || share > Money{};
-    if (const Money amount = payable_to_leaver(treasury, index, own.held_back());
-        amount > share && amount >= least && may_pay && !is_automatic)
-      tasks.add(Code::LEAVER_TO_PAY, name, name + " is closed, and " + shown(amount) + " can now be paid out.",
+    const Money withheld_share = std::min(total, investor_solvency.held_back() - investor_solvency.shortfall_share -
+                                                     investor_solvency.reserve - investor_solvency.unconfirmed);
+    delays_leaver = delays_leaver || withheld_share > Money{};
+    if (const Money amount = payable_to_leaver(treasury, index, investor_solvency.held_back());
+        amount > withheld_share && amount >= minimum_amount && may_pay && !is_automatic)
+      tasks.add(Code::LEAVER_TO_PAY, name, name + " is closed, and " + amount_text(amount) + " can now be paid out.",
                 "Run `tally investor close " + name + "`.");
-    else if (own.reserve > Money{} && uncovered.contains(investor))
+    else if (investor_solvency.reserve > Money{} && uncovered.contains(investor))
       delays_leaver = true;
-    else if (own.reserve > Money{})
-      add_reserve_task(name, name + " is closed, and " + shown(own.reserve) + " is reserved for borrow fees and interest.",
-                       tasks);
+    else if (investor_solvency.reserve > Money{})
+      add_reserve_task(
+          name, name + " is closed, and " + amount_text(investor_solvency.reserve) + " is reserved for borrow fees and interest.",
+          tasks);
   }
   if (!delays_leaver) return;
   for (const auto& [debtor, amount] : uncovered) {
     const std::string name(debtor.text());
     add_reserve_task(name,
                      "A closed investor's payout waits for the reserve for " + name + "'s borrow fees and interest, of which " +
-                         shown(amount) + " is held back from the other investors.",
+                         amount_text(amount) + " is held back from the other investors.",
                      tasks);
   }
 }
@@ -116,15 +119,16 @@ void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {
 
 void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
   const RefusalKind kind = row_of_code(mismatch.rule.text()).refusal.kind;
-  const bool is_denied_again = kind == RefusalKind::by_design || kind == RefusalKind::terms || mismatch.rule == Code::INACTIVE;
+  const bool retry_would_be_denied =
+      kind == RefusalKind::by_design || kind == RefusalKind::terms || mismatch.rule == Code::INACTIVE;
   const std::string name(mismatch.subscription.text());
   tasks.add(Code::POSITIONS_DIFFER, name, "The position of " + name + " differs from its source: " + mismatch.reason,
-            mismatch.source_direction.value == 0 || is_denied_again
+            mismatch.source_direction.value == 0 || retry_would_be_denied
                 ? "See `tally subscription mismatches`."
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }
 
-// A refused purchase has its own task.
+// Whether the mismatch needs no task, because the plan waits for the next signal or a refused purchase is already reported.
 bool is_explained_by_plan(const TreasuryState& treasury, const PositionMismatch& mismatch, ShardReading& reading) {
   if (has_refused_purchase(reading.state<Subscription>(mismatch.subscription.symbol()))) return true;
   const InvestmentPlan* plan = plan_of(treasury, mismatch.investor);
@@ -152,10 +156,11 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
   add_closed_market_tasks(reading, tasks);
   for (const PositionMismatch& mismatch : mismatches) {
     const std::string_view rule = mismatch.rule.text();
-    const bool has_left = mismatch.position == Quantity{} &&
-                          (rule == Code::INACTIVE || rule == Code::INVESTOR_CLOSED || rule == Code::LOSS_LIMIT_REACHED ||
-                           rule == Code::CLOSED_OUT || rule == Code::PROTECTIVE_STOP);
-    if (mismatch.status == MismatchStatus::missed && !has_left && rule != Code::ACCEPTED &&
+    const bool is_deliberately_flat =
+        mismatch.position == Quantity{} &&
+        (rule == Code::INACTIVE || rule == Code::INVESTOR_CLOSED || rule == Code::LOSS_LIMIT_REACHED ||
+         rule == Code::CLOSED_OUT || rule == Code::PROTECTIVE_STOP);
+    if (mismatch.status == MismatchStatus::missed && !is_deliberately_flat && rule != Code::ACCEPTED &&
         !is_explained_by_plan(treasury, mismatch, reading))
       add_mismatch_task(mismatch, tasks);
   }
@@ -169,7 +174,7 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
   for (const auto& [key, group] : open.groups()) {
     const auto& [rule, subject] = key;
     if (is_cause_listed(health, rule, subject)) continue;
-    // A cause without a check may still be present.
+    // If no health check covers the alert's cause, the cause may still be present.
     tasks.add({.code = rule,
                .severity = is_cause_absent(health, rule, subject, group.newest.at.ns) ? "info" : "warning",
                .text = "An earlier alert about " + subject + " is not acknowledged: " + first_and_last_line(group.newest.text),

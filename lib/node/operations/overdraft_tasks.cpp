@@ -25,7 +25,7 @@ bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, M
 }
 
 // Whether capital is being released from the investor's subscriptions, or is about to be.
-bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
+bool is_releasing_capital(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
   const auto is_recall = [&](const WaitingInvestment& waiting) {
     return waiting.investor == account.investor && waiting.step == InvestmentStep::recall;
   };
@@ -39,7 +39,7 @@ bool is_recalling(ShardReading& reading, const TreasuryState& treasury, const In
 std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
-  if (is_recalling(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
+  if (is_releasing_capital(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
     return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
   const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());
   std::vector<std::string> sales;
@@ -54,7 +54,7 @@ std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, Investo
   return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
 }
 
-// A reversal may overdraw the free cash. The subscriptions then trade with the other investors' money.
+// Reversing a deposit may overdraw the investor's free cash.
 void add_overdraft_tasks_without_plans(const TreasuryState& treasury, const TransfersState& transfers, TaskList& tasks) {
   std::set<InvestorId> reversed;
   for (const auto& [number, transfer] : transfers.closed)
@@ -93,7 +93,7 @@ std::set<InvestorId> owners_of_reversed_deposits(const TreasuryState& treasury, 
   return investors;
 }
 
-// Charges often leave a small overdraft, so that is a task only after a reversal.
+// Charges often leave a small overdraft, so a small one is reported only after a deposit was reversed.
 void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   const std::set<InvestorId> reversed = owners_of_reversed_deposits(treasury, reading.state<Transfers>(account));
@@ -106,7 +106,7 @@ void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, T
       if ((!is_large && !reversed.contains(books.investor)) || (books.positions.empty() && treasury.insolvent.contains(index)))
         continue;
       if (tasks.is_full(Code::CASH_OVERDRAWN))
-        tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), "", "");  // it is only counted
+        tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), "", "");  // counted, but not listed
       else if (auto task = plan_overdraft_task(reading, account, books.investor, now))
         tasks.add(*std::move(task));
     }

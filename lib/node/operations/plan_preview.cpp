@@ -21,21 +21,21 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t previewed_delay_max_ns = 5 * ns_per_s;  // a longer retry waits for something outside the preview
+constexpr std::int64_t previewed_delay_max_ns = 5 * ns_per_s;  // longer timers wait for events that the preview does not simulate
 constexpr std::size_t previewed_deadlines_max = 100'000;
 
 // A dry run of a plan command. It runs copies of the entities that allocate capital and size positions, and simulates the netting
 // books and the broker.
-class PlanTrial {
+class PlanDryRun {
  public:
-  PlanTrial(ShardReading& reading, Symbol account, std::span<const MarkCaptured> marks, Time now)
+  PlanDryRun(ShardReading& reading, Symbol account, std::span<const MarkCaptured> marks, Time now)
       : reading_(reading),
         account_(account),
-        before_(reading.state<Treasury>(account)),
+        initial_treasury_(reading.state<Treasury>(account)),
         risk_(reading.state<RiskAuthority>(account)),
         routing_(account_program().routing(account)),
         now_(std::max(now, reading.core().now)) {
-    for (const auto& [product, market] : before_.markets) {
+    for (const auto& [product, market] : initial_treasury_.markets) {
       market_.define(market.terms);
       const Signal::State& signal_state = reading.state<Signal>(product.symbol());
       MarkCaptured mark{product, signal_state.mark, "preview", signal_state.mark_at, {}};
@@ -43,7 +43,7 @@ class PlanTrial {
           newer != marks.end() && newer->at > mark.at)
         mark = *newer;
       if (mark.price == Price{}) continue;
-      if ((now_ - mark.at) / ns_per_ms > before_.mark_age_ms_max) stale_.insert(product);
+      if ((now_ - mark.at) / ns_per_ms > initial_treasury_.mark_age_ms_max) stale_.insert(product);
       mark.at = now_;  // the real command requests current quotes
       market_.set(mark);
     }
@@ -55,7 +55,7 @@ class PlanTrial {
     preview_.plan = command.plan;
     submit(command);
     if (command.plan.empty() || !command.deposit) return preview_;
-    const InvestmentPlan& plan = before_.plans.offered.at(command.plan);
+    const InvestmentPlan& plan = initial_treasury_.plans.offered.at(command.plan);
     if (!plan_of(treasury(), command.investor)) {
       preview_.notes.emplace_back("A second operator must approve this first, because the plan uses leverage.");
       emit_as_treasury(PlanFollowed{key_, command.by, command.investor, plan, *command.deposit, 0, now_});
@@ -76,16 +76,16 @@ class PlanTrial {
 
   PlanPreview run(RebalanceInvestors command) {
     submit(command);
-    for (const auto& [investor, follower] : before_.plans.followers)
+    for (const auto& [investor, follower] : initial_treasury_.plans.followers)
       if (follower.plan == command.plan && !investors_.contains(investor)) {
         preview_.left_out.push_back(investor);
         note("Left out, because a withdrawal is under way", investor);
       }
     if (!preview_.plan.empty())
-      if (const std::string outside = outside_plan_note(reading_, before_.plans.offered.at(preview_.plan), investors_);
+      if (const std::string outside = outside_plan_note(reading_, initial_treasury_.plans.offered.at(preview_.plan), investors_);
           !outside.empty())
         preview_.notes.push_back(outside + '.');
-    for (const auto& [investor, amount] : reserved_deposits(before_.plans))
+    for (const auto& [investor, amount] : reserved_deposits(initial_treasury_.plans))
       if (investors_.contains(investor) && amount > Money{}) note("A deposit that still waits is not included", investor);
     return finish();
   }
@@ -106,7 +106,7 @@ class PlanTrial {
     return cell({E::kind, key}).template state_of<E>();
   }
   const TreasuryState& treasury() { return state<Treasury>(account_); }
-  void note(const std::string& text, const auto& name) { noted_[text].emplace(name.text()); }
+  void note(const std::string& text, const auto& name) { names_by_note_[text].emplace(name.text()); }
 
   void schedule(const Deadline& deadline) {
     const EntityKind kind = deadline.target.kind;
@@ -114,13 +114,15 @@ class PlanTrial {
         (kind == EntityKind::investor && investors_.contains(InvestorId(deadline.target.key))))
       deadlines_.insert(deadline);
     else if (kind == EntityKind::signal)
-      late_rounds_[ProductId(deadline.target.key)].push_back(deadline);
+      deferred_sizing_timers_[ProductId(deadline.target.key)].push_back(deadline);
   }
 
-  // Runs the delayed sizing rounds of requested purchases now. If many subscriptions wait, even a first round is delayed.
-  void advance_first_rounds() {
-    for (const ProductId product : std::exchange(requested_, {}))
-      for (const Deadline& round : std::exchange(late_rounds_[product], {})) deadlines_.insert({now_, round.target, round.name});
+  // Moves the sizing timers of newly requested purchases to the present. With many waiting subscriptions, even the first timer
+  // can exceed previewed_delay_max_ns.
+  void expedite_sizing_timers() {
+    for (const ProductId product : std::exchange(purchase_products_, {}))
+      for (const Deadline& timer : std::exchange(deferred_sizing_timers_[product], {}))
+        deadlines_.insert({now_, timer.target, timer.name});
   }
 
   void observe_resize(InvestorId investor, const ResizeRow& row) {
@@ -128,7 +130,7 @@ class PlanTrial {
       return note("Not invested, because another investor has this name (`tally status` then shows the remedy)",
                   row.subscription);
     resized_.insert(row.subscription);
-    if (is_purchase(row.kind)) requested_.insert(row.product);
+    if (is_purchase(row.kind)) purchase_products_.insert(row.product);
   }
 
   void submit(auto& command) {
@@ -138,8 +140,8 @@ class PlanTrial {
   }
 
   void emit_as_treasury(const Message& event) {
-    AnyCell& own = cell({EntityKind::treasury, account_});
-    own.replay({own.ref(), own.sequence() + 1, event});
+    AnyCell& treasury_copy = cell({EntityKind::treasury, account_});
+    treasury_copy.replay({treasury_copy.ref(), treasury_copy.sequence() + 1, event});
     run_input(event);
   }
 
@@ -159,7 +161,7 @@ class PlanTrial {
       for (const Event& event : decided) observe(event.body);
       entry.events = std::move(decided);
     }
-    advance_first_rounds();
+    expedite_sizing_timers();
   }
 
   void observe(const Message& event) {
@@ -188,8 +190,8 @@ class PlanTrial {
     run_input(DeadlineReached{deadline.target, deadline.name, now_}, std::move(quotes));
   }
 
-  void fill(ProductId product, const std::vector<IntentCreated>& intents) {
-    const ProductDefined& terms = before_.markets.at(product).terms;
+  void simulate_fill(ProductId product, const std::vector<IntentCreated>& intents) {
+    const ProductDefined& terms = initial_treasury_.markets.at(product).terms;
     const auto mark = market_.mark(product);
     FillSplit split;
     split.batch.product = product;
@@ -237,7 +239,7 @@ class PlanTrial {
       note("Entries are halted, so these wait until trading resumes", intent.intent.subscription);
   }
 
-  void explain(SubscriptionId name) {
+  void explain_missing_trade(SubscriptionId name) {
     const Subscription::State& after = state<Subscription>(name.symbol());
     const auto& directions = state<Signal>(after.product.symbol()).directions;
     const auto signal = directions.find(after.source);
@@ -261,14 +263,14 @@ class PlanTrial {
   PlanPreview finish() {
     for (std::size_t reached = 0; reached < previewed_deadlines_max && !(intents_.empty() && deadlines_.empty()); ++reached) {
       if (intents_.empty()) fire_deadline(deadlines_.extract(deadlines_.begin()).value());
-      for (const auto& [product, intents] : std::exchange(intents_, {})) fill(product, intents);
+      for (const auto& [product, intents] : std::exchange(intents_, {})) simulate_fill(product, intents);
     }
-    for (const SubscriptionId name : resized_) explain(name);
+    for (const SubscriptionId name : resized_) explain_missing_trade(name);
     for (const InvestorId investor : investors_)
-      preview_.fees_paid += std::max(unpaid_fees(before_, investor) - unpaid_fees(treasury(), investor), Money{});
+      preview_.fees_paid += std::max(unpaid_fees(initial_treasury_, investor) - unpaid_fees(treasury(), investor), Money{});
     for (const auto& [phase, order] : orders_)
       if (order.quantity != Quantity{}) preview_.orders.push_back(order);
-    for (const auto& [text, names] : noted_)
+    for (const auto& [text, names] : names_by_note_)
       preview_.notes.push_back(text + ": " + abridged_names({names.begin(), names.end()}) + '.');
     std::ranges::stable_sort(preview_.trades, {}, &PreviewedTrade::investor);
     return std::move(preview_);
@@ -276,7 +278,7 @@ class PlanTrial {
 
   ShardReading& reading_;
   Symbol account_;
-  const TreasuryState& before_;
+  const TreasuryState& initial_treasury_;
   const RiskState& risk_;
   std::unique_ptr<Routing> routing_;
   Time now_;
@@ -285,20 +287,20 @@ class PlanTrial {
   std::set<ProductId> stale_;
   std::map<EntityRef, std::unique_ptr<AnyCell>> cells_;
   std::set<Deadline> deadlines_;
-  std::map<ProductId, std::vector<Deadline>> late_rounds_;
-  std::set<ProductId> requested_;  // products for which the current input has requested a purchase
+  std::map<ProductId, std::vector<Deadline>> deferred_sizing_timers_;
+  std::set<ProductId> purchase_products_;  // products for which the current input has requested a purchase
   std::set<InvestorId> investors_;
   std::set<SubscriptionId> resized_;
   std::map<ProductId, std::vector<IntentCreated>> intents_;      // not filled yet
-  std::map<std::pair<bool, ProductId>, PreviewedOrder> orders_;  // entries last
-  std::map<std::string, std::set<std::string>> noted_;           // the names to which each note applies
+  std::map<std::pair<bool, ProductId>, PreviewedOrder> orders_;  // keyed by (is entry, product)
+  std::map<std::string, std::set<std::string>> names_by_note_;   // the names to which each note applies
   PlanPreview preview_;
 };
 
 }  // namespace
 
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now) {
-  PlanTrial trial(reading, account, marks, now);
+  PlanDryRun trial(reading, account, marks, now);
   if (auto* following = std::get_if<FollowPlan>(&command)) return trial.run(std::move(*following));
   return trial.run(std::get<RebalanceInvestors>(command));
 }

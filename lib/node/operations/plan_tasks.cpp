@@ -30,7 +30,7 @@ bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
 }
 
 // The part of `cash` needed to bring the plan's active subscriptions up to their target weights.
-Money cash_above_weight(const Investor::State& state, const InvestmentPlan& plan, Money cash) {
+Money cash_needed_for_targets(const Investor::State& state, const InvestmentPlan& plan, Money cash) {
   Money total = cash, invested;
   Ratio weights;
   for (const PlanPortfolio::Part& part : portfolio_of(state, plan).parts) {
@@ -62,22 +62,24 @@ std::string allotment_remedy(const Investor::State& state, InvestorId investor, 
 // subscription's capital.
 void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  auto awaited = treasury.plans.unposted;
-  for (const WaitingInvestment& waiting : treasury.plans.waiting) awaited[{waiting.investor, waiting.key}] = waiting.amount;
+  auto awaited_deposits = treasury.plans.unposted;
+  for (const WaitingInvestment& waiting : treasury.plans.waiting)
+    awaited_deposits[{waiting.investor, waiting.key}] = waiting.amount;
   for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
-    if (transfer.is_recorded_deposit()) awaited[{transfer.investor, transfer.key}] = transfer.amount;
+    if (transfer.is_recorded_deposit()) awaited_deposits[{transfer.investor, transfer.key}] = transfer.amount;
   for (const auto& [investor, owner] : idle.investors) {
     if (owner.deposits.empty() || is_cash_unsettled(treasury, investor)) continue;
     const InvestmentPlan* plan = plan_of(treasury, investor);
     const Investor::State& state = reading.state<Investor>(investor.symbol());
     Money amount, cash = investor_checks::allottable(state);
     for (const IdleDeposit& deposit : owner.deposits) {
-      if (awaited.contains({investor, deposit.key}) || is_kept_deposit(treasury.plans, investor, deposit.key))
+      if (awaited_deposits.contains({investor, deposit.key}) || is_kept_deposit(treasury.plans, investor, deposit.key))
         cash -= deposit.amount;
       else if (plan || deposit.is_top_up)
         amount += deposit.amount;
     }
-    amount = whole_units(std::min(amount, plan ? cash_above_weight(state, *plan, cash) : cash), treasury.minimum_unit).whole;
+    amount =
+        whole_units(std::min(amount, plan ? cash_needed_for_targets(state, *plan, cash) : cash), treasury.minimum_unit).whole;
     if (amount < small_balance_limit(treasury.minimum_unit)) continue;
     const std::string_view name = investor.text();
     const std::string remedy =
@@ -101,11 +103,12 @@ Money uncollectable_fees(const TreasuryState& treasury, InvestorId investor) {
 }
 
 void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
-  const Money least = small_balance_limit(treasury.minimum_unit);
+  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
   for (const InvestorAccount& account : treasury.accounts) {
     const InvestorId investor = account.investor;
-    if (account.positions.empty() || unpaid_fees(treasury, investor) < least || is_cash_unsettled(treasury, investor)) continue;
-    if (const Money due = uncollectable_fees(treasury, investor); due >= least)
+    if (account.positions.empty() || unpaid_fees(treasury, investor) < minimum_amount || is_cash_unsettled(treasury, investor))
+      continue;
+    if (const Money due = uncollectable_fees(treasury, investor); due >= minimum_amount)
       tasks.add(Code::FEES_UNPAID, investor.text(),
                 fmt::format("{} owes {} in fees, and has no free cash for them.", investor.text(), task_amount(treasury, due)),
                 fmt::format("To sell enough, run `tally investor rebalance {}`. It also {}.", investor.text(),
@@ -126,7 +129,7 @@ void add_changed_plan_tasks(const PlanRegister& plans, TaskList& tasks) {
 }
 
 // A plan adopts existing subscriptions only when the investor joins it, so the advice is to leave the plan and join again.
-std::string taken_name_remedy(const TreasuryState& treasury, InvestorId investor, const Investor::Holding& holding) {
+std::string name_collision_remedy(const TreasuryState& treasury, InvestorId investor, const Investor::Holding& holding) {
   std::uint64_t number = treasury.subscriptions.size();
   while (treasury.subscription_index.contains(SubscriptionId(fmt::format("part-{}", number)))) ++number;
   const std::string replacement =
@@ -145,7 +148,7 @@ std::string taken_name_remedy(const TreasuryState& treasury, InvestorId investor
 
 // Reports name collisions. The Investor entity generates the names of a plan's subscriptions without seeing other investors'
 // names.
-void add_taken_name_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+void add_name_collision_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, follower] : treasury.plans.followers)
     for (const auto& [name, holding] : reading.state<Investor>(investor.symbol()).holdings)
       if (holding.plan && holding.terms.active && treasury.subscription_index.contains(name) &&
@@ -153,7 +156,7 @@ void add_taken_name_tasks(ShardReading& reading, const TreasuryState& treasury, 
         tasks.add(Code::RESIZE_REFUSED, investor.text(),
                   fmt::format("Nothing is invested in {} for {}, because another investor has a subscription named {}.",
                               holding.product.text(), investor.text(), name.text()),
-                  taken_name_remedy(treasury, investor, holding));
+                  name_collision_remedy(treasury, investor, holding));
 }
 
 // Reports investments blocked by an open withdrawal. This is only info: a withdrawal that needs an operator has its own task.
@@ -211,7 +214,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (!offers_plans(treasury.rules)) return {};  // the remedies would be denied
   TaskList tasks;
-  add_taken_name_tasks(reading, treasury, tasks);
+  add_name_collision_tasks(reading, treasury, tasks);
   for (const Severity severity : {Severity::warning, Severity::info})  // warnings first, so the row limit hides none
     reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
       if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(name.text(), state, severity));
@@ -229,10 +232,12 @@ std::vector<OpenResize> open_resizes(ShardReading& reading) {
   std::vector<OpenResize> resizes;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     if (!is_resizing(state)) return;
-    const bool buys = is_purchase(state.resize->kind), rests = buys && state.entry && state.entry->type != OrderType::market;
+    const bool buys = is_purchase(state.resize->kind),
+               uses_resting_order = buys && state.entry && state.entry->type != OrderType::market;
     const Time attempted = wishes::is_growing(state) && state.heard ? state.heard->at : state.resize->at;
     resizes.push_back({SubscriptionId(name), state.product, buys,
-                       rests ? attempted + state.entry->patience_ms * ns_per_ms : state.resize->at, resize_obstacle(state)});
+                       uses_resting_order ? attempted + state.entry->patience_ms * ns_per_ms : state.resize->at,
+                       resize_obstacle(state)});
   });
   return resizes;
 }

@@ -26,10 +26,11 @@ bool enters_at_market(const Subscription::State& state) { return !state.entry ||
 bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
-  if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // see plan_tasks.hpp
+  if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // plan_tasks.cpp reports these
   if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
-  if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // otherwise the broker has refused the rest
-  // If an exit was unfinished, the assigned reconciliation break was that exit, and the source has since signalled a new entry.
+  if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // for a partial entry, the broker refused the rest
+  // An assigned reconciliation break is deliberate, unless it completed an unfinished exit and the source has since signalled a
+  // new entry.
   if (rule == Code::DRIFT_ASSIGNED)
     return !is_partial_entry(state) && (attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only);
   if (rule == Code::STALE) return state.heard->while_inactive;
@@ -47,9 +48,10 @@ std::string gap_names(const std::vector<const PositionGap*>& group) {
 }
 
 // If a limit denied the entry, a retry would be denied too, so `accept` is suggested first.
-std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
-  const std::string selector = is_alone ? std::string(row.subscription.text())
-                                        : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
+std::string missed_entry_remedy(const PositionMismatch& row, bool is_single_subscription) {
+  const std::string selector = is_single_subscription
+                                   ? std::string(row.subscription.text())
+                                   : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
   if (const RefusalKind kind = row_of_code(row.rule.text()).refusal.kind;
       kind == RefusalKind::limit || kind == RefusalKind::terms)
     return fmt::format(
@@ -80,9 +82,9 @@ HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
 }  // namespace
 
 std::optional<PositionGap> position_gap(const Subscription::State& state, const PositionMismatch& row,
-                                        const TradeAttempt& attempt, bool holds) {
+                                        const TradeAttempt& attempt, bool has_position) {
   if (state.ended) return std::nullopt;
-  if (const Quantity exit = unfinished_exit(state); holds && exit != Quantity{}) {
+  if (const Quantity exit = unfinished_exit(state); has_position && exit != Quantity{}) {
     const bool has_intent = attempt.exit_side.value == sign(exit);  // otherwise the entry is still being cancelled
     return PositionGap{GapKind::exit, row,
                        has_intent ? attempt.exit_since : std::max(attempt.last_intent_at, attempt.cancelled_at), exit};
@@ -107,10 +109,10 @@ std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, co
   for (const PositionMismatch& row : mismatches) {
     const Subscription::State& state = reading.state<Subscription>(row.subscription.symbol());
     const auto product = risk.products.find(state.product);
-    const bool holds =
+    const bool has_position =
         abs(held(state)) >= state.lot && (product == risk.products.end() || product->second.is_position(held(state)));
-    if (auto gap = position_gap(state, row, attempts.of(row.subscription), holds)) gaps.push_back(*std::move(gap));
-    if (const auto entry = holds ? missed_reversal(state, row) : std::nullopt)
+    if (auto gap = position_gap(state, row, attempts.of(row.subscription), has_position)) gaps.push_back(*std::move(gap));
+    if (const auto entry = has_position ? missed_reversal(state, row) : std::nullopt)
       if (auto gap = position_gap(state, *entry, attempts.of(row.subscription), false)) gaps.push_back(*std::move(gap));
   }
   std::ranges::stable_sort(gaps, {}, &PositionGap::since);

@@ -21,10 +21,10 @@ struct PositionGap {
   std::string remedy{};  // advice specific to the cause of an overdue exit, if any
 };
 
-// Returns nullopt if the difference is deliberate (a user's choice or the strategy's design). `holds` is false if the position is
-// dust.
+// Returns nullopt if the difference is deliberate (a user's choice or the strategy's design). `has_position` is false if the
+// position is dust.
 std::optional<PositionGap> position_gap(const Subscription::State& state, const PositionMismatch& row,
-                                        const TradeAttempt& attempt, bool holds);
+                                        const TradeAttempt& attempt, bool has_position);
 
 // Returns the gaps, oldest first.
 std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches,

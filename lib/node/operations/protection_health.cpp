@@ -1,5 +1,5 @@
 // The health report's section on protective stops and margin close-out. A stop either rests at the broker as an order, or is
-// watched by the node. It is "unrested" while its order is missing at the broker.
+// monitored by the node.
 #include "node/operations/protection_health.hpp"
 
 #include <spdlog/spdlog.h>
@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t unrested_tolerated_ns = 60 * ns_per_s;
+constexpr std::int64_t missing_stop_order_grace_ns = 60 * ns_per_s;
 
 StopHealth stop_health(PositionStop stop, const MarketView& market, Money unit) {
   if (const auto mark = market.mark(stop.product); mark && mark->at > stop.priced_at) stop.set_price(mark->price);
@@ -92,17 +92,18 @@ void add_protection_health(const AccountCondition& condition, const MarketView& 
   health.instructions = instruction_sentences(protection.instructions);
   add_margin_health(protection, health);
   add_exits_needing_node(condition, market, now, health);
-  std::set<std::string> unrested;
+  std::set<std::string> missing_stop_orders;
   for (const PositionStop& row : protection.positions) {
     if (health.stops.size() < stops_listed_max)
       health.stops.push_back(stop_health(row, market, condition.minimum_unit));
     else
       ++health.more_stops;
-    if (!row.unrested_since) continue;
+    if (!row.unrested_since) continue;  // set while the stop order is missing at the broker
     const std::string subject = fmt::format("{} {}", row.source.text(), row.product.text());
-    if (!unrested.insert(subject).second) continue;
-    if (unrested.size() <= rows_per_code_max) health.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), subject});
-    if (open_ns(row.product, *row.unrested_since) < unrested_tolerated_ns) continue;
+    if (!missing_stop_orders.insert(subject).second) continue;
+    if (missing_stop_orders.size() <= rows_per_code_max)
+      health.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), subject});
+    if (open_ns(row.product, *row.unrested_since) < missing_stop_order_grace_ns) continue;
     health.problems.push_back(problem_of(
         Code::STOP_NOT_RESTING,
         fmt::format("The protective stop of {} in {} does not rest at the broker, so it works only while a node runs{}{}.",

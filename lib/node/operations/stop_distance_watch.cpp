@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::int64_t outside_exit_wait_ns = 60 * ns_per_s;
 
-// The position's value at the source's stop level. A strategy's stop-loss is measured from the signal's price, but the
-// subscription's stop distance from its fill price. The distance is at most doubled for a worse fill, so that a subscription that
-// entered late still gets a warning.
+// Returns the position's value at the signal source's stop level. The source measures its stop from the signal's price, while the
+// subscription measures from its fill price. The result allows at most twice the subscription's stop distance, so that a late
+// entry at a worse price still gets a warning.
 Money value_at_source_stop(const Subscription::State& state, const Signal::State& signal, Money loss) {
   const Money subscription_stop_value = cost_basis(state.lots, state.multiplier) - loss;
   const auto openings = signal.openings.find(state.source);

@@ -1,6 +1,5 @@
 // Infers regular market closures (nights and weekends) from the bars of the previous two weeks, if the broker reports no trading
-// hours. The health check then does not mistake a closure for a stalled feed. The tape is the recorded stream of bars, and a run
-// is a span of contiguous bars.
+// hours. The health check then does not mistake a closure for a stalled feed.
 #include "node/operations/usual_pauses.hpp"
 
 #include "actors/host/live/time_authority.hpp"
@@ -10,12 +9,12 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t pause_period_ns = 7 * ns_per_day;
+constexpr std::int64_t closure_week_ns = 7 * ns_per_day;
 constexpr std::int64_t usual_pause_ns_max = 5 * ns_per_day;
 constexpr std::int64_t pause_retry_ns = 30 * ns_per_s;
 constexpr int empty_history_pages_max = 20;
 
-bool has_length(const MarketClosure& closure) { return closure.closed_at < closure.opens_at; }
+bool is_nonempty_closure(const MarketClosure& closure) { return closure.closed_at < closure.opens_at; }
 
 // Returns the first page that has a bar, or else the last page fetched.
 HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
@@ -44,7 +43,7 @@ std::chrono::steady_clock::time_point history_deadline(const HealthObservations&
 }  // namespace
 
 // Returns the regular closure that each product with a late bar is currently in.
-std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& observed) {
+std::map<ProductId, MarketClosure> UsualPauses::current_closures(BarTape& tape, const HealthObservations& observed) {
   const Deadline deadline = history_deadline(observed);
   std::set<ProductId> products = observed.account.traded;
   for (const StrategyProgress& strategy : observed.strategies)
@@ -53,24 +52,25 @@ std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const H
   for (const ProductId product : products) {
     const LastBar last = observed.market.last_bar(product);
     if (!is_bar_due(last, observed.now + -pause_retry_ns, {}) ||
-        std::ranges::any_of(observed.market.closures(product), has_length))
+        std::ranges::any_of(observed.market.closures(product), is_nonempty_closure))
       continue;
     pauses[product] = {last.closed_at, next_open(tape, product, last, observed.now, deadline, pauses_[product])};
   }
   for (const StrategyProgress& strategy : observed.strategies) apply_calendar(strategy, observed.market, pauses);
-  std::erase_if(pauses, [&](const auto& pause) { return !has_length(pause.second); });
+  std::erase_if(pauses, [&](const auto& pause) { return !is_nonempty_closure(pause.second); });
   return pauses;
 }
 
+// Returns the products with a waiting order whose daily bars conceal trading sessions. A weekend gap reveals such a market.
 std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const HealthObservations& observed) {
   constexpr std::int64_t first_saturday_noon_ns = 5 * ns_per_day / 2;
-  const Time saturday = observed.now + -((observed.now.ns - first_saturday_noon_ns) % pause_period_ns);
+  const Time saturday = observed.now + -((observed.now.ns - first_saturday_noon_ns) % closure_week_ns);
   const Deadline deadline = history_deadline(observed);
   std::set<ProductId> products;
   for (const PositionGap& gap : observed.account.gaps) {
     const ProductId product = gap.row.product;
     if (gap.kind == GapKind::missed_entry || observed.market.last_bar(product).length_ns < ns_per_day ||
-        std::ranges::any_of(observed.market.closures(product), has_length))
+        std::ranges::any_of(observed.market.closures(product), is_nonempty_closure))
       continue;
     if (next_open(tape, product, {saturday}, observed.now, deadline, weekends_[product]) - saturday >= ns_per_day)
       products.insert(product);
@@ -78,6 +78,7 @@ std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const Healt
   return products;
 }
 
+// Predicts when the bar after `last` opens, using the shorter of the gaps at the same time in the two previous weeks.
 Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline, Pause& pause) {
   if (pause.from == last.closed_at && now < pause.valid_until) return pause.until;
   if (std::chrono::steady_clock::now() > deadline) return last.closed_at;
@@ -85,10 +86,10 @@ Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& las
   std::int64_t length = usual_pause_ns_max;
   try {
     for (int weeks = 1; weeks <= 2 && length > 0; ++weeks) {
-      const Time from = last.closed_at + -weeks * pause_period_ns;
+      const Time from = last.closed_at + -weeks * closure_week_ns;
       const HistoryReply page = first_history_page(tape, product, from);
       if (page.status == QueryStatus::try_again) return pause.until;
-      if (page.status == QueryStatus::unsupported && !read_runs(tape, deadline)) {
+      if (page.status == QueryStatus::unsupported && !load_bar_spans(tape, deadline)) {
         pause.valid_until = now;
         return pause.until;
       }
@@ -102,34 +103,34 @@ Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& las
   return pause.until;
 }
 
-bool UsualPauses::read_runs(BarTape& tape, Deadline deadline) {
+bool UsualPauses::load_bar_spans(BarTape& tape, Deadline deadline) {
   if (std::exchange(generation_, tape.generation()) != tape.generation()) {
-    runs_.clear();
-    read_ = 0;
+    bar_spans_.clear();
+    read_through_ = 0;
   }
   const std::optional<Offset> end = tape.end();
-  if (end && read_ == 0) read_ = tape_offset_at(tape, wall_clock() + -4 * pause_period_ns, *end) - 1;
-  while (end && read_ < *end && std::chrono::steady_clock::now() <= deadline) {
-    const BarTape::Piece piece = tape.read(read_ + 1);
-    if (std::exchange(read_, piece.through) == piece.through) return true;
+  if (end && read_through_ == 0) read_through_ = tape_offset_at(tape, wall_clock() + -4 * closure_week_ns, *end) - 1;
+  while (end && read_through_ < *end && std::chrono::steady_clock::now() <= deadline) {
+    const BarTape::Piece piece = tape.read(read_through_ + 1);
+    if (std::exchange(read_through_, piece.through) == piece.through) return true;
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events) {
         const auto* bar = std::get_if<BarObserved>(&event.body);
         if (!bar) continue;
-        std::deque<Run>& runs = runs_[bar->product];
-        if (runs.empty() || runs.back().to < bar->opened_at) runs.push_back({bar->opened_at, bar->closed_at});
-        runs.back().to = std::max(runs.back().to, bar->closed_at);
-        while (runs.back().to - runs.front().to > 3 * pause_period_ns) runs.pop_front();
+        std::deque<BarSpan>& spans = bar_spans_[bar->product];
+        if (spans.empty() || spans.back().to < bar->opened_at) spans.push_back({bar->opened_at, bar->closed_at});
+        spans.back().to = std::max(spans.back().to, bar->closed_at);
+        while (spans.back().to - spans.front().to > 3 * closure_week_ns) spans.pop_front();
       }
   }
-  return end && read_ >= *end;
+  return end && read_through_ >= *end;
 }
 
 std::optional<Time> UsualPauses::first_recorded_open(ProductId product, Time from) const {
-  const auto runs = runs_.find(product);
-  if (runs == runs_.end()) return std::nullopt;
-  const auto run = std::ranges::upper_bound(runs->second, from, {}, &Run::to);
-  return run == runs->second.end() ? std::nullopt : std::optional(run->from);
+  const auto spans = bar_spans_.find(product);
+  if (spans == bar_spans_.end()) return std::nullopt;
+  const auto span = std::ranges::upper_bound(spans->second, from, {}, &BarSpan::to);
+  return span == spans->second.end() ? std::nullopt : std::optional(span->from);
 }
 
 }  // namespace tally

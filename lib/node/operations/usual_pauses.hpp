@@ -16,7 +16,7 @@ class UsualPauses {
  public:
   // Returns the current usual pause of each product that has no trading hours and whose next bar is late. Starts no further venue
   // requests after about a second.
-  std::map<ProductId, MarketClosure> under_way(BarTape& tape, const HealthObservations& observed);
+  std::map<ProductId, MarketClosure> current_closures(BarTape& tape, const HealthObservations& observed);
   // Returns the products with a waiting order whose market has trading sessions that their daily or longer bars do not show. Such
   // a market is recognized by its weekend gap.
   std::set<ProductId> with_hidden_sessions(BarTape& tape, const HealthObservations& observed);
@@ -24,7 +24,7 @@ class UsualPauses {
  private:
   using Deadline = std::chrono::steady_clock::time_point;
 
-  struct Run {  // a span of contiguous bars
+  struct BarSpan {  // a span of contiguous bars
     Time from{};
     Time to{};
   };
@@ -37,14 +37,14 @@ class UsualPauses {
   // The time at which the bar after `last` should open. That is the close of `last` unless a pause is known to follow. No request
   // to the venue starts after `deadline`, and a later call continues the work. `pause` caches the result.
   Time next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline, Pause& pause);
-  bool read_runs(BarTape& tape, Deadline deadline);  // returns true at the end of the recorded bars
+  bool load_bar_spans(BarTape& tape, Deadline deadline);  // returns true at the end of the recorded bars
   std::optional<Time> first_recorded_open(ProductId product, Time from) const;
 
   std::map<ProductId, Pause> pauses_;
   std::map<ProductId, Pause> weekends_;
-  std::map<ProductId, std::deque<Run>> runs_;  // covers the last three weeks
+  std::map<ProductId, std::deque<BarSpan>> bar_spans_;  // covers the last three weeks
   std::uint64_t generation_ = 0;
-  Offset read_ = 0;
+  Offset read_through_ = 0;
 };
 
 }  // namespace tally

@@ -149,7 +149,7 @@ BarTape::Piece BarArchive::read(Offset from) {
     const auto body = checked_body(std::to_string(piece.through), row);
     if (!body) continue;
     auto entry = std::make_shared<const Entry>(read_entry(wire::bytes_of(*body)));
-    // The writer truncates the files after the last entry's offset, and records the next entry at a later time.
+    // Skip implausible values, because recovery truncates the files by this offset and the next entry needs a later time.
     if (entry->offset == piece.through && entry->recorded_at < Time{INT64_MAX}) piece.entries.push_back(std::move(entry));
   }
   return piece;

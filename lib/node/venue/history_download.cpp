@@ -24,14 +24,14 @@ std::int64_t queried_interval_ns(const BarQuery& query, const BarTape& tape) {
 
 }  // namespace
 
-struct HistoryDownload::Turn {
+struct HistoryDownload::QueryState {
   std::size_t index = 0;
   int pages = 0;
   int failures = 0;  // since the last page
   Time failing_since{};
   Time due{};
   HistoryProgress progress{};
-  std::string flaws{};  // the latest warning about repaired or skipped bars
+  std::string data_warning{};  // the latest warning about repaired or skipped bars
 };
 
 HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries, std::chrono::milliseconds timeout)
@@ -49,57 +49,57 @@ HistoryDownload::~HistoryDownload() {
 }
 
 void HistoryDownload::run() {
-  std::deque<Turn> turns;
-  for (std::size_t index = 0; index < queries_.size(); ++index) turns.push_back({.index = index});
-  while (!turns.empty()) {
-    Turn turn = turns.front();
-    turns.pop_front();
+  std::deque<QueryState> pending;
+  for (std::size_t index = 0; index < queries_.size(); ++index) pending.push_back({.index = index});
+  while (!pending.empty()) {
+    QueryState state = pending.front();
+    pending.pop_front();
     {
       std::unique_lock lock(mutex_);
-      const std::chrono::milliseconds pause((turn.due - wall_clock()) / ns_per_ms + 1);
+      const std::chrono::milliseconds pause((state.due - wall_clock()) / ns_per_ms + 1);
       if (pause.count() > 0) wait_on_clock(wake_, lock, pause, [this] { return stopping_; });
       if (stopping_) return;
     }
-    if (!fetch_page(turn))
+    if (!fetch_page(state))
       ++finished_;
-    else if (replies_[turn.index].retry_after_ms > 0)
-      turns.push_front(turn);  // a rate limit applies to all products
+    else if (replies_[state.index].retry_after_ms > 0)
+      pending.push_front(state);  // a rate limit applies to all products
     else
-      turns.insert(std::ranges::upper_bound(turns, turn.due, {}, &Turn::due), turn);
+      pending.insert(std::ranges::upper_bound(pending, state.due, {}, &QueryState::due), state);
   }
   tape_->more();  // wakes the readers of the bars
 }
 
 // Returns whether the query needs another turn.
-bool HistoryDownload::fetch_page(Turn& turn) {
+bool HistoryDownload::fetch_page(QueryState& state) {
   constexpr int attempts_min = 3, pages_max = 100'000;
-  BarQuery& query = queries_[turn.index];
-  HistoryReply& whole = replies_[turn.index];
+  BarQuery& query = queries_[state.index];
+  HistoryReply& merged = replies_[state.index];
   const HistoryReply page = tape_->history(query);
   const Time now = wall_clock();
-  whole.status = page.status;
-  whole.error = page.error;
-  whole.retry_after_ms = page.retry_after_ms;
+  merged.status = page.status;
+  merged.error = page.error;
+  merged.retry_after_ms = page.retry_after_ms;
   if (page.status == QueryStatus::unsupported) return false;
   if (page.status == QueryStatus::try_again) {
-    if (turn.failures++ == 0) turn.failing_since = now;
-    turn.due = now + std::max(page.retry_after_ms, std::int64_t{125} << std::min(turn.failures, 5)) * ns_per_ms;
-    return turn.failures < attempts_min || now - turn.failing_since < timeout_.count() * ns_per_ms;
+    if (state.failures++ == 0) state.failing_since = now;
+    state.due = now + std::max(page.retry_after_ms, std::int64_t{125} << std::min(state.failures, 5)) * ns_per_ms;
+    return state.failures < attempts_min || now - state.failing_since < timeout_.count() * ns_per_ms;
   }
-  if (!page.error.empty()) turn.flaws = page.error;
-  whole.error = turn.flaws;
-  turn.failures = 0;
-  turn.due = {};
-  whole.adjusted = page.adjusted;
-  whole.bars.insert(whole.bars.end(), page.bars.begin(), page.bars.end());
-  if (const std::size_t share = bars_max / queries_.size(); whole.bars.size() > share)
-    whole.bars.erase(whole.bars.begin(), whole.bars.end() - static_cast<std::ptrdiff_t>(share));
+  if (!page.error.empty()) state.data_warning = page.error;
+  merged.error = state.data_warning;
+  state.failures = 0;
+  state.due = {};
+  merged.adjusted = page.adjusted;
+  merged.bars.insert(merged.bars.end(), page.bars.begin(), page.bars.end());
+  if (const std::size_t share = bars_max / queries_.size(); merged.bars.size() > share)
+    merged.bars.erase(merged.bars.begin(), merged.bars.end() - static_cast<std::ptrdiff_t>(share));
   if (!page.next) return false;
-  const auto stall = turn.progress.count_page(query.from, page.next, !page.bars.empty(), queried_interval_ns(query, *tape_));
+  const auto stall = state.progress.count_page(query.from, page.next, !page.bars.empty(), queried_interval_ns(query, *tape_));
   query.from = *page.next;
-  if (!stall && ++turn.pages < pages_max) return true;
-  whole.status = QueryStatus::unsupported;
-  whole.error = stall.value_or("the history has more than " + std::to_string(pages_max) + " pages");
+  if (!stall && ++state.pages < pages_max) return true;
+  merged.status = QueryStatus::unsupported;
+  merged.error = stall.value_or("the history has more than " + std::to_string(pages_max) + " pages");
   return false;
 }
 

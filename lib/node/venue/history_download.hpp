@@ -32,10 +32,10 @@ class HistoryDownload {
   std::vector<std::vector<BarObserved>> steps() const;                   // the same bars, merged by time
 
  private:
-  struct Turn;
+  struct QueryState;
 
   void run();
-  bool fetch_page(Turn& turn);
+  bool fetch_page(QueryState& state);
 
   const std::shared_ptr<BarTape> tape_;
   const std::chrono::milliseconds timeout_;

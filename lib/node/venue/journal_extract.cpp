@@ -17,7 +17,7 @@ constexpr std::size_t extract_page_rows = 128;  // orders, placements and fills
 // A broker may post a fill's fee days later, so some earlier orders are listed too.
 constexpr std::size_t earlier_orders_max = 512;
 
-ExtractedOrder extracted(const ClientOrderId& id, const Order& order) {
+ExtractedOrder extract_order_row(const ClientOrderId& id, const Order& order) {
   ExtractedOrder row{id,
                      order.batch,
                      order.side,
@@ -38,14 +38,15 @@ ExtractedOrder extracted(const ClientOrderId& id, const Order& order) {
 }
 
 // The time of the last clean reconciliation, but no further back than the account can still recognize duplicate reports.
-Time gap_start(const BrokerSessionState& session, const ReconciliationState& books) {
-  if (books.folded_to == Time{}) return {};
-  return std::max({books.clean_to, books.folded_to + -teller_repeats_ns, session.forgotten_to + extract_overlap_ns});
+Time gap_start(const BrokerSessionState& session, const ReconciliationState& reconciliation) {
+  if (reconciliation.folded_to == Time{}) return {};
+  return std::max(
+      {reconciliation.clean_to, reconciliation.folded_to + -teller_repeats_ns, session.forgotten_to + extract_overlap_ns});
 }
 
 // An account of an earlier release did not record when it first used its broker.
-Time first_use_of_broker(const BrokerSessionState& session, const ReconciliationState& books, Time now) {
-  Time began = books.record_began == Time{} ? now : books.record_began;
+Time first_use_of_broker(const BrokerSessionState& session, const ReconciliationState& reconciliation, Time now) {
+  Time began = reconciliation.record_began == Time{} ? now : reconciliation.record_began;
   for (const auto* orders : {&session.open, &session.closed})
     for (const auto& [id, order] : *orders)
       if (order.answered) began = std::min(began, order.commanded_at);
@@ -54,15 +55,16 @@ Time first_use_of_broker(const BrokerSessionState& session, const Reconciliation
 
 }  // namespace
 
-JournalExtract extract_journal(const BrokerSessionState& session, const ReconciliationState& books, AccountId account, Time now) {
+JournalExtract extract_journal(const BrokerSessionState& session, const ReconciliationState& reconciliation, AccountId account,
+                               Time now) {
   JournalExtract extract{{account, now}};
   JournalExtracted& whole = extract.whole;
-  whole.reconciled_at = gap_start(session, books);
-  whole.began = first_use_of_broker(session, books, now);
-  whole.positions = reconciling::booked_positions(books);
+  whole.reconciled_at = gap_start(session, reconciliation);
+  whole.began = first_use_of_broker(session, reconciliation, now);
+  whole.positions = reconciling::booked_positions(reconciliation);
   for (const auto& [id, order] : session.open) {
     if (order.submitted || order.answered || order.standing.status == OrderStatus::unknown)
-      whole.orders.push_back(extracted(id, order));
+      whole.orders.push_back(extract_order_row(id, order));
     else
       extract.omits_orders = true;
   }
@@ -72,7 +74,7 @@ JournalExtract extract_journal(const BrokerSessionState& session, const Reconcil
     if (order.executions.empty()) continue;
     const bool is_earlier = closed.since != Time{} && closed.since + extract_overlap_ns < whole.reconciled_at;
     if (is_earlier && ++earlier > earlier_orders_max) break;
-    whole.orders.push_back(extracted(closed.order, order));
+    whole.orders.push_back(extract_order_row(closed.order, order));
   }
   return extract;
 }
@@ -86,7 +88,7 @@ JournalExtract extract_journal(const Journal& journal, AccountId account, Time n
 std::vector<JournalExtracted> pages_of(JournalExtracted whole) {
   std::vector<JournalExtracted> pages;
   std::size_t rows = 0;
-  const auto turn_page_if_full = [&] {
+  const auto start_page_if_full = [&] {
     if (rows < extract_page_rows) return false;
     pages.push_back({whole.account, whole.at, std::exchange(whole.orders, {}), false});
     rows = 0;
@@ -94,11 +96,11 @@ std::vector<JournalExtracted> pages_of(JournalExtracted whole) {
   };
   for (ExtractedOrder& order : std::exchange(whole.orders, {})) {
     const std::vector<ExtractedFill> fills = std::exchange(order.fills, {});
-    turn_page_if_full();
+    start_page_if_full();
     whole.orders.push_back(order);
     rows += 1 + order.placements.size();
     for (const ExtractedFill& fill : fills) {
-      if (turn_page_if_full()) whole.orders.push_back(order);
+      if (start_page_if_full()) whole.orders.push_back(order);
       whole.orders.back().fills.push_back(fill);
       ++rows;
     }

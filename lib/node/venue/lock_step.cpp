@@ -1,5 +1,5 @@
-// Keeps a simulated venue and its accounts in lockstep. show() announces each time step and waits for the accounts to send their
-// orders before the bars are matched. take() receives an account's confirmation that it is ready.
+// Keeps a simulated venue and its accounts in lockstep. It announces each time step, and waits for the accounts to send their
+// orders before the bars are matched.
 #include "node/venue/lock_step.hpp"
 
 #include <spdlog/spdlog.h>
@@ -13,7 +13,7 @@ namespace tally {
 
 void LockStep::join(std::uint64_t session, Send send) {
   const std::lock_guard lock(mutex_);
-  accounts_[session] = {std::move(send), number_};
+  accounts_[session] = {std::move(send), step_number_};
 }
 
 void LockStep::leave(std::uint64_t session) {
@@ -22,12 +22,13 @@ void LockStep::leave(std::uint64_t session) {
   changed_.notify_all();
 }
 
+// Records an account's confirmation that it is ready for the announced step.
 void LockStep::take(std::uint64_t session, const venue_protocol::Ready& ready) {
   const std::lock_guard lock(mutex_);
   const auto account = accounts_.find(session);
   if (account == accounts_.end()) return;
-  if (std::exchange(account->second.lags, false) || ready.number == number_) account->second.ready_for = number_;
-  if (ready.number == number_) opening_ = std::max(opening_, ready.open_at);
+  if (std::exchange(account->second.is_lagging, false) || ready.number == step_number_) account->second.ready_for = step_number_;
+  if (ready.number == step_number_) requested_open_at_ = std::max(requested_open_at_, ready.open_at);
   changed_.notify_all();
 }
 
@@ -54,19 +55,21 @@ Outcome LockStep::show(ServedVenue& venue, const venue_protocol::Show& request) 
 
 std::optional<Time> LockStep::announce(const std::vector<BarObserved>& bars, std::chrono::seconds timeout) {
   std::unique_lock lock(mutex_);
-  const venue_protocol::Step step{++number_, bars};
-  opening_.reset();
+  const venue_protocol::Step step{++step_number_, bars};
+  requested_open_at_.reset();
   for (const auto& [session, account] : accounts_)
-    if (!account.lags) account.send(step);
-  const auto is_awaited = [this](const auto& entry) { return !entry.second.lags && entry.second.ready_for != number_; };
+    if (!account.is_lagging) account.send(step);
+  const auto is_awaited = [this](const auto& entry) {
+    return !entry.second.is_lagging && entry.second.ready_for != step_number_;
+  };
   changed_.wait_for(lock, timeout, [&] { return std::ranges::none_of(accounts_, is_awaited); });
   for (auto& entry : accounts_) {
     if (!is_awaited(entry)) continue;
-    entry.second.lags = true;
-    entry.second.send({number_, {}});
+    entry.second.is_lagging = true;
+    entry.second.send({step_number_, {}});
     spdlog::warn("session {} did not follow a time step within {} s, so the bars go on without it", entry.first, timeout.count());
   }
-  return opening_;
+  return requested_open_at_;
 }
 
 }  // namespace tally

@@ -30,7 +30,7 @@ class LockStep {
   struct Account {
     Send send;
     std::uint64_t ready_for = 0;
-    bool lags = false;
+    bool is_lagging = false;
   };
 
   // Sends the step to the accounts and waits for them. Returns the time at which an account requests the bars' opening prices, if
@@ -41,8 +41,8 @@ class LockStep {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::uint64_t, Account> accounts_;
-  std::uint64_t number_ = 0;
-  std::optional<Time> opening_;
+  std::uint64_t step_number_ = 0;
+  std::optional<Time> requested_open_at_;
 };
 
 }  // namespace tally

@@ -1,6 +1,5 @@
 // The reader thread of a RemoteVenueLink. It passes the venue's reports and prices to the account, and ensures that a stock split
-// arrives before the prices that follow it. A fact is a corporate action or a payment that is not a trade. The tape is the stream
-// of bars that strategies read, and a welcome is the venue's acceptance of a login.
+// arrives before the prices that follow it. An AccountFact is a corporate action or a payment that is not a trade.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -35,7 +34,7 @@ bool only_moves_cash(const AccountFact& fact, Time now) {
 
 }  // namespace
 
-// Requests the venue's state, and sets `welcome` if the response can be read.
+// Tests the connection by logging in and requesting the venue's state. It succeeds if the response can be parsed.
 void RemoteVenueLink::try_out(Connection& connection) {
   if (!open(connection)) return;
   try {
@@ -131,8 +130,9 @@ void RemoteVenueLink::take_report(Connection& connection, protocol::Report repor
   const bool fact = std::holds_alternative<FactReported>(report.message);
   // Only a complete state report guarantees that all corporate actions came before it.
   const auto* venue_state = std::get_if<VenueStateReported>(&report.message);
-  const bool ends_gap = venue_state && venue_state->complete && options_.tape && options_.tape->awaits_state(report.number);
-  if (queue_report(connection, report, ends_gap)) return;
+  const bool completes_resync =
+      venue_state && venue_state->complete && options_.tape && options_.tape->awaits_state(report.number);
+  if (queue_report(connection, report, completes_resync)) return;
   await_queue();
   Connection::Split* split = nullptr;
   if (const auto* reported = std::get_if<FactReported>(&report.message); reported && reported->fact->kind == FactKind::split) {
@@ -145,36 +145,36 @@ void RemoteVenueLink::take_report(Connection& connection, protocol::Report repor
   }
   if (revision || fact) await_delivery();  // both look up earlier fills
   if (fact) release_prices(connection, &*std::get<FactReported>(report.message).fact);
-  if (ends_gap) release_prices(connection);
+  if (completes_resync) release_prices(connection);
   if (!options_.admit || options_.admit(report.message)) deliver(std::move(report.message), report.number);
   if (revision) compare_revised();
-  if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
+  if (fact || completes_resync) await_delivery();  // strategies must find a split in the journal before they see the next bar
   if (split) {
     std::lock_guard lock(mutex_);
     split->booked_at = Clock::now();
   }
-  if (ends_gap) options_.tape->state_recorded();
-  connection.has_state = connection.has_state || ends_gap;
+  if (completes_resync) options_.tape->state_recorded();
+  connection.has_state = connection.has_state || completes_resync;
 }
 
-// Returns false if the reader must pass the report on itself, because prices may not overtake it.
-bool RemoteVenueLink::queue_report(Connection& connection, const protocol::Report& report, bool ends_gap) {
+// Queues a report for background delivery. Returns false if it must be delivered now, before any later price.
+bool RemoteVenueLink::queue_report(Connection& connection, const protocol::Report& report, bool completes_resync) {
   constexpr std::chrono::milliseconds state_wait_max{250};
   if (node_.time().mode() != TimeAuthority::Mode::live || std::holds_alternative<TradeRevisionReported>(report.message))
     return false;
   const auto* fact = std::get_if<FactReported>(&report.message);
-  const auto is_no_trade = [](const protocol::Report& one) {
+  const auto is_non_trade_report = [](const protocol::Report& one) {
     return std::holds_alternative<FactReported>(one.message) || std::holds_alternative<VenueStateReported>(one.message);
   };
   std::unique_lock lock(mutex_);
   if (queued_.size() >= delivering_max || (fact ? !only_moves_cash(*fact->fact, node_.time().now()) : queued_.empty()))
     return false;
   // A session's first state may be the only report of a fill, and strategies must not act without it.
-  if (ends_gap && !(connection.has_state && std::ranges::all_of(queued_, is_no_trade))) return false;
+  if (completes_resync && !(connection.has_state && std::ranges::all_of(queued_, is_non_trade_report))) return false;
   node_.port_work_begun();
   queued_.push_back(report);
   bookings_.wake();
-  if (!ends_gap) return true;
+  if (!completes_resync) return true;
   wake_.wait_for(lock, state_wait_max, [this] { return stopping_ || queued_.empty(); });
   lock.unlock();
   release_prices(connection);
@@ -247,7 +247,7 @@ void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
   if (const std::string why = options_.objection(traits); !why.empty()) throw protocol::LoginRefused(why);
 }
 
-// A second welcome on one connection means that the venue may have missed something, and needs a reconciliation.
+// Handles an accepted login. A repeated Welcome means that the venue may have missed something, and needs a reconciliation.
 void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTraits& traits) {
   check_venue(traits);
   if (options_.accepted) options_.accepted(traits);

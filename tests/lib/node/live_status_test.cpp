@@ -560,7 +560,7 @@ TEST_CASE("Without market hours, the holidays and early closes of a strategy's c
     a.market.show(last, {}, "bar");
     a.observations.now = now;
     JournalBarTape tape(std::make_shared<MemoryJournal>(), Symbol("venue/fix"));
-    a.observations.usual_pauses = UsualPauses().under_way(tape, a.observations);
+    a.observations.usual_pauses = UsualPauses().current_closures(tape, a.observations);
     return a.codes().empty();
   };
   constexpr std::int64_t minute = 60 * ns_per_s;

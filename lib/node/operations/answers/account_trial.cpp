@@ -1,5 +1,4 @@
-// Dry runs of commands on an in-memory copy of an account, for previews. Nothing is recorded. A command's cascade is the list of
-// journal entries that it causes, and a drift is a reconciliation break.
+// Dry runs of commands on an in-memory copy of an account, for previews. Nothing is recorded.
 #include "node/operations/answers/account_trial.hpp"
 
 #include <boost/json.hpp>

@@ -1,4 +1,5 @@
-// The submission of a command, and the search for its result in the journal. A retry gets the original result.
+// Submits a command and finds its result, which is the list of journal entries that it caused (its cascade). A retry returns the
+// result of the original submission.
 #include "node/operations/answers/command_result.hpp"
 
 #include <algorithm>
@@ -23,7 +24,7 @@ namespace {
 
 // Visits the entries in [from, to]. Stops early if `visit` returns false.
 template <class Visit>
-void for_each_shared(const Journal& journal, Symbol account, Offset from, Offset to, Visit visit) {
+void for_each_entry_pointer(const Journal& journal, Symbol account, Offset from, Offset to, Visit visit) {
   while (from <= to) {
     const auto entries = journal.read(account, from, static_cast<std::size_t>(std::min<Offset>(to - from + 1, 256)));
     if (entries.empty()) return;
@@ -44,9 +45,9 @@ EntryPtr entry_without_events(const Entry& entry, const auto& should_remove) {
   return rest;
 }
 
-// Appends the later events that have the same investor and idempotency key as `message`, without the other events of their
-// entries. A withdrawal is paid only once its cash is collected, and a command for a stopped entity is booked when that resumes.
-void append_later_events(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, const Message& message,
+// Appends the later events that have the same investor and idempotency key as `message`. Results can arrive late, because a
+// withdrawal is paid only after its cash is raised, and a stopped entity processes a command only after it resumes.
+void append_later_events(std::vector<EntryPtr>& entries, const Journal& journal, Symbol account, const Message& message,
                          Offset before) {
   if (!whose_money(message)) return;
   const auto key_without_type = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
@@ -59,16 +60,16 @@ void append_later_events(std::vector<EntryPtr>& answer, const Journal& journal, 
     return event.stream.kind == EntityKind::none || key_of(event.body) != key ||
            row_of(event.body).about.key != row_of(message).about.key || key_without_type(event.body) != key_without_type(message);
   };
-  for_each_shared(journal, account, answer.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
-    if (!std::ranges::all_of(entry->events, is_unrelated)) answer.push_back(entry_without_events(*entry, is_unrelated));
+  for_each_entry_pointer(journal, account, entries.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
+    if (!std::ranges::all_of(entry->events, is_unrelated)) entries.push_back(entry_without_events(*entry, is_unrelated));
   });
 }
 
 // Removes the EntityStopped events of entities that have since resumed.
-void drop_resumed_entities(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, Offset before) {
-  if (!any_event(answer, is_a<EntityStopped>)) return;
+void drop_resumed_entities(std::vector<EntryPtr>& entries, const Journal& journal, Symbol account, Offset before) {
+  if (!any_event(entries, is_a<EntityStopped>)) return;
   std::set<EntityRef> resumed;
-  for_each_shared(journal, account, answer.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
+  for_each_entry_pointer(journal, account, entries.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
     for (const Event& event : entry->events)
       if (const auto* resumption = std::get_if<EntityResumed>(&event.body)) resumed.insert(resumption->entity);
   });
@@ -76,7 +77,7 @@ void drop_resumed_entities(std::vector<EntryPtr>& answer, const Journal& journal
     const auto* stopped = std::get_if<EntityStopped>(&event.body);
     return stopped && resumed.contains(stopped->entity);
   };
-  for (EntryPtr& entry : answer)
+  for (EntryPtr& entry : entries)
     if (std::ranges::any_of(entry->events, has_resumed)) entry = entry_without_events(*entry, has_resumed);
 }
 
@@ -95,16 +96,16 @@ std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol acc
   for (Offset to = before - 1; to > 0;) {
     const Offset from = to > chunk_entries ? to - chunk_entries + 1 : 1;
     std::vector<EntryPtr> submissions;
-    for_each_shared(journal, account, from, to, [&](const EntryPtr& entry) {
+    for_each_entry_pointer(journal, account, from, to, [&](const EntryPtr& entry) {
       if (entry->is_input() && std::any_of(entry->events.begin(), entry->events.end(), is_same_command))
         submissions.push_back(entry);
     });
     for (; !submissions.empty(); submissions.pop_back()) {
       std::vector<EntryPtr> cascade{submissions.back()};
-      for_each_shared(journal, account, cascade.front()->offset + 1, before - 1, [&](const EntryPtr& entry) {
-        const bool part = entry->correlation == cascade.front()->offset;
-        if (part) cascade.push_back(entry);
-        return part;
+      for_each_entry_pointer(journal, account, cascade.front()->offset + 1, before - 1, [&](const EntryPtr& entry) {
+        const bool is_same_cascade = entry->correlation == cascade.front()->offset;
+        if (is_same_cascade) cascade.push_back(entry);
+        return is_same_cascade;
       });
       if (denial_in(cascade, key_of(message))) continue;  // the key was reused with different content
       const auto stopped_by_command = [&](const Event& event) {
@@ -129,10 +130,10 @@ std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol acc
 }
 
 // Waits briefly for the broker to confirm its cash, so that the result of a withdrawal usually includes the payment.
-void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
+void await_payout_result(std::vector<EntryPtr>& entries, NodeAccess& node) try {
   constexpr std::chrono::seconds timeout{5};
   std::optional<PayoutRequested> payout_request;
-  const auto has_ended = [&](const Message& event) {
+  const auto is_payout_result = [&](const Message& event) {
     if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !payout_request)
       payout_request = *request;
     const auto is_same_investor = [&](const auto* step) {
@@ -142,43 +143,44 @@ void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
     return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING) ||
            is_same_investor(std::get_if<WithdrawalSettled>(&event)) || is_same_investor(std::get_if<WithdrawalRequested>(&event));
   };
-  if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !payout_request) return;
-  const Offset from = answer.back()->offset + 1;
-  if (!await_event(node, from, timeout, has_ended)) return;
-  // A tracked withdrawal is collected in the entry after its payment.
+  if (any_event(entries, [&](const Event& event) { return is_payout_result(event.body); }) || !payout_request) return;
+  const Offset from = entries.back()->offset + 1;
+  if (!await_event(node, from, timeout, is_payout_result)) return;
+  // If a transfer tracks the withdrawal, its update is in the journal entry after the payment.
   const auto is_transfer_step = [&](const Message& event) {
     const auto* updated = std::get_if<TransferUpdated>(&event);
     return updated && updated->transfer.key == payout_request->key;
   };
-  if (any_event(answer, is_a<TransferUpdated>)) await_event(node, from, std::chrono::milliseconds(500), is_transfer_step);
+  if (any_event(entries, is_a<TransferUpdated>)) await_event(node, from, std::chrono::milliseconds(500), is_transfer_step);
   WithdrawFunds withdrawal;
   withdrawal.key = payout_request->key;
   withdrawal.investor = payout_request->investor;
   const auto journal = node.journal();
-  append_later_events(answer, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
+  append_later_events(entries, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
 } catch (const Unreachable&) {
   return;  // the result already reports the payout as pending
 }
 
 // Turns a withdrawal that still waits for the broker or a hold into a tracked transfer, so that its payment is not overlooked. If
 // it has been paid meanwhile, the result reports the payment instead.
-void track_waiting_payout(std::vector<EntryPtr>& answer, NodeAccess& node, const WithdrawFunds& withdrawal,
+void track_waiting_payout(std::vector<EntryPtr>& entries, NodeAccess& node, const WithdrawFunds& withdrawal,
                           const std::string& producer) try {
-  const auto waits = [&](const Event& event) {
+  const auto is_payout_delayed = [&](const Event& event) {
     const auto* cleared = std::get_if<PayoutCleared>(&event.body);
     return (is_a<PayoutHeld>(event) || (cleared && cleared->sales_only)) && key_of(event.body) == withdrawal.key;
   };
   const auto needs_no_transfer = [&](const Event& event) {
     return (is_a<WithdrawalSettled>(event) || is_a<TransferUpdated>(event)) && key_of(event.body) == withdrawal.key;
   };
-  if (!any_event(answer, waits) || any_event(answer, needs_no_transfer) || denial_in(answer, withdrawal.key)) return;
+  if (!any_event(entries, is_payout_delayed) || any_event(entries, needs_no_transfer) || denial_in(entries, withdrawal.key))
+    return;
   const Offset end = node.submit(left_unattended(withdrawal), producer).cascade.back()->offset;
-  append_later_events(answer, *node.journal(), node.account(), withdrawal, end + 1);
+  append_later_events(entries, *node.journal(), node.account(), withdrawal, end + 1);
 } catch (const Failure&) {
-  return;  // the withdrawal itself is recorded, and the treasury does the same after a minute
+  return;  // the withdrawal is recorded, and the treasury creates the transfer after a minute
 }
 
-// Whether the signal is new, and its source holds the other side.
+// Whether the signal is not a retry, and reverses its source's previous direction.
 bool is_new_reversal(NodeAccess& node, const SendSignal& signal) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
@@ -190,7 +192,7 @@ bool is_new_reversal(NodeAccess& node, const SendSignal& signal) {
 
 // With a nearly full disk, an account accepts only flat signals. The exit of a refused reversal is therefore submitted under a
 // new key, so that a retry of the original signal can still enter.
-CommandAnswer submit_or_exit(NodeAccess& node, const Message& message, const std::string& producer) try {
+CommandAnswer submit_with_exit_fallback(NodeAccess& node, const Message& message, const std::string& producer) try {
   return node.submit(message, producer);
 } catch (const Refused& refusal) {
   const auto* signal = std::get_if<SendSignal>(&message);
@@ -212,28 +214,28 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
 }
 
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer) {
-  CommandResult result{submit_or_exit(node, message, producer)};
-  const std::optional<Message> another = as_another_payment(message);
-  if (const auto denied = another ? denial_in(result.answer.cascade, key_of(message)) : std::nullopt;
+  CommandResult result{submit_with_exit_fallback(node, message, producer)};
+  const std::optional<Message> second_payment = as_another_payment(message);
+  if (const auto denied = second_payment ? denial_in(result.answer.cascade, key_of(message)) : std::nullopt;
       denied && denied->rule == Code::DEPOSIT_DUPLICATE && balance_shows_second_payment(node, message, producer))
-    return submit_once(node, *another, producer);
+    return submit_once(node, *second_payment, producer);
   if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
-    add_checked_payout(result.answer.cascade, node);
+    await_payout_result(result.answer.cascade, node);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
     track_waiting_payout(result.answer.cascade, node, *withdrawal, producer);
   const std::vector<EntryPtr>& cascade = result.answer.cascade;
   const bool repeats_request = cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>);
   if ((cascade.size() > 1 && !repeats_request) || !result.answer.waits.empty()) return result;
-  std::vector<EntryPtr> first;
+  std::vector<EntryPtr> original;
   try {
-    first = original_result_entries(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
-    if (first.empty() && another)
-      first = original_result_entries(*node.journal(), node.account(), *another, cascade.front()->offset);
+    original = original_result_entries(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
+    if (original.empty() && second_payment)
+      original = original_result_entries(*node.journal(), node.account(), *second_payment, cascade.front()->offset);
   } catch (const Unreachable& unreachable) {  // the command was recorded nevertheless
     throw OutcomeUnknown(std::string(unreachable.what()) + ". Retry with the same key: " + std::string(key_of(message).text()));
   }
-  result.repeated = !first.empty();
-  if (result.repeated) result.answer.cascade = std::move(first);
+  result.repeated = !original.empty();
+  if (result.repeated) result.answer.cascade = std::move(original);
   return result;
 }
 

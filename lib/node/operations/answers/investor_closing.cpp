@@ -17,15 +17,16 @@ namespace tally {
 namespace {
 
 // Applies an event to `result`. Returns true once the investor is closed.
-bool follow_closing(const Message& event, InvestorClosingResult& result) {
-  const auto is_ours = [&](const auto* step) { return step && step->investor == result.investor; };
-  if (is_ours(std::get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
-  if (is_ours(std::get_if<InvestorClosingStarted>(&event))) result.pending = "positions are still open";
-  if (const auto* held = std::get_if<PayoutHeld>(&event); is_ours(held)) result.pending = held->reason;
-  if (const auto* cancelled = std::get_if<WithdrawalCancelled>(&event); is_ours(cancelled) && cancelled->withdrawal == result.key)
+bool apply_investor_closing_event(const Message& event, InvestorClosingResult& result) {
+  const auto is_same_investor = [&](const auto* step) { return step && step->investor == result.investor; };
+  if (is_same_investor(std::get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
+  if (is_same_investor(std::get_if<InvestorClosingStarted>(&event))) result.pending = "positions are still open";
+  if (const auto* held = std::get_if<PayoutHeld>(&event); is_same_investor(held)) result.pending = held->reason;
+  if (const auto* cancelled = std::get_if<WithdrawalCancelled>(&event);
+      is_same_investor(cancelled) && cancelled->withdrawal == result.key)
     throw Denied("the payout was cancelled, so the investor is not closed. Close them again with a new key");
   const auto* closed = std::get_if<InvestorClosed>(&event);
-  if (!is_ours(closed)) return false;
+  if (!is_same_investor(closed)) return false;
   result.pending.clear();
   result.paid = closed->paid;
   result.remaining = closed->remaining;
@@ -57,7 +58,7 @@ AutomaticPayout last_automatic_payout(NodeAccess& node, const CloseInvestor& com
   return payout;
 }
 
-// Whether the closing was denied only because the account has paid out the rest, or is doing so.
+// Whether the command was denied only because the investor's remaining balance has been, or is being, paid out automatically.
 bool is_superseded_by_automatic_payout(NodeAccess& node, const CloseInvestor& command, Offset entry, RuleId denial) {
   if (denial != Code::UNKNOWN_INVESTOR && denial != Code::WITHDRAWAL_IN_PROGRESS) return false;
   const auto journal = node.journal();
@@ -68,6 +69,8 @@ bool is_superseded_by_automatic_payout(NodeAccess& node, const CloseInvestor& co
          !last_automatic_payout(node, command, entry).key.empty();
 }
 
+// Adds the automatic payouts that have yet to be wired. If the command itself paid nothing, the latest payout is reported as its
+// payment, unless another command has already reported it.
 void add_unsent_payouts(NodeAccess& node, const CloseInvestor& command, Offset entry, InvestorClosingResult& result) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
@@ -96,16 +99,16 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
   InvestorClosingResult result{command.key, command.investor, denied && denied->rule == Code::UNKNOWN_INVESTOR};
   if (!result.closed) result.pending = denied ? "a later payout is under way" : "positions are still open";
   try {
-    IdempotencyKey payout = command.key;  // replaced below if a later command completes the closing
+    IdempotencyKey payout_key = command.key;  // replaced below if a later command completes the closing
     if (!result.closed)
       result.closed = await_event(node, from, timeout, [&](const Message& event) {
-        if (!follow_closing(event, result)) return false;
-        payout = std::get<InvestorClosed>(event).key;
+        if (!apply_investor_closing_event(event, result)) return false;
+        payout_key = std::get<InvestorClosed>(event).key;
         return true;
       });
     await_event(node, from, {}, [&](const Message& event) {
       const auto* updated = std::get_if<TransferUpdated>(&event);
-      if (updated && updated->investor == command.investor && updated->transfer.key == payout)
+      if (updated && updated->investor == command.investor && updated->transfer.key == payout_key)
         result.transfer = updated->transfer.number;
       return result.transfer != 0;
     });

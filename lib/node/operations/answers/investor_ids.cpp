@@ -14,22 +14,22 @@ namespace {
 
 // Maps the names in an imported table to investor ids. It rejects two spellings of one name, which would divide one person's
 // money between two investors.
-class TableInvestors {
+class InvestorNameResolver {
  public:
-  explicit TableInvestors(const AccountBooks& books) {
+  explicit InvestorNameResolver(const AccountBooks& books) {
     for (const auto& [investor, names] : books.names)
-      if (!names.empty()) named_.emplace(normalized_person_name(names.rbegin()->second), investor);
+      if (!names.empty()) ids_by_name_.emplace(normalized_person_name(names.rbegin()->second), investor);
   }
 
   InvestorId operator()(const std::string& name) {
-    if (const auto known = seen_.find(name); known != seen_.end()) return known->second.id;
+    if (const auto known = spellings_.find(name); known != spellings_.end()) return known->second.id;
     Spelling added{id_of(name)};
     std::istringstream words(normalized_person_name(name));
     for (std::string word; std::getline(words, word, '-');) added.words.insert(word);
     const auto abbreviates = [](const Spelling& a, const Spelling& b) {
       return a.words.size() == 1 && b.words.contains(*a.words.begin());
     };
-    for (const auto& [text, other] : seen_) {
+    for (const auto& [text, other] : spellings_) {
       if (other.id.text() == text && added.id.text() == name) continue;  // both are ids, which the treasury checks
       if (other.words == added.words || abbreviates(other, added) || abbreviates(added, other))
         throw NameError(std::string("the investor name '")
@@ -38,7 +38,7 @@ class TableInvestors {
                             .append(text)
                             .append("'. Use one spelling, or distinct names for two investors"));
     }
-    return seen_.emplace(name, added).first->second.id;
+    return spellings_.emplace(name, added).first->second.id;
   }
 
  private:
@@ -51,12 +51,12 @@ class TableInvestors {
     const std::string words = normalized_person_name(name);
     if (words.empty() || !is_display_text(name, display_name_bytes_max))
       throw NameError(display_text_rule("the investor name", display_name_bytes_max) + ", and with a letter or digit");
-    if (named_.count(words) > 1) throw NameError("several investors are named '" + name + "'. Use the id instead");
-    return named_.contains(words) ? named_.find(words)->second : InvestorId(derived_investor_id(name));
+    if (ids_by_name_.count(words) > 1) throw NameError("several investors are named '" + name + "'. Use the id instead");
+    return ids_by_name_.contains(words) ? ids_by_name_.find(words)->second : InvestorId(derived_investor_id(name));
   }
 
-  std::multimap<std::string, InvestorId> named_;
-  std::map<std::string, Spelling> seen_;
+  std::multimap<std::string, InvestorId> ids_by_name_;
+  std::map<std::string, Spelling> spellings_;
 };
 
 }  // namespace
@@ -102,7 +102,7 @@ std::string derived_investor_id(const std::string& name) {
 }
 
 OpeningAccount opening_account_of(const AccountBooks& books) {
-  return {account_zone(books), books.account.currency, books.products, TableInvestors(books)};
+  return {account_zone(books), books.account.currency, books.products, InvestorNameResolver(books)};
 }
 
 std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, const AccountBooks& books, InvestorId id,

@@ -19,7 +19,7 @@
 namespace tally {
 namespace {
 
-// The request also records the current prices. Returns nothing if the broker does not respond.
+// Reconciles with the broker, which also records current prices. Returns nullopt if the broker does not respond.
 std::optional<ReconciliationCompleted> reconcile_for_opening(NodeAccess& node, const std::string& producer) {
   return reconcile_and_wait(node, {fresh_key(), "opening balances"}, producer);
 }
@@ -43,7 +43,7 @@ bool fetch_broker_holdings(NodeAccess& node, const DataDirectory& data, const st
 
 // Updates `preview` after the import, and reconciles again. Until then the imported holdings remain listed as drifts
 // (reconciliation breaks), which block fees and payouts.
-void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::string& producer, OpeningPreview& preview) {
+void finish_balance_import(NodeAccess& node, const IdempotencyKey& key, const std::string& producer, OpeningPreview& preview) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
   const TreasuryState& treasury = reading.state<Treasury>(node.account());
@@ -71,7 +71,7 @@ void warn_of_implausible_costs(const OpeningBalance& balance, std::vector<std::s
 
 OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, const ImportBalances& command,
                                const std::string& producer, std::optional<BrokerHoldings> broker) {
-  const bool reported = !broker && fetch_broker_holdings(node, data, producer);
+  const bool broker_reported = !broker && fetch_broker_holdings(node, data, producer);
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
   const TreasuryState& treasury = reading.state<Treasury>(node.account());
@@ -85,13 +85,13 @@ OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, cons
   if (plan.refusal) throw Denied("denied " + std::string(plan.refusal->rule.text()) + ": " + plan.refusal->reason);
   preview.investors = std::move(plan.balances);
   for (const OpeningBalance& balance : preview.investors) warn_of_implausible_costs(balance, preview.questions);
-  const ReconciliationState& compared = reading.state<Reconciliation>(node.account());
-  if (reported) {
-    if (const std::string why = refusal_by_reference_price(compared, treasury, command.rows); !why.empty())
+  const ReconciliationState& reconciliation = reading.state<Reconciliation>(node.account());
+  if (broker_reported) {
+    if (const std::string why = refusal_by_reference_price(reconciliation, treasury, command.rows); !why.empty())
       throw Denied("denied " + why);
-    broker = reported_holdings(compared);
+    broker = reported_holdings(reconciliation);
   }
-  preview.comparison = compare_opening(compared, command.rows, std::move(broker));
+  preview.comparison = compare_opening(reconciliation, command.rows, std::move(broker));
   preview.differs = std::ranges::any_of(preview.comparison, &OpeningComparison::differs);
   return preview;
 }
@@ -123,7 +123,7 @@ void book_opening(NodeAccess& node, const ImportBalances& command, const std::st
     for (const Event& event : entry->events)
       if (const auto* imported = std::get_if<BalancesImported>(&event.body)) preview.investors = imported->rows;
   try {
-    follow_import(node, command.key, producer, preview);
+    finish_balance_import(node, command.key, producer, preview);
   } catch (const Unreachable& unreachable) {
     throw OutcomeUnknown(std::string(unreachable.what()) +
                          ". The import is recorded. Retry with the same key: " + std::string(command.key.text()));

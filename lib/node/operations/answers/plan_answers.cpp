@@ -18,7 +18,7 @@
 namespace tally {
 namespace {
 
-// The commission at the broker's rate, or else at the rate of the product's earlier fills.
+// Estimates the commission from the broker's fee rate, or else from the average rate of the product's earlier fills.
 std::optional<Money> cost_at_broker(ShardReading& reading, const HeldMarket& market, const PreviewedOrder& order) {
   if (const auto& quote = reading.state<Signal>(order.product.symbol()).quote; quote && quote->fee_rate)
     return scaled(abs(order.value), *quote->fee_rate, Ratio::whole(1), Rounding::up);
@@ -27,13 +27,13 @@ std::optional<Money> cost_at_broker(ShardReading& reading, const HeldMarket& mar
     traded += reading.state<Subscription>(name.symbol()).traded_notional;
     fees += reading.state<Subscription>(name.symbol()).traded_fees;
   }
-  const Int128 billionth = traded.units() / Ratio::whole(1).units();
-  if (billionth <= 0 || fees < Money{}) return std::nullopt;
-  return scaled(abs(order.value), Ratio::from_units(static_cast<std::int64_t>(fees.units() / billionth)), Ratio::whole(1),
-                Rounding::up);
+  const Int128 notional_per_ratio_unit = traded.units() / Ratio::whole(1).units();
+  if (notional_per_ratio_unit <= 0 || fees < Money{}) return std::nullopt;
+  return scaled(abs(order.value), Ratio::from_units(static_cast<std::int64_t>(fees.units() / notional_per_ratio_unit)),
+                Ratio::whole(1), Rounding::up);
 }
 
-// The commission, half the spread and the slippage.
+// Estimates the sum of the commission, half the spread and the slippage.
 Money cost_at_simulated_exchange(const VenueConfigured& venue, const TreasuryState& treasury, const PreviewedOrder& order,
                                  Price price) {
   const ProductDefined& terms = treasury.markets.at(order.product).terms;
@@ -148,15 +148,15 @@ PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const 
     } catch (const std::runtime_error&) {
       return preview;  // a running node does not need the file, which somebody may be editing
     }
-  Money sum;
+  Money total_cost;
   for (const PreviewedOrder& order : preview.orders) {
     const Price price = std::ranges::find(preview.trades, order.product, &PreviewedTrade::product)->price;
     const auto cost = exchange ? cost_at_simulated_exchange(*exchange, treasury, order, price)
                                : cost_at_broker(reading, treasury.markets.at(order.product), order);
     if (!cost) return preview;
-    sum += *cost;
+    total_cost += *cost;
   }
-  preview.estimated_cost = -whole_units(-sum, treasury.minimum_unit).whole;
+  preview.estimated_cost = -whole_units(-total_cost, treasury.minimum_unit).whole;
   return preview;
 }
 

@@ -1,5 +1,5 @@
 // The halt and flatten operations. Each submits its command, and waits until the orders have ended or the positions are closed.
-// The told_of() overloads build the initial result from the command's response.
+// Each told_of() overload converts the command's response to the initial result.
 #include "node/operations/answers/stopping.hpp"
 
 #include "actors/netting_book/netting_book.hpp"
