@@ -25,8 +25,8 @@ BarCombiner bar_combiner(const Config& config, const StrategyVersionAdopted& ver
   for (const ScheduledFact& scheduled : config.facts)
     if (const auto action = strategy::corporate_action_of(scheduled.fact)) builder.schedule(*action);
   return [builder](const MarketChunk& chunk, std::vector<AnchorBar>& complete) mutable {
-    for (const BarObserved& bar : chunk.bars) builder.take(bar, complete);
-    if (!chunk.bars.empty()) builder.pass(chunk.bars.back().closed_at, complete);
+    for (const BarObserved& bar : chunk.bars) builder.add_bar(bar, complete);
+    if (!chunk.bars.empty()) builder.advance_to(chunk.bars.back().closed_at, complete);
     std::ranges::stable_sort(complete, {}, &AnchorBar::closed_at);
   };
 }

@@ -93,7 +93,7 @@ bool ChartWarmUp::update(BarTape& tape, const std::atomic<bool>& cancelled) {
   if (!sources_) start(tape);
   for (; !sources_->fetch(request_, wall_clock()); std::this_thread::sleep_for(std::chrono::milliseconds(10)))
     if (cancelled || Clock::now() >= waits_until_) return false;
-  WarmUpBars loaded = sources_->take(request_, recorded_warm_up(tape, request_), splits_);
+  WarmUpBars loaded = sources_->merge(request_, recorded_warm_up(tape, request_), splits_);
   next_attempt_at_ = loaded.is_temporary ? Clock::now() + chart_history_retry : Clock::time_point::max();
   if (loaded.is_temporary && loaded.bars.size() <= history_->bars.size()) return false;
   history_ =

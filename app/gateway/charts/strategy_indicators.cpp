@@ -1,5 +1,5 @@
-// Computes a strategy's indicator values for a price chart, with one small compiled program (a probe) per indicator. A role is
-// the strategy's name for one of its products. An anchor bar is a bar of the strategy's base timeframe.
+// Computes a strategy's indicator values for a price chart, with one small compiled program per indicator. Strategies refer to
+// their products by role, and are evaluated on bars of their base timeframe (AnchorBar).
 #include "app/gateway/charts/strategy_indicators.hpp"
 
 #include <algorithm>
@@ -29,7 +29,7 @@ strategy::ProgramPtr indicator_program(const StrategyVersionAdopted& version, co
 
 StrategyIndicators::StrategyIndicators(const StrategyVersionAdopted& version, ProductId product,
                                        const std::map<ProductId, SplitHistory>& splits)
-    : last_bars_(version.definition.roles.size(), INT64_MIN) {
+    : last_close_by_role_(version.definition.roles.size(), INT64_MIN) {
   const std::vector<std::string>& roles = version.definition.roles;
   const std::int64_t half_bar = std::min(bars::bar_length_of(version.definition.anchor), ns_per_day) / 2;
   std::optional<std::uint32_t> product_role;
@@ -50,44 +50,45 @@ StrategyIndicators::StrategyIndicators(const StrategyVersionAdopted& version, Pr
     if (names_.size() == count_max) break;
     if (const strategy::ProgramPtr program = indicator_program(version, roles[role_], indicator.name)) {
       names_.push_back(indicator.name);
-      probes_.push_back({program, strategy::Memory(program)});
+      evaluators_.push_back({program, strategy::Memory(program)});
     }
   }
 }
 
-void StrategyIndicators::take(const BarObserved& bar, const Visit& visit) {
-  std::vector<AnchorBar> anchors;
-  builder_.take(bar, anchors);
-  for (const AnchorBar& anchor : anchors) take(anchor, visit);
+void StrategyIndicators::add_bar(const BarObserved& bar, const Visit& visit) {
+  std::vector<AnchorBar> base_bars;
+  builder_.add_bar(bar, base_bars);
+  for (const AnchorBar& anchor : base_bars) add_bar(anchor, visit);
 }
 
 void StrategyIndicators::end_history(Time until, const Visit& visit) {
-  std::vector<AnchorBar> anchors;
-  builder_.pass(until, anchors);
+  std::vector<AnchorBar> base_bars;
+  builder_.advance_to(until, base_bars);
   builder_.end_history();
-  for (const AnchorBar& anchor : anchors) take(anchor, visit);
+  for (const AnchorBar& anchor : base_bars) add_bar(anchor, visit);
 }
 
-void StrategyIndicators::take(const AnchorBar& bar, const Visit& visit) {
-  const bool late = bar.closed_at < step_ || bar.closed_at <= last_bars_[bar.role];
+void StrategyIndicators::add_bar(const AnchorBar& bar, const Visit& visit) {
+  const bool late = bar.closed_at < step_close_ns_ || bar.closed_at <= last_close_by_role_[bar.role];
   if (late) return;
-  if (bar.closed_at > step_ && bars_in_step_ > 0) end_step(visit);
+  if (bar.closed_at > step_close_ns_ && bars_in_step_ > 0) end_step(visit);
   for (; !splits_.empty() && splits_.begin()->first < bar.closed_at; splits_.erase(splits_.begin()))
-    for (Probe& probe : probes_) probe.memory.split(splits_.begin()->second.first, splits_.begin()->second.second);
-  step_ = last_bars_[bar.role] = bar.closed_at;
-  for (Probe& probe : probes_) probe.memory.take(bar.role, bar.closed_at, bar.bar);
-  if (++bars_in_step_ == last_bars_.size()) end_step(visit);
+    for (Evaluator& evaluator : evaluators_)
+      evaluator.memory.split(splits_.begin()->second.first, splits_.begin()->second.second);
+  step_close_ns_ = last_close_by_role_[bar.role] = bar.closed_at;
+  for (Evaluator& evaluator : evaluators_) evaluator.memory.take(bar.role, bar.closed_at, bar.bar);
+  if (++bars_in_step_ == last_close_by_role_.size()) end_step(visit);
 }
 
 void StrategyIndicators::end_step(const Visit& visit) {
   bars_in_step_ = 0;
-  if (last_bars_[role_] != step_) return;
+  if (last_close_by_role_[role_] != step_close_ns_) return;
   std::vector<double> values;
-  for (Probe& probe : probes_) {
-    const strategy::Evaluated result = probe.memory.evaluate(probe.program->roles[role_].size_hint);
+  for (Evaluator& evaluator : evaluators_) {
+    const strategy::Evaluated result = evaluator.memory.evaluate(evaluator.program->roles[role_].size_hint);
     values.push_back(result.known ? result.value : strategy::unknown);
   }
-  visit(Time{step_}, values);
+  visit(Time{step_close_ns_}, values);
 }
 
 }  // namespace tally

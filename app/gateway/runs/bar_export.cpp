@@ -188,7 +188,7 @@ class BarExporter {
       splits.actions.emplace(splits.actions.size(),
                              strategy::CorporateAction{split.product, split.at, split.new_shares, split.old_shares});
     std::map<ProductId, std::deque<BarObserved>> earlier;
-    const WarmUpBars warm_up = sources.take(request, recorded, splits);
+    const WarmUpBars warm_up = sources.merge(request, recorded, splits);
     for (const BarObserved& bar : warm_up.bars) combine_into(earlier[bar.product], bar, timeframe_);
     for (auto& [product, series] : earlier) {
       for (const BarObserved& bar : series_.at(product))

@@ -1,5 +1,5 @@
-// Collects the corporate actions in an account's journal for its strategies. take() applies one journal entry. A dividend counts
-// only if it was recorded by the middle of its ex-date, so that a replay sees no more than the live run did.
+// Collects the corporate actions in an account's journal for its strategies. A dividend counts only if it was recorded by the
+// middle of its ex-date, so that a replay sees no more than the live run did.
 #include "node/strategies/action_log.hpp"
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
+void ActionLog::apply(const Entry& entry, std::vector<Change>& changes) {
   read = entry.offset;
   for (const Event& event : entry.events) {
     const auto* const recorded = std::get_if<FactRecorded>(&event.body);
@@ -27,7 +27,7 @@ void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
 std::vector<ActionLog::Change> ActionLog::follow(const Journal& journal, Symbol account) {
   std::vector<Change> changes;
   if (const Offset end = journal.committed(account); end > read)
-    for_each_entry(journal, account, read + 1, end, [&](const Entry& entry) { take(entry, changes); });
+    for_each_entry(journal, account, read + 1, end, [&](const Entry& entry) { apply(entry, changes); });
   return changes;
 }
 

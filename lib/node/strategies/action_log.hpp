@@ -23,7 +23,7 @@ struct ActionLog {
   std::map<std::uint64_t, strategy::CorporateAction> actions;  // keyed by FactRecorded::number
 
   // Applies the entry that follows offset `read`, and appends the resulting changes.
-  void take(const Entry& entry, std::vector<Change>& changes);
+  void apply(const Entry& entry, std::vector<Change>& changes);
   // Applies all committed entries after offset `read`.
   std::vector<Change> follow(const Journal& journal, Symbol account);
   // A hash of the actions up to `until` that affect this strategy version's state.

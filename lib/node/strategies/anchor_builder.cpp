@@ -1,5 +1,4 @@
-// Resamples incoming bars into a strategy's base timeframe (its anchor), for each of its roles (named products). take() adds a
-// bar, and pass() advances the time. Both append the anchor bars that they complete.
+// Resamples each product's incoming bars into a strategy's base timeframe (its anchor).
 #include "node/strategies/anchor_builder.hpp"
 
 #include <algorithm>
@@ -14,7 +13,7 @@ void AnchorBuilder::adopt(const StrategyVersionAdopted& version) {
   anchor_ = definition.anchor;
   zone_ = definition.zone;
   anchor_ns_ = bars::bar_length_of(anchor_);
-  const Source fresh{{}, Combiner(bars::Timeframe::of_strategy(anchor_, zone_))};
+  const Source fresh{{}, BarResampler(bars::Timeframe::of_strategy(anchor_, zone_))};
   for (auto& [product, source] : sources_) source.roles.clear();
   for (const StrategyBinding& bound : version.bindings)
     if (const auto role = std::ranges::find(definition.roles, bound.role); role != definition.roles.end())
@@ -32,11 +31,11 @@ void AnchorBuilder::schedule(const strategy::CorporateAction& action, bool withd
 // As in the strategy engine, a bar's midpoint decides whether it is before or after a split.
 void AnchorBuilder::apply_splits(Source& source, const BarObserved& bar) const {
   const std::int64_t length = bar.closed_at - bar.opened_at;
-  const Time middle = bar.opened_at + length / 2, previous = source.last_middle.value_or(middle + -length);
-  source.last_middle = std::max(previous, middle);
+  const Time midpoint = bar.opened_at + length / 2, previous = source.last_midpoint.value_or(midpoint + -length);
+  source.last_midpoint = std::max(previous, midpoint);
   for (const strategy::CorporateAction& split : splits_)
-    if (split.product == bar.product && previous < split.at && split.at <= middle)
-      source.combiner.convert(
+    if (split.product == bar.product && previous < split.at && split.at <= midpoint)
+      source.resampler.convert(
           [&](Price price) { return price_after_split(price, split.new_shares, split.old_shares); },
           [&](Quantity volume) { return Quantity::from_units(volume.units() * split.new_shares / split.old_shares); });
 }
@@ -47,7 +46,8 @@ bool AnchorBuilder::is_anchor_length(std::int64_t length) const {
   return length >= anchor_ns_ - hour && length <= anchor_ns_ + hour + (anchor_ == "1mo" ? 3 * ns_per_day : 0);
 }
 
-void AnchorBuilder::append(const Source& source, const std::optional<Combiner::Coarser>& bar, std::vector<AnchorBar>& complete) {
+void AnchorBuilder::append(const Source& source, const std::optional<BarResampler::Coarser>& bar,
+                           std::vector<AnchorBar>& complete) {
   if (!bar) return;
   const BarObserved whole{{}, bar->open, bar->high, bar->low, bar->close, bar->volume, {bar->bucket.start}, {bar->bucket.end}};
   for (const std::uint32_t role : source.roles) complete.push_back(strategy::anchor_bar_of(whole, role));
@@ -63,21 +63,21 @@ bool AnchorBuilder::can_use(std::int64_t length) const {
   return is_anchor_length(length) || (length > 0 && anchor_ns_ % (is_day ? ns_per_day : length) == 0);
 }
 
-// Closes the period in the combiner, which then ignores the shorter bars in it.
-void AnchorBuilder::replace_period(Source& source, Time middle, std::vector<AnchorBar>& complete) {
-  const auto& open = source.combiner.open();
-  if (open && open->bucket.end <= middle.ns) pass(Time{open->bucket.end}, complete);
+// A full-length bar supersedes the shorter bars of its period. Closing the period makes the resampler ignore them.
+void AnchorBuilder::replace_period(Source& source, Time midpoint, std::vector<AnchorBar>& complete) {
+  const auto& open = source.resampler.open();
+  if (open && open->bucket.end <= midpoint.ns) advance_to(Time{open->bucket.end}, complete);
   source.has_anchor_bars = true;
-  if (open && open->bucket.start > middle.ns) return;
-  source.combiner.add({middle.ns});
-  source.combiner.pass(INT64_MAX);
+  if (open && open->bucket.start > midpoint.ns) return;
+  source.resampler.add({midpoint.ns});
+  source.resampler.pass(INT64_MAX);
 }
 
 void AnchorBuilder::end_history() {
   for (auto& [product, source] : sources_) source.has_anchor_bars = false;
 }
 
-bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complete) {
+bool AnchorBuilder::add_bar(const BarObserved& bar, std::vector<AnchorBar>& complete) {
   const auto found = sources_.find(bar.product);
   if (found == sources_.end()) return true;
   Source& source = found->second;
@@ -88,20 +88,20 @@ bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complet
     return true;
   }
   if (!combines(bar)) return false;
-  pass(bar.opened_at, complete);
-  const std::int64_t middle = bar.opened_at.ns + length / 2;
-  append(source, source.combiner.pass(middle), complete);
+  advance_to(bar.opened_at, complete);
+  const std::int64_t midpoint = bar.opened_at.ns + length / 2;
+  append(source, source.resampler.pass(midpoint), complete);
   apply_splits(source, bar);
-  source.combiner.add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume});
-  if (!source.has_anchor_bars) append(source, source.combiner.pass(bar.closed_at.ns), complete);
+  source.resampler.add({midpoint, bar.open, bar.high, bar.low, bar.close, bar.volume});
+  if (!source.has_anchor_bars) append(source, source.resampler.pass(bar.closed_at.ns), complete);
   return true;
 }
 
-void AnchorBuilder::pass(Time time, std::vector<AnchorBar>& complete) {
-  if (time <= passed_) return;
-  passed_ = time;
+void AnchorBuilder::advance_to(Time time, std::vector<AnchorBar>& complete) {
+  if (time <= completed_through_) return;
+  completed_through_ = time;
   for (auto& [product, source] : sources_)
-    if (const auto bar = source.combiner.pass(time.ns)) {
+    if (const auto bar = source.resampler.pass(time.ns)) {
       source.has_anchor_bars = false;
       append(source, bar, complete);
     }
@@ -111,23 +111,23 @@ std::optional<Time> AnchorBuilder::period_end() const {
   std::optional<Time> end;
   if (anchor_ns_ <= ns_per_day) return end;
   for (const auto& [product, source] : sources_)
-    if (const auto& open = source.combiner.open(); open && !source.has_anchor_bars)
+    if (const auto& open = source.resampler.open(); open && !source.has_anchor_bars)
       end = std::min(end.value_or(Time{INT64_MAX}), Time{open->bucket.end});
   return end;
 }
 
 std::string AnchorBuilder::checkpoint() const {
   indicators::StateWriter state;
-  state(passed_.ns);
-  for (const auto& [product, source] : sources_) state(source.has_anchor_bars, source.combiner);
+  state(completed_through_.ns);
+  for (const auto& [product, source] : sources_) state(source.has_anchor_bars, source.resampler);
   return state.take();
 }
 
 void AnchorBuilder::resume(std::string_view bytes) {
   if (bytes.empty()) return;  // a checkpoint of an earlier release
   indicators::StateReader state(bytes);
-  state(passed_.ns);
-  for (auto& [product, source] : sources_) state(source.has_anchor_bars, source.combiner);
+  state(completed_through_.ns);
+  for (auto& [product, source] : sources_) state(source.has_anchor_bars, source.resampler);
   state.finish();
 }
 

@@ -1,6 +1,5 @@
 // Selects and rolls the futures or option contract for each strategy role (a placeholder for a product) that is bound to an
-// underlying. A role's state is rebuilt from recorded events, called facts. In that state, `wish` is the strategy's latest
-// intent, and `told` is the direction last signalled to the subscribers. A "look" is the daily check for a roll.
+// underlying. A role's state is rebuilt from journal events.
 #include "node/strategies/contract_roller.hpp"
 
 #include <algorithm>
@@ -11,7 +10,7 @@ namespace tally {
 namespace {
 
 // Roll checks run just after their scheduled time, so that bars closing at that time, and their signals, come first.
-constexpr std::int64_t after_bars_ns = ns_per_ms;
+constexpr std::int64_t roll_check_delay_ns = ns_per_ms;
 
 std::filesystem::file_time_type written_at(const std::filesystem::path& file) {
   std::error_code missing;
@@ -31,27 +30,27 @@ void ContractRoller::add(SignalSourceId strategy, const ContractBinding& binding
   roles_.back().state.underlying = binding.underlying;
 }
 
-// ---- recorded facts
+// ---- recovery from the journal
 
 // Whether the intent is for an underlying whose contracts this class selects.
-bool ContractRoller::takes(const StrategyIntent& strategy_intent) const {
+bool ContractRoller::handles(const StrategyIntent& strategy_intent) const {
   return std::ranges::any_of(roles_, [&](const Role& one) {
     return one.strategy == strategy_intent.strategy && one.binding.underlying == strategy_intent.product;
   });
 }
 
-void ContractRoller::fold(SignalSourceId strategy, const Message& fact) {
+void ContractRoller::fold(SignalSourceId strategy, const Message& event) {
   for (Role& role : roles_) {
     if (role.strategy != strategy) continue;
     visit_message(
         [&]<class M>(const M& body) {
           if constexpr (requires { evolve(role.state, body); }) evolve(role.state, body);
         },
-        fact);
+        event);
   }
 }
 
-void ContractRoller::forget() {
+void ContractRoller::reset() {
   for (Role& role : roles_) {
     role.state = {};
     role.state.underlying = role.binding.underlying;
@@ -62,7 +61,7 @@ void ContractRoller::forget() {
 // ---- live operation
 
 // Advances every role as far as possible.
-void ContractRoller::go_on(Time now) {
+void ContractRoller::advance(Time now) {
   for (Role& role : roles_) {
     if (role.checked_at > now + ns_per_day) role.checked_at = now;  // the clock was corrected
     while (step(role, now)) {
@@ -82,17 +81,18 @@ std::vector<strategy::Subscriber> ContractRoller::subscribers(const Role& role) 
   return all;
 }
 
-void ContractRoller::record(Role& role, const std::vector<Message>& facts, Time now) {
-  ports_.record(role.strategy, facts, now);
-  for (const Message& fact : facts) fold(role.strategy, fact);
+void ContractRoller::record(Role& role, const std::vector<Message>& events, Time now) {
+  ports_.record(role.strategy, events, now);
+  for (const Message& event : events) fold(role.strategy, event);
 }
 
 // Takes one step. Returns false if no step is possible now.
 bool ContractRoller::step(Role& role, Time now) {
   const strategy::ContractRole& state = role.state;
   const bool wants_position = state.wish && state.wish->direction.value != 0;
-  if (state.choice == strategy::ContractChoice::none && (state.told.value == 0 || wants_position)) return false;
-  if (state.choice == strategy::ContractChoice::rejected && state.told.value == 0) return false;
+  const bool signalled_flat = state.told.value == 0;
+  if (state.choice == strategy::ContractChoice::none && (signalled_flat || wants_position)) return false;
+  if (state.choice == strategy::ContractChoice::rejected && signalled_flat) return false;
   const strategy::ContractOutlook outlook{!state.contract.empty() && role.rule->ends(state.contract.text(), now),
                                           strategy::waits(state) && ports_.is_priced(state.next, now)};
   const strategy::ContractStep next = next_step(state, subscribers(role), outlook);
@@ -128,30 +128,31 @@ void ContractRoller::choose(Role& role, Time at, Time now) {
 // Uses the scheduled time and not the actual time of the check, so that any node that runs the check chooses the same contract.
 Time ContractRoller::Role::last_scheduled_check(Time now) const {
   const Zone& zone = rule->zone();
-  const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
+  const std::int64_t after_midnight = binding.look_ns + roll_check_delay_ns;
   const Time today{zone.day_start(now.ns) + after_midnight};
   return today <= now ? today : Time{zone.day_start(zone.day_start(now.ns) - 1) + after_midnight};
 }
 
-std::optional<Time> ContractRoller::Role::next_look() const {
+std::optional<Time> ContractRoller::Role::next_roll_check() const {
   const bool is_choosing = state.choice == strategy::ContractChoice::wanted || state.choice == strategy::ContractChoice::found;
-  if ((state.told.value == 0 && !state.interrupted) || is_choosing) return std::nullopt;
+  const bool signalled_flat = state.told.value == 0;
+  if ((signalled_flat && !state.interrupted) || is_choosing) return std::nullopt;
   const Zone& zone = rule->zone();
-  const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
+  const std::int64_t after_midnight = binding.look_ns + roll_check_delay_ns;
   const Time today{zone.day_start(checked_at.ns) + after_midnight};
   return checked_at < today ? today : Time{zone.day_end(checked_at.ns) + after_midnight};
 }
 
-std::optional<Time> ContractRoller::next_look() const {
+std::optional<Time> ContractRoller::next_roll_check() const {
   std::optional<Time> first;
   for (const Role& role : roles_)
-    if (const auto look = role.next_look(); look && (!first || *look < *first)) first = look;
+    if (const auto due = role.next_roll_check(); due && (!first || *due < *first)) first = due;
   return first;
 }
 
-void ContractRoller::look(Time now) {
+void ContractRoller::run_roll_checks(Time now) {
   for (Role& role : roles_) {
-    const auto due = role.next_look();
+    const auto due = role.next_roll_check();
     if (!due || *due > now) continue;
     const Time at = role.last_scheduled_check(now);
     if (role.state.interrupted || !role.rule->stays(role.state.contract.text(), at)) choose(role, at, now);
@@ -172,9 +173,9 @@ std::optional<ProductId> ContractRoller::read_as(SignalSourceId strategy, const 
 
 void ContractRoller::reload() {
   for (Role& role : roles_) {
-    const auto written = written_at(role.binding.files.chain);
-    if (role.binding.is_option() || written == role.written) continue;
-    role.written = written;
+    const auto chain_modified_at = written_at(role.binding.files.chain);
+    if (role.binding.is_option() || chain_modified_at == role.chain_modified_at) continue;
+    role.chain_modified_at = chain_modified_at;
     role.rule = contract_rule_of(role.binding);
   }
 }

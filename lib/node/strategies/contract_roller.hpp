@@ -1,5 +1,5 @@
 // Contract selection and rolling for strategy roles (placeholders for products) that trade contracts of an underlying. It turns
-// strategy intents into journal events, called facts, one step at a time (strategy/engine/contract_role.hpp).
+// strategy intents into journal events, one step at a time (strategy/engine/contract_role.hpp).
 //
 // While a role has a position, it is checked once a day for a roll to another contract.
 #pragma once
@@ -35,23 +35,23 @@ class ContractRoller {
 
   void add(SignalSourceId strategy, const ContractBinding& binding, std::shared_ptr<const instruments::ContractRule> rule);
 
-  // ---- recorded facts
+  // ---- recovery from the journal
 
   // Whether the intent concerns the underlying of a role that trades contracts.
-  bool takes(const StrategyIntent& strategy_intent) const;
-  // Applies a fact recorded for the strategy. Call in journal order. Unrelated facts are ignored.
-  void fold(SignalSourceId strategy, const Message& fact);
-  void forget();  // resets the state of every role
+  bool handles(const StrategyIntent& strategy_intent) const;
+  // Applies an event recorded for the strategy. Call it in journal order. Unrelated events are ignored.
+  void fold(SignalSourceId strategy, const Message& event);
+  void reset();  // resets the state of every role
 
   // ---- live operation
 
   // Takes every step that is possible now.
-  void go_on(Time now);
+  void advance(Time now);
   // Whether a role waits for its subscribers to be flat, or for a price.
   bool waits() const;
   // Time of the next roll check, or nothing if no role has a position.
-  std::optional<Time> next_look() const;
-  void look(Time now);  // runs the roll checks that are due
+  std::optional<Time> next_roll_check() const;
+  void run_roll_checks(Time now);  // runs the roll checks that are due
 
   // The product under which the strategy sees a bar: the underlying, for a bar of the selected future. Returns nothing if the
   // strategy does not read the bar.
@@ -59,22 +59,29 @@ class ContractRoller {
   // Reloads futures chains whose files changed. Throws if one cannot be read, and then keeps its previous rule.
   void reload();
 
+  // Names of earlier releases.
+  bool takes(const StrategyIntent& intent) const { return handles(intent); }
+  void forget() { reset(); }
+  void go_on(Time now) { advance(now); }
+  std::optional<Time> next_look() const { return next_roll_check(); }
+  void look(Time now) { run_roll_checks(now); }
+
  private:
   struct Role {
     SignalSourceId strategy;
     ContractBinding binding;
     std::shared_ptr<const instruments::ContractRule> rule;
     strategy::ContractRole state;
-    Time checked_at;                          // time of the last roll check or signal
-    std::filesystem::file_time_type written;  // modification time of the chain file behind `rule`
+    Time checked_at;                                    // time of the last roll check or signal
+    std::filesystem::file_time_type chain_modified_at;  // modification time of the chain file behind `rule`
 
     Time last_scheduled_check(Time now) const;  // the latest roll check due by `now`
-    std::optional<Time> next_look() const;
+    std::optional<Time> next_roll_check() const;
   };
 
   bool step(Role& role, Time now);
   void choose(Role& role, Time at, Time now);
-  void record(Role& role, const std::vector<Message>& facts, Time now);
+  void record(Role& role, const std::vector<Message>& events, Time now);
   std::vector<strategy::Subscriber> subscribers(const Role& role) const;
 
   Ports ports_;

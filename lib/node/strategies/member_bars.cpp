@@ -21,7 +21,7 @@ std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const L
   std::vector<StrategyIntent> emitted;
   std::vector<AnchorBar> anchors;
   // Complete a pending anchor (base timeframe) bar before applying any journal event recorded after its close.
-  if (builder_.combines(bar)) builder_.pass(bar.opened_at, anchors);
+  if (builder_.combines(bar)) builder_.advance_to(bar.opened_at, anchors);
   for (const AnchorBar& anchor : anchors) take_anchor(anchor, emitted);
   const bool is_warm_up = bar.closed_at <= began_after_;
   if (!is_warm_up) {
@@ -29,10 +29,10 @@ std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const L
     take_due(bar.closed_at.ns, learn);
     if (!live_ && emitted.empty())
       between_bars(learn, record);  // a new version is recorded after the intents of the previous one
-    if (strategy_.damping()) missed_.see(bar);
+    if (strategy_.damping()) missed_.record_close(bar);
   }
   anchors.clear();
-  const bool has_usable_length = builder_.take(bar, anchors);
+  const bool has_usable_length = builder_.add_bar(bar, anchors);
   if (!has_usable_length && !is_warm_up) ++other_bars;
   bool was_evaluated = true;
   for (const AnchorBar& anchor : anchors) was_evaluated = take_anchor(anchor, emitted);
@@ -44,7 +44,7 @@ std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const L
 std::vector<StrategyIntent> StrategyMember::close_steps(Time time) {
   std::vector<StrategyIntent> emitted;
   std::vector<AnchorBar> anchors;
-  builder_.pass(time, anchors);
+  builder_.advance_to(time, anchors);
   for (const AnchorBar& anchor : anchors) take_anchor(anchor, emitted);
   if (strategy_.moment() <= time.ns) end_passed_moment(emitted);
   follow_damping();
@@ -78,7 +78,7 @@ bool StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIn
 void StrategyMember::follow_damping() {
   strategy::Damping* const damping = strategy_.damping();
   if (!damping) return;
-  missed_.take(damping->missed());
+  missed_.apply(damping->missed());
   damping->forget_missed();
 }
 

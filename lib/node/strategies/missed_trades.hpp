@@ -13,32 +13,39 @@ namespace tally {
 
 class MissedTrades {
  public:
-  struct Sum {
-    std::uint64_t openings = 0;  // suppressed entries, both finished and still open
+  struct Totals {
+    std::uint64_t openings = 0;  // number of suppressed entries, both finished and still open
     std::uint64_t open = 0;
     double moved = 0;  // sum of returns. Positive means missed profit. Open trades use the last price
   };
-  struct By {
+  struct ModelKey {
     Symbol model;       // the model's strategy::short_name()
     bool live = false;  // false in shadow mode, in which entries are counted but not suppressed
-    auto operator<=>(const By&) const = default;
+    auto operator<=>(const ModelKey&) const = default;
   };
 
-  // Call for every bar, before take() for the same time step.
-  void see(const BarObserved& bar);
-  void take(const std::vector<strategy::Missed>& missed);  // opens and closes the hypothetical trades
-  Sum of(const By& by) const;                              // the totals for one model and mode
+  // Call for every bar, before apply() for the same time step.
+  void record_close(const BarObserved& bar);
+  void apply(const std::vector<strategy::Missed>& missed);  // opens and closes the hypothetical trades
+  Totals totals(const ModelKey& key) const;                 // the totals for one model and mode
 
   boost::json::value checkpoint() const;
   static MissedTrades resumed(const boost::json::value& state);  // empty if `state` is null. Throws if it is invalid
+
+  // Names of earlier releases.
+  using Sum = Totals;
+  using By = ModelKey;
+  void see(const BarObserved& bar) { record_close(bar); }
+  void take(const std::vector<strategy::Missed>& missed) { apply(missed); }
+  Totals of(const ModelKey& key) const { return totals(key); }
 
  private:
   struct BarClose {
     Time closed_at;
     double close = 0;
   };
-  struct Open {
-    By by;
+  struct OpenTrade {
+    ModelKey key;
     ProductId product;
     int direction = 0;
     double price = 0;
@@ -46,8 +53,8 @@ class MissedTrades {
   double price_at(ProductId product, std::int64_t closed_at) const;
 
   std::map<ProductId, std::pair<BarClose, BarClose>> closes_;  // the last bar, and the one before
-  std::map<std::string, Open> open_;                           // by role
-  std::map<By, Sum> sums_;                                     // finished trades only
+  std::map<std::string, OpenTrade> open_;                      // by role
+  std::map<ModelKey, Totals> finished_totals_;                 // finished trades only
 };
 
 }  // namespace tally

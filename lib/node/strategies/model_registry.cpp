@@ -1,6 +1,6 @@
-// The models that filter an account's entry signals. Each model name has a slot with its deployment history and one evaluator
-// (adviser) per product. Advice is the model's confidence for a bar, and strategies read it from the advice book. The state is
-// rebuilt from journal events, called facts. In shadow mode, advice is recorded but has no effect.
+// The models that filter an account's entry signals. For each model name, it keeps the deployment history and one evaluator per
+// product, and publishes the model's confidence for each bar (its advice). The state is rebuilt from journal events. In shadow
+// mode, advice is recorded but has no effect.
 #include "node/strategies/model_registry.hpp"
 
 #include <spdlog/spdlog.h>
@@ -14,7 +14,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t book_kept_ns = 7 * ns_per_day;  // a time step is evaluated long before its advice is dropped
+constexpr std::int64_t advice_retention_ns = 7 * ns_per_day;  // a time step is evaluated long before its advice is dropped
 
 bool has_sides(const ModelAdopted& adopted) {
   try {
@@ -61,7 +61,7 @@ void ModelRegistry::take_fact(const Message& fact) {
     slot.mode = switched->mode;
     slot.switched_by = switched->by;
     slot.why_switched = switched->reason;
-    if (slot.mode == ModelMode::off) slot.advisers.clear(), slot.kept.clear();
+    if (slot.mode == ModelMode::off) slot.advisers.clear(), slot.saved_state.clear();
   } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
     keys_.insert(std::string(adopted->key.text()));
     ModelSlot& slot = slots_[adopted->model];
@@ -79,13 +79,13 @@ void ModelRegistry::take_fact(const Message& fact) {
     slot.sides = has_sides(*adopted);
     if (!is_new_model) return;
     slot.advisers.clear();
-    slot.kept.clear();
+    slot.saved_state.clear();
     slot.file = nullptr;
-    look_for_file(slot);
+    try_load_file(slot);
   }
 }
 
-void ModelRegistry::look_for_file(ModelSlot& slot) const {
+void ModelRegistry::try_load_file(ModelSlot& slot) const {
   if (slot.file || slot.adoptions.empty()) return;
   const ModelHash& hash = slot.adoptions.back().hash;
   try {
@@ -99,10 +99,10 @@ void ModelRegistry::look_for_file(ModelSlot& slot) const {
 
 void ModelRegistry::look_for_files() {
   for (auto& [name, slot] : slots_) {
-    const bool was_here = slot.file != nullptr;
+    const bool was_loaded = slot.file != nullptr;
     const std::string trouble = slot.trouble;
-    look_for_file(slot);
-    if (!was_here && slot.file && !trouble.empty()) spdlog::info("model {}: the model file is now available", name);
+    try_load_file(slot);
+    if (!was_loaded && slot.file && !trouble.empty()) spdlog::info("model {}: the model file is now available", name);
     if (!slot.trouble.empty() && slot.trouble != trouble)
       spdlog::warn("model {}: cannot give advice on this node: {}", name, slot.trouble);
   }
@@ -120,21 +120,21 @@ ModelRegistry::State ModelRegistry::state() const {
           ModelSwitched{IdempotencyKey("kept"), slot.switched_by, name, slot.mode, slot.why_switched, slot.since});
     for (const auto& [product, latest_advice] : slot.latest_advice) state.facts.emplace_back(latest_advice);
     for (const auto& [product, adviser] : slot.advisers) state.advisers.push_back({name, product, adviser.checkpoint()});
-    for (const auto& [product, bytes] : slot.kept) state.advisers.push_back({name, product, bytes});
+    for (const auto& [product, bytes] : slot.saved_state) state.advisers.push_back({name, product, bytes});
   }
   return state;
 }
 
-void ModelRegistry::restore(const State& kept) {
-  for (const Message& fact : kept.facts) take_fact(fact);
-  keys_ = {kept.keys.begin(), kept.keys.end()};
-  for (const State::AtWork& saved : kept.advisers) slots_[saved.model].kept[saved.product] = saved.bytes;
+void ModelRegistry::restore(const State& saved_state) {
+  for (const Message& fact : saved_state.facts) take_fact(fact);
+  keys_ = {saved_state.keys.begin(), saved_state.keys.end()};
+  for (const State::AtWork& saved : saved_state.advisers) slots_[saved.model].saved_state[saved.product] = saved.bytes;
 }
 
 void ModelRegistry::restore(const State::AtWork& adviser) {
   ModelSlot& slot = slots_[adviser.model];
   if (!slot.adoptions.empty() && slot.mode != ModelMode::off && adviser.bytes.starts_with(slot.adoptions.back().hash.text()))
-    slot.kept[adviser.product] = adviser.bytes;
+    slot.saved_state[adviser.product] = adviser.bytes;
 }
 
 // ---- live operation
@@ -143,7 +143,7 @@ advice::FeatureSetPtr ModelRegistry::cold_features(const std::string& model, Pro
   const auto found = slots_.find(model);
   if (found == slots_.end()) return nullptr;
   const ModelSlot& slot = found->second;
-  const bool has_state = slot.advisers.contains(product) || slot.kept.contains(product);
+  const bool has_state = slot.advisers.contains(product) || slot.saved_state.contains(product);
   return slot.file && slot.mode != ModelMode::off && !has_state ? slot.file->features() : nullptr;
 }
 
@@ -152,10 +152,10 @@ advice::Adviser* ModelRegistry::adviser_of(ModelSlot& slot, ProductId product, c
   const auto known = slot.advisers.find(product);
   if (known != slot.advisers.end()) return &known->second;
   advice::Adviser adviser(slot.file);
-  const auto kept = slot.kept.find(product);
-  if (kept != slot.kept.end()) {
-    adviser.resume(kept->second);
-    slot.kept.erase(kept);
+  const auto saved_state = slot.saved_state.find(product);
+  if (saved_state != slot.saved_state.end()) {
+    adviser.resume(saved_state->second);
+    slot.saved_state.erase(saved_state);
   } else {
     past([&](const BarObserved& bar) {
       if (bar.closed_at - bar.opened_at == slot.file->features()->anchor_ns())
@@ -165,21 +165,21 @@ advice::Adviser* ModelRegistry::adviser_of(ModelSlot& slot, ProductId product, c
   return &slot.advisers.emplace(product, std::move(adviser)).first->second;
 }
 
-// Evaluates a model on a bar. `past` supplies warm-up bars, and `all_known` means that the backlog has been evaluated.
-void ModelRegistry::take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known) {
+// Evaluates a model on a bar. `past` supplies warm-up bars.
+void ModelRegistry::take(const std::string& model, const BarObserved& bar, const Past& past, bool is_caught_up) {
   const auto found = slots_.find(model);
   if (found == slots_.end() || found->second.adoptions.empty()) return;
   ModelSlot& slot = found->second;
   advice::Adviser* const adviser = adviser_of(slot, bar.product, past);
   std::optional<Ratio> confidence;
   if (adviser) {
-    const bool another_strategy_reads_it_too = bar.closed_at.ns <= adviser->closed_at();
-    if (another_strategy_reads_it_too || bar.closed_at - bar.opened_at != adviser->model().features()->anchor_ns()) return;
+    const bool already_evaluated = bar.closed_at.ns <= adviser->closed_at();
+    if (already_evaluated || bar.closed_at - bar.opened_at != adviser->model().features()->anchor_ns()) return;
     confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > slot.since);
   }
-  if (!adviser) slot.kept.erase(bar.product);  // the saved state has missed this bar
+  if (!adviser) slot.saved_state.erase(bar.product);  // the saved state has missed this bar
   if (bar.closed_at <= std::max(known_until_, slot.known_until)) return;
-  if (!adviser && slot.mode != ModelMode::off && !all_known) return;
+  if (!adviser && slot.mode != ModelMode::off && !is_caught_up) return;
   emit_advice(slot, bar, confidence);
   if (adviser && slot.mode == ModelMode::live) demote_if_degraded(slot, bar);
 }
@@ -189,13 +189,14 @@ void ModelRegistry::emit_advice(ModelSlot& slot, const BarObserved& bar, std::op
   const AdviceGiven given{
       adopted.model, adopted.hash, adopted.features, bar.product, bar.closed_at, confidence, slot.mode != ModelMode::live};
   const auto last = slot.latest_advice.find(bar.product);
-  const bool silent = last == slot.latest_advice.end() || !last->second.confidence;
-  if (silent && !confidence) return;
-  if (!silent && confidence == last->second.confidence && given.shadow == last->second.shadow && given.hash == last->second.hash)
+  const bool had_no_confidence = last == slot.latest_advice.end() || !last->second.confidence;
+  if (had_no_confidence && !confidence) return;
+  if (!had_no_confidence && confidence == last->second.confidence && given.shadow == last->second.shadow &&
+      given.hash == last->second.hash)
     return;
   slot.latest_advice.insert_or_assign(bar.product, given);
   add_to_book(slot, given);
-  book_->forget_before(bar.closed_at.ns - book_kept_ns);
+  book_->forget_before(bar.closed_at.ns - advice_retention_ns);
   unrecorded_.emplace_back(given);
 }
 
@@ -286,7 +287,7 @@ ModelAdopted ModelRegistry::rollback(const ModelRequest& request) const {
 }
 
 // Returns the status of every deployed model.
-std::vector<ModelStatus> ModelRegistry::standing() const {
+std::vector<ModelStatus> ModelRegistry::statuses() const {
   std::vector<ModelStatus> all;
   for (const auto& [name, slot] : slots_) {
     if (slot.adoptions.empty()) continue;

@@ -78,30 +78,36 @@ class ModelRegistry {
   void forget();                        // clears all state
   void take_fact(const Message& fact);  // ModelAdopted, ModelSwitched, AdviceGiven, in their order
   void known_until(Time closed_at);     // marks the advice up to this bar as already recorded
-  void restore(const State& kept);
+  void restore(const State& saved_state);
   void restore(const State::AtWork& adviser);  // ignored if another model has been adopted since
   State state() const;
   void look_for_files();  // retries model files that were missing
 
   // ---- live operation
-  void see(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // call for every bar
-  // Processes a bar for the dampers (entry filters) that use `model`. `all_known` means that the backlog of bars has been
-  // evaluated.
-  void take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known);
+  void note_bar_close(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // call for every bar
+  // Evaluates `model` on a bar, for the strategies whose entries it filters.
+  void take(const std::string& model, const BarObserved& bar, const Past& past, bool is_caught_up);
   // The features of `model` if it is evaluated here and has no state for the product yet. Otherwise null.
   advice::FeatureSetPtr cold_features(const std::string& model, ProductId product) const;
   void warm_up(const std::string& model, ProductId product, const Past& past) { adviser_of(slots_.at(model), product, past); }
-  // Facts to record, in order. Call forget_told() after recording them.
-  const std::vector<Message>& told() const { return unrecorded_; }
-  void forget_told() { unrecorded_.clear(); }
+  // Facts to record, in order. Call clear_unrecorded() after recording them.
+  const std::vector<Message>& unrecorded_events() const { return unrecorded_; }
+  void clear_unrecorded() { unrecorded_.clear(); }
 
   // ---- operator requests. Each returns a fact to record and then pass to take_fact(), or throws Denied, NotFound or BadRequest.
   ModelAdopted adoption(const ModelRequest& request) const;
   ModelSwitched switching(const ModelRequest& request) const;
   ModelAdopted rollback(const ModelRequest& request) const;
-  bool was_done(const IdempotencyKey& key) const { return keys_.contains(std::string(key.text())); }
+  bool has_processed(const IdempotencyKey& key) const { return keys_.contains(std::string(key.text())); }
 
-  std::vector<ModelStatus> standing() const;  // the status of every deployed model
+  std::vector<ModelStatus> statuses() const;  // the status of every deployed model
+
+  // Names of earlier releases.
+  void see(Time closed_at) { note_bar_close(closed_at); }
+  const std::vector<Message>& told() const { return unrecorded_events(); }
+  void forget_told() { clear_unrecorded(); }
+  bool was_done(const IdempotencyKey& key) const { return has_processed(key); }
+  std::vector<ModelStatus> standing() const { return statuses(); }
 
  private:
   struct ModelSlot {
@@ -116,13 +122,13 @@ class ModelRegistry {
     advice::ModelPtr file;
     std::string trouble;
     std::map<ProductId, advice::Adviser> advisers;
-    std::map<ProductId, std::string> kept;  // adviser checkpoints that are not resumed yet
+    std::map<ProductId, std::string> saved_state;  // adviser checkpoints that are not resumed yet
     std::map<ProductId, AdviceGiven> latest_advice;
   };
   const ModelSlot& slot(const std::string& model) const;
   void deny_if_degraded(const ModelSlot& slot, const ModelHash& hash) const;
   advice::ModelPtr load(const ModelHash& hash) const;
-  void look_for_file(ModelSlot& slot) const;
+  void try_load_file(ModelSlot& slot) const;
   advice::Adviser* adviser_of(ModelSlot& slot, ProductId product, const Past& past) const;
   void emit_advice(ModelSlot& slot, const BarObserved& bar, std::optional<Ratio> confidence);
   void add_to_book(const ModelSlot& slot, const AdviceGiven& given);

@@ -1,5 +1,4 @@
-// The part of StrategyWorker that connects futures and option contract rolling (contract_roller.hpp) to the account. A slot holds
-// one strategy's state, and facts are the events that it records in the journal.
+// The part of StrategyWorker that connects futures and option contract rolling (contract_roller.hpp) to the account.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -27,16 +26,16 @@ void StrategyWorker::create_roller(const std::vector<StrategySetting>& settings)
       [this](SignalSourceId strategy) { return subscribers(strategy); },
       [this](ProductId product, Time now) {
         const auto mark = ports_.mark ? ports_.mark(product) : std::nullopt;
-        return mark && now - mark->at <= 2 * slots_.front()->member.anchor_ns();
+        return mark && now - mark->at <= 2 * slots_.front()->instance.anchor_ns();
       },
       [this](SignalSourceId strategy, Time wanted, Time now) {
         const Slot& slot = *slot_of(strategy);
         // A live account expires the entry itself, so that it can list the missed entry and an operator can still enter it.
-        return !ports_.live && now > expiry_of(slot, slot.member.strategy().product(0), wanted);
+        return !ports_.live && now > expiry_of(slot, slot.instance.strategy().product(0), wanted);
       }});
   for (std::size_t i = 0; i < settings.size(); ++i)
     for (const ContractBinding& binding : settings[i].contracts)
-      roller_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
+      roller_->add(slots_[i]->instance.name(), binding, contract_rule_of(binding));
 }
 
 void StrategyWorker::restore_roller() {
@@ -44,8 +43,8 @@ void StrategyWorker::restore_roller() {
   roller_->forget();
   account_.reset();
   for (const auto& slot : slots_)
-    for_each_contract_fact(*ports_.journal, ports_.account, slot->member.name(),
-                           [&](const Message& fact) { roller_->fold(slot->member.name(), fact); });
+    for_each_contract_fact(*ports_.journal, ports_.account, slot->instance.name(),
+                           [&](const Message& fact) { roller_->fold(slot->instance.name(), fact); });
 }
 
 // A step that fails is tried again after the next bar, or in a second.
@@ -54,11 +53,11 @@ void StrategyWorker::trade_contracts() {
   const Time now = ports_.now();
   std::string why;
   try {
-    if (const auto roll_check_at = roller_->next_look(); roll_check_at && *roll_check_at <= now && !is_checking_clock())
-      roller_->look(now);
-    roller_->go_on(now);
+    if (const auto roll_check_at = roller_->next_roll_check(); roll_check_at && *roll_check_at <= now && !is_checking_clock())
+      roller_->run_roll_checks(now);
+    roller_->advance(now);
   } catch (const OutcomeUnknown& error) {
-    start_over(error.what());
+    request_recovery(error.what());
   } catch (const std::exception& error) {
     why = error.what();
   }

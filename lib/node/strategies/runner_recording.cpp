@@ -1,5 +1,4 @@
-// The part of StrategyWorker that writes intents, signals, model advice and alerts to the account's journal. A slot holds one
-// strategy (its `member`) and its queued intents. `models_.told()` is the advice that is not recorded yet.
+// The part of StrategyWorker that writes intents, signals, model advice and alerts to the account's journal.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -38,41 +37,42 @@ bool StrategyWorker::record_intents(Slot& slot) {
   const auto has_stop = [&](ProductId product) {
     if (!account) account.emplace(*ports_.journal, ports_.account);
     const StandingInstructions instructions{account->state<Signal>(product.symbol()).stops};
-    return slot.member.strategy().running() && instructions.stop_of(slot.member.name()) != nullptr;
+    return slot.instance.strategy().running() && instructions.stop_of(slot.instance.name()) != nullptr;
   };
   const std::vector<bool> net =
-      ports_.live ? net_signals(slot.intents, slot.member.signalled(), has_stop) : std::vector<bool>(slot.intents.size(), true);
+      ports_.live ? net_signals(slot.intents, slot.instance.signalled(), has_stop) : std::vector<bool>(slot.intents.size(), true);
   std::size_t missed = 0;
   std::string list;
-  for (const bool is_net : net) {
-    if (!record_next_intent(slot, is_net)) break;
+  for (const bool survives_netting : net) {
+    if (!record_next_intent(slot, survives_netting)) break;
     const StrategyIntent& intent = slot.intents.front().intent;
-    if (!is_net && intent.direction.value != 0) slot.member.count_missed_trade();
-    if (!is_net && ++missed <= listed_max) list += (list.empty() ? "" : ", ") + describe_missed(intent);
+    if (!survives_netting && intent.direction.value != 0) slot.instance.count_missed_trade();
+    if (!survives_netting && ++missed <= listed_max) list += (list.empty() ? "" : ", ") + describe_missed(intent);
     slot.intents.pop_front();
     slot.has_new_intents = true;
   }
   if (missed > listed_max) list += " and " + std::to_string(missed - listed_max) + " more";
   if (missed > 0)
-    raise(slot, Code::TRADES_MISSED, Severity::warning,
-          "the strategy caught up on missed bars and sent only the net result. These signals were not traded: " + list);
+    raise_alert(slot, Code::TRADES_MISSED, Severity::warning,
+                "the strategy caught up on missed bars and sent only the net result. These signals were not traded: " + list);
   return slot.intents.empty();
 }
 
-// A live entry is sent even if it has expired, because the account then exits the other side and lists the missed entry.
-bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
+// On a live clock, even an expired entry signal is sent. The account then closes any opposite position and lists the missed
+// entry.
+bool StrategyWorker::record_next_intent(Slot& slot, bool survives_netting) {
   lock_switches(slot).unlock();  // if a later switch-off reaches the account first, the account denies the entry
-  StrategyMember& member = slot.member;
+  StrategyMember& instance = slot.instance;
   const auto& [intent, bar_end, close] = slot.intents.front();
-  const bool of_contract = roller_ && roller_->takes(intent), is_entry = intent.direction.value != 0;
+  const bool is_contract_intent = roller_ && roller_->handles(intent), is_entry = intent.direction.value != 0;
   const Time expiry = expiry_of(slot, intent.product, bar_end);
-  const bool is_late = is_net && is_entry && ports_.now() > expiry;
+  const bool is_late = survives_netting && is_entry && ports_.now() > expiry;
   SendSignal signal = strategy::signal_of(intent);
-  bool sends = is_net && !of_contract;
-  if (is_entry && (ports_.live ? !member.strategy().running() : is_late)) {  // only the exit of a reversal remains
+  bool sends = survives_netting && !is_contract_intent;
+  if (is_entry && (ports_.live ? !instance.strategy().running() : is_late)) {  // only the exit of a reversal remains
     signal.direction = {};
     signal.stop_loss_ratio.reset();
-    sends = sends && member.signalled().contains(intent.product);
+    sends = sends && instance.signalled().contains(intent.product);
   } else if (is_entry && ports_.live) {
     signal.window = EntryWindow{intent.anchor_closed_at, expiry};
   }
@@ -80,14 +80,14 @@ bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
   if (sends) messages.emplace_back(signal);
   if (sends) add_signal_price(signal, close, messages);
   messages.emplace_back(intent);
-  messages.insert(messages.end(), models_.told().begin(), models_.told().end());
+  messages.insert(messages.end(), models_.unrecorded_events().begin(), models_.unrecorded_events().end());
   if (!try_record(std::move(messages), strategy_producer(intent.strategy), "an intent")) return false;
-  models_.forget_told();
-  if (sends) member.take_signal(signal);
-  if (of_contract) slot.contract_intents[intent.role] = slot.intents.front();
-  if (of_contract) roller_->fold(intent.strategy, intent);
+  models_.clear_unrecorded();
+  if (sends) instance.take_signal(signal);
+  if (is_contract_intent) slot.contract_intents[intent.role] = slot.intents.front();
+  if (is_contract_intent) roller_->fold(intent.strategy, intent);
   if (is_late) {
-    ++member.late_openings;
+    ++instance.late_openings;
     spdlog::warn("strategy {}: skipped an entry signal in {} because it is {} s late", intent.strategy.text(),
                  intent.product.text(), (ports_.now() - bar_end) / ns_per_s);
   }
@@ -97,43 +97,44 @@ bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
 // Exits each position that the strategy no longer targets. This happens if the exit intent is queued behind a journal entry that
 // the account refuses, or if an earlier release dropped a late reversal.
 void StrategyWorker::send_missing_exits(Slot& slot) {
-  StrategyMember& member = slot.member;
-  std::map<ProductId, Direction> unwanted = member.signalled();
-  for (std::uint32_t role = 0; role < member.version().definition.roles.size(); ++role)
-    if (const auto held = unwanted.find(member.strategy().product(role));
-        held != unwanted.end() && held->second == member.direction(role))
+  StrategyMember& instance = slot.instance;
+  std::map<ProductId, Direction> unwanted = instance.signalled();
+  for (std::uint32_t role = 0; role < instance.version().definition.roles.size(); ++role)
+    if (const auto held = unwanted.find(instance.strategy().product(role));
+        held != unwanted.end() && held->second == instance.direction(role))
       unwanted.erase(held);
   for (const auto& [product, direction] : unwanted) {
     StrategyIntent exit;
-    exit.strategy = member.name();
+    exit.strategy = instance.name();
     exit.product = product;
-    exit.anchor_closed_at = member.evaluated_through();  // its version is 0, so no real intent has its key
+    exit.anchor_closed_at = instance.evaluated_through();  // its version is 0, so no real intent has its key
     const SendSignal signal = strategy::signal_of(exit);
-    if (!try_record({signal}, strategy_producer(member.name()), "an exit")) return;
-    member.take_signal(signal);
-    spdlog::warn("strategy {}: sent an overdue exit in {}", member.name().text(), product.text());
+    if (!try_record({signal}, strategy_producer(instance.name()), "an exit")) return;
+    instance.take_signal(signal);
+    spdlog::warn("strategy {}: sent an overdue exit in {}", instance.name().text(), product.text());
   }
 }
 
 // Records the model advice for bars that produced no intent.
 bool StrategyWorker::record_advice() {
-  if (!models_.told().empty() && !try_record(models_.told(), models_producer, "model advice")) return false;
-  models_.forget_told();
+  if (!models_.unrecorded_events().empty() && !try_record(models_.unrecorded_events(), models_producer, "model advice"))
+    return false;
+  models_.clear_unrecorded();
   return true;
 }
 
-void StrategyWorker::raise(Slot& slot, Code rule, Severity severity, const std::string& text) {
-  slot.member.supervisor().alert(slot.member.name(), rule, severity, text);
+void StrategyWorker::raise_alert(Slot& slot, Code rule, Severity severity, const std::string& text) {
+  slot.instance.supervisor().alert(slot.instance.name(), rule, severity, text);
 }
 
 void StrategyWorker::record_alerts(Slot& slot) {
-  const Strategy& running = slot.member.strategy();
+  const Strategy& running = slot.instance.strategy();
   for (const strategy::Warning& warning : running.warnings())
     if (std::exchange(slot.warned_versions[warning.code], running.version()) != running.version())
-      raise(slot, warning.code, Severity::warning, "the strategy " + warning.text);
-  std::erase_if(slot.member.supervisor().alerts(), [&](AlertTriggered alert) {
+      raise_alert(slot, warning.code, Severity::warning, "the strategy " + warning.text);
+  std::erase_if(slot.instance.supervisor().alerts(), [&](AlertTriggered alert) {
     alert.at = ports_.now();
-    return record_and_wait({std::move(alert)}, strategy_producer(slot.member.name())).accepted;
+    return record_and_wait({std::move(alert)}, strategy_producer(slot.instance.name())).accepted;
   });
 }
 
@@ -156,12 +157,12 @@ Outcome StrategyWorker::submit(std::vector<Message> messages, const std::string&
 Outcome StrategyWorker::record_and_wait(std::vector<Message> messages, const std::string& producer) {
   Outcome outcome = submit(std::move(messages), producer);
   worker_.beat();
-  if (outcome.accepted) facts_ = outcome.offset;
+  if (outcome.accepted) applied_through_ = outcome.offset;
   return outcome;
 }
 
 Time StrategyWorker::expiry_of(const Slot& slot, ProductId product, Time bar_end) const {
-  return entry_expiry(bar_end, slot.member.anchor_ns(), slot.entry_expiry_bars,
+  return entry_expiry(bar_end, slot.instance.anchor_ns(), slot.entry_expiry_bars,
                       ports_.closures ? ports_.closures(product) : std::vector<MarketClosure>{});
 }
 

@@ -80,7 +80,7 @@ struct StrategyIndex {
 
   void fold(const Entry& entry) {
     std::vector<ActionLog::Change> ignored;
-    actions.take(entry, ignored);
+    actions.apply(entry, ignored);
     if (!entry.is_input()) return;
     for (const Event& event : entry.events) fold(entry, event.body);
     for (const Event& event : entry.events) {

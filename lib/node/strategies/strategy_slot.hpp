@@ -29,8 +29,8 @@ struct StrategyCursor {
 
   Stage stage = Stage::loading;
   bool is_reading = false;  // its history is loaded, and its intent queue has room
-  Offset next = 1;          // the next tape offset to read
-  EntryPtr last{};          // the last tape entry processed
+  Offset next_offset = 1;
+  EntryPtr last_entry{};
   bool may_have_gap = true;
   int gap_retries = 2;            // retries left if the download fails for every product
   std::deque<BarObserved> gap{};  // missed bars from the broker's history, by time
@@ -58,10 +58,10 @@ struct StrategyWorker::Slot : StrategyCursor {
 
   Slot(const StrategySetting& setting, StrategyWorker& runner);
 
-  StrategyMember member;  // the running strategy
+  StrategyMember instance;  // the running strategy
   const std::uint32_t entry_expiry_bars;
-  const StrategyMember::Learn learn;    // supplies the warm-up bars for a version
-  const StrategyMember::Record record;  // writes an event to the account's journal
+  const StrategyMember::Learn load_warm_up_bars;
+  const StrategyMember::Record record;
   WarmUpSources history;
   std::optional<HistoryDownload> gap_download;
   std::vector<BarQuery> gap_queries;
@@ -75,7 +75,7 @@ struct StrategyWorker::Slot : StrategyCursor {
   struct Switches {
     std::vector<StrategySwitched> pending{};  // recorded, but not yet applied
     std::set<std::string> keys{};
-    Time after{INT64_MIN};  // the evaluation of the bars up to here has begun
+    Time after{INT64_MIN};  // evaluation has begun for all bars up to this time
   } switches;
 };
 

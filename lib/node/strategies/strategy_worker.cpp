@@ -1,5 +1,5 @@
-// The main loop of StrategyWorker, which reads the tape (the venue's journal of bars) and evaluates strategies on it. A slot
-// holds one strategy (its `member`) and its position in the tape. The other parts of the class are in runner_*.cpp.
+// The main loop of StrategyWorker, which reads the tape (the venue's journal of bars) and evaluates strategies on it. Each
+// strategy has a Slot with its own read position. The other parts of the class are in runner_*.cpp.
 #include "node/strategies/strategy_worker.hpp"
 
 #include <spdlog/spdlog.h>
@@ -30,37 +30,37 @@ std::int64_t steady_ms() {
 
 // Whether bars are missing before `bar` because an outage outlasted the broker's history. Markets that close are skipped, because
 // such a gap looks like a closure.
-bool follows_lost_history(const StrategyMember& member, const BarObserved& bar, const StrategyRunner::Ports& ports) {
+bool follows_lost_history(const StrategyMember& instance, const BarObserved& bar, const StrategyRunner::Ports& ports) {
   constexpr std::int64_t lost_bars_min = 100;
-  if (!ports.has_history || member.signalled().empty()) return false;
+  if (!ports.has_history || instance.signalled().empty()) return false;
   const std::int64_t length = bar.closed_at - bar.opened_at;
-  if (member.last_bar() + std::max(lost_bars_min * length, ns_per_day / 24) >= bar.opened_at) return false;
+  if (instance.last_bar() + std::max(lost_bars_min * length, ns_per_day / 24) >= bar.opened_at) return false;
   const bool is_catching_up = ports.now() - bar.closed_at > 2 * length;
-  return is_catching_up && std::ranges::count(member.version().bindings, bar.product, &StrategyBinding::product) > 0 &&
+  return is_catching_up && std::ranges::count(instance.version().bindings, bar.product, &StrategyBinding::product) > 0 &&
          (!ports.closures || ports.closures(bar.product).empty());
 }
 
 }  // namespace
 
 StrategyWorker::Slot::Slot(const StrategySetting& setting, StrategyWorker& runner)
-    : member(setting, runner.models_.book(), runner.ports_.live,
-             evaluator_factory(setting, {runner.worker_.stop_token(), [&runner] { runner.worker_.beat(); }})),
+    : instance(setting, runner.models_.book(), runner.ports_.live,
+               evaluator_factory(setting, {runner.worker_.stop_token(), [&runner] { runner.worker_.beat(); }})),
       entry_expiry_bars(setting.entry_expiry_bars),
-      learn([this, &runner](const StrategyVersionAdopted& version) {
+      load_warm_up_bars([this, &runner](const StrategyVersionAdopted& version) {
         WarmUpBars bars = runner.warm_up_bars(*this, warm_up_request(version, std::nullopt));
         needs_full_checkpoint = true;
         return bars;
       }),
       record([this, &runner](const Message& fact) {
-        throw_if_not_recorded(runner.record_and_wait({fact}, strategy_producer(member.name())));
+        throw_if_not_recorded(runner.record_and_wait({fact}, strategy_producer(instance.name())));
       }),
       history(runner.ports_.has_history ? runner.ports_.bars : nullptr, setting.history) {}
 
-StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_alone)
-    : ports_(ports), is_alone_(is_alone), polls_(!ports.has_history), models_(ports.models, ports.bundled_models) {
+StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_only_worker)
+    : ports_(ports), is_only_worker_(is_only_worker), polls_(!ports.has_history), models_(ports.models, ports.bundled_models) {
   for (const StrategySetting& setting : settings) {
     slots_.push_back(std::make_unique<Slot>(setting, *this));
-    name_.append(name_.empty() ? "strategy/" : "+").append(slots_.back()->member.name().text());
+    name_.append(name_.empty() ? "strategy/" : "+").append(slots_.back()->instance.name().text());
     polls_ = polls_ || !setting.source;
   }
   if (!ports_.live) name_ = "strategies";
@@ -95,8 +95,8 @@ void StrategyWorker::wake() {
   worker_.wake();
 }
 
-std::chrono::milliseconds StrategyWorker::wait_left() const {
-  const auto timeout = ports_.settle_timeout / (!is_alone_ && report()->runs_program ? 8 : 1);
+std::chrono::milliseconds StrategyWorker::remaining_settle_time() const {
+  const auto timeout = ports_.settle_timeout / (!is_only_worker_ && report()->runs_program ? 8 : 1);
   const Clock::time_point since = behind_since_;
   return since == Clock::time_point{} ? timeout : std::chrono::ceil<std::chrono::milliseconds>(since + timeout - Clock::now());
 }
@@ -108,11 +108,11 @@ bool StrategyWorker::is_silent() const {
 }
 
 StrategyWorker::Slot* StrategyWorker::slot_of(SignalSourceId strategy) {
-  const auto found = std::ranges::find(slots_, strategy, [](const auto& slot) { return slot->member.name(); });
+  const auto found = std::ranges::find(slots_, strategy, [](const auto& slot) { return slot->instance.name(); });
   return found == slots_.end() ? nullptr : found->get();
 }
 
-void StrategyWorker::start_over(const std::string& why) {
+void StrategyWorker::request_recovery(const std::string& why) {
   is_recovered_ = false;
   awaited_commit_.reset();
   set_pause_reason(why);
@@ -148,15 +148,15 @@ void StrategyWorker::run() {
 void StrategyWorker::restart() {
   const std::lock_guard lock(mutex_);
   has_failed_ = true;
-  start_over(pause_reason_.empty() ? "its worker has failed, and is restarted" : pause_reason_);
+  request_recovery(pause_reason_.empty() ? "its worker has failed, and is restarted" : pause_reason_);
   publish();
 }
 
 // Whether the strategy needs another step even if no bar arrives.
-bool StrategyWorker::is_waiting(Slot& slot) const {
-  const strategy::ProgramRun* const program = slot.member.strategy().program_run();
-  return (program && !program->is_running()) || !slot.member.supervisor().alerts().empty() || slot.warm_up_due ||
-         slot.member.period_end().value_or(Time{INT64_MAX}) <= ports_.now();
+bool StrategyWorker::needs_polling(Slot& slot) const {
+  const strategy::ProgramRun* const program = slot.instance.strategy().program_run();
+  return (program && !program->is_running()) || !slot.instance.supervisor().alerts().empty() || slot.warm_up_due ||
+         slot.instance.period_end().value_or(Time{INT64_MAX}) <= ports_.now();
 }
 
 void StrategyWorker::set_timer() {
@@ -164,18 +164,18 @@ void StrategyWorker::set_timer() {
     return worker_.wake_after(record_retry_delay);
   if (!is_settled() || !pause_reason_.empty() || ports_.bars->progress().phase != BarPhase::live || awaits_backlog_ ||
       is_checking_clock() || (roller_ && (roller_->waits() || !roller_error_.empty())) ||
-      std::ranges::any_of(slots_, [this](const auto& slot) { return is_waiting(*slot); }))
+      std::ranges::any_of(slots_, [this](const auto& slot) { return needs_polling(*slot); }))
     return worker_.wake_after(strategy_poll_interval);
   const auto wake_at = [this, now = ports_.now()](std::optional<Time> at) {
     if (ports_.live && at > now) worker_.wake_after(std::chrono::nanoseconds(*at - now));
   };
-  if (roller_) wake_at(roller_->next_look());
-  for (const auto& slot : slots_) wake_at(slot->member.period_end());
+  if (roller_) wake_at(roller_->next_roll_check());
+  for (const auto& slot : slots_) wake_at(slot->instance.period_end());
 }
 
 bool StrategyWorker::is_checking_clock() const { return ports_.live && clock_status().verdict == ClockVerdict::checking; }
 
-void StrategyWorker::correct_start() {
+void StrategyWorker::correct_start_time() {
   if (!ports_.live || is_checking_clock()) return;
   if (const auto start = std::exchange(unchecked_start_, std::nullopt))
     started_at_ = ports_.now() + (*start - Clock::now()).count();
@@ -191,7 +191,7 @@ bool StrategyWorker::is_settled() const {
 // If bars drive the clock, the caller's thread evaluates them, which saves two thread switches per bar.
 void StrategyWorker::settle() {
   if (ports_.live) {
-    worker_.flush(wait_left());
+    worker_.flush(remaining_settle_time());
     return;
   }
   try {
@@ -220,12 +220,12 @@ bool StrategyWorker::step() {
       has_more = from ? finish_backlog() : was_recovered && !is_recovered_;
     }
     if (is_recovered_) set_pause_reason(refusal_);
-  } catch (const TapeUnavailable& error) {  // nothing has changed, or take() has requested a recovery
+  } catch (const TapeUnavailable& error) {  // nothing has changed, or process_bar() has requested a recovery
     if (!lock) lock.lock();
     set_pause_reason(error.what());
   } catch (const std::exception& error) {
     if (!lock) lock.lock();
-    start_over(worker_.stopping() ? pause_reason_ : error.what());
+    request_recovery(worker_.stopping() ? pause_reason_ : error.what());
     if (!worker_.stopping() && !dynamic_cast<const Failure*>(&error)) {  // a refusal or lost leadership is not a bug
       publish();
       throw;
@@ -237,18 +237,18 @@ bool StrategyWorker::step() {
 
 // Returns the first offset that a strategy is ready to read, if any is.
 std::optional<Offset> StrategyWorker::prepare() {
-  correct_start();
-  if (switch_in_doubt_.exchange(false)) start_over("a strategy switch may or may not have been recorded");
+  correct_start_time();
+  if (switch_in_doubt_.exchange(false)) request_recovery("a strategy switch may or may not have been recorded");
   if (is_recovered_ && generation_ != ports_.bars->generation()) {
     cache_checkpoint();
-    start_over("the venue's journal was replaced, so the strategies resume by bar time");
+    request_recovery("the venue's journal was replaced, so the strategies resume by bar time");
   }
-  if (!is_recovered_ && !begin()) return std::nullopt;
-  const bool must_record = !ports_.live || models_.told().size() >= waiting_advice_max;
+  if (!is_recovered_ && !try_recover()) return std::nullopt;
+  const bool must_record = !ports_.live || models_.unrecorded_events().size() >= waiting_advice_max;
   if (!ports_.live && !record_intents()) return std::nullopt;
   if (must_record && !record_advice()) return std::nullopt;
   const auto end = ports_.bars->end();
-  // Until the phase is live, the splits of an outage may be missing from the account's journal.
+  // Until the venue has caught up, stock splits from an outage may be missing from the account's journal.
   if (!end || ports_.bars->progress().phase != BarPhase::live || !follow_journal()) return std::nullopt;
   tape_end_ = *end;
   std::optional<Offset> from;
@@ -256,12 +256,13 @@ std::optional<Offset> StrategyWorker::prepare() {
     slot->is_reading = false;
     if (!load_history(*slot) || (slot->intents.size() >= Slot::intents_max && !record_intents(*slot))) continue;
     slot->is_reading = true;
-    if (slot->stage == Slot::Stage::replaying && slot->next > (ports_.live ? tape_end_ : known_end_) && slot->gap.empty()) {
+    if (slot->stage == Slot::Stage::replaying && slot->next_offset > (ports_.live ? tape_end_ : tape_end_at_recovery_) &&
+        slot->gap.empty()) {
       lock_switches(*slot).unlock();
-      slot->member.caught_up(ports_.files_at_start, slot->learn, slot->record);
+      slot->instance.caught_up(ports_.files_at_start, slot->load_warm_up_bars, slot->record);
       slot->stage = Slot::Stage::current;
     }
-    from = std::min(from.value_or(slot->next), slot->next);
+    from = std::min(from.value_or(slot->next_offset), slot->next_offset);
   }
   if (!ports_.live) trade_contracts();
   return is_recovered_ ? from : std::nullopt;
@@ -270,7 +271,9 @@ std::optional<Offset> StrategyWorker::prepare() {
 // Another thread may have processed part of the chunk in the meantime. Returns false if the account refused an intent.
 bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
   if (ports_.bars->progress().phase != BarPhase::live) return false;
-  const auto reads = [&](const Slot& slot, Offset offset) { return slot.is_reading && from <= slot.next && slot.next <= offset; };
+  const auto reads = [&](const Slot& slot, Offset offset) {
+    return slot.is_reading && from <= slot.next_offset && slot.next_offset <= offset;
+  };
   tape_end_ = std::max(tape_end_, piece.through);
   for (const EntryPtr& entry : piece.entries) {
     const std::optional place = place_of(*entry);
@@ -278,46 +281,46 @@ bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
       if (!reads(*slot, entry->offset)) continue;
       for (const Event& event : entry->events)
         if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
-          take_gap(*slot, bar->closed_at);
-          take(*slot, *bar, place);
+          process_gap_bars(*slot, bar->closed_at);
+          process_bar(*slot, *bar, place);
         }
-      slot->last = entry;
-      slot->next = entry->offset + 1;
+      slot->last_entry = entry;
+      slot->next_offset = entry->offset + 1;
     }
     if (!ports_.live && !record_intents()) return false;
   }
   for (const auto& slot : slots_)
-    if (reads(*slot, piece.through)) slot->next = piece.through + 1;
+    if (reads(*slot, piece.through)) slot->next_offset = piece.through + 1;
   if (piece.through >= cached_at_ + StrategyRunner::keep_every) cache_checkpoint();
   return piece.through >= from;
 }
 
-std::optional<BarObserved> StrategyWorker::as_read_by(const Slot& slot, BarObserved bar) const {
-  const auto product = roller_ ? roller_->read_as(slot.member.name(), bar) : bar.product;
+std::optional<BarObserved> StrategyWorker::bar_for_strategy(const Slot& slot, BarObserved bar) const {
+  const auto product = roller_ ? roller_->read_as(slot.instance.name(), bar) : bar.product;
   if (!product) return std::nullopt;
   bar.product = *product;
   return bar;
 }
 
-void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place) {
-  models_.see(bar.closed_at);
-  const auto read = slot.member.has_passed(bar) ? std::nullopt : as_read_by(slot, bar);
+void StrategyWorker::process_bar(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place) {
+  models_.note_bar_close(bar.closed_at);
+  const auto read = slot.instance.has_passed(bar) ? std::nullopt : bar_for_strategy(slot, bar);
   if (!read) return;
   {
     const auto lock = lock_switches(slot);
     slot.switches.after = std::max(slot.switches.after, bar.closed_at);
   }
   try {
-    if (follows_lost_history(slot.member, *read, ports_) &&
-        std::ranges::count(slot.member.supervisor().alerts(), Code::BARS_MISSED, &AlertTriggered::rule) == 0)
-      raise(slot, Code::BARS_MISSED, Severity::warning,
-            "the broker has no bars from " + iso_time(slot.member.last_bar()) + " to " + iso_time(bar.opened_at) +
-                ". The strategy continues without them. Check whether it missed an exit");
-    advise(slot, *read);
-    if (ports_.live && slot.member.reads(read->product)) slot.closes.take(read->product, bar);
-    for (StrategyIntent& intent : slot.member.take(*read, slot.learn, slot.record)) {
+    if (follows_lost_history(slot.instance, *read, ports_) &&
+        std::ranges::count(slot.instance.supervisor().alerts(), Code::BARS_MISSED, &AlertTriggered::rule) == 0)
+      raise_alert(slot, Code::BARS_MISSED, Severity::warning,
+                  "the broker has no bars from " + iso_time(slot.instance.last_bar()) + " to " + iso_time(bar.opened_at) +
+                      ". The strategy continues without them. Check whether it missed an exit");
+    evaluate_model(slot, *read);
+    if (ports_.live && slot.instance.reads(read->product)) slot.closes.take(read->product, bar);
+    for (StrategyIntent& intent : slot.instance.take(*read, slot.load_warm_up_bars, slot.record)) {
       intent.tape = place;
-      slot.add_intent(intent, slot.member.completed_at(intent));
+      slot.add_intent(intent, slot.instance.completed_at(intent));
     }
   } catch (...) {
     is_recovered_ = false;  // the bar was only partly applied, so recover from the journal
@@ -336,14 +339,14 @@ bool StrategyWorker::finish_backlog() {
   for (const auto& slot : slots_) {
     if (!slot->is_reading) continue;
     has_more = has_more || !slot->gap.empty();
-    take_gap(*slot, Time{INT64_MAX});
+    process_gap_bars(*slot, Time{INT64_MAX});
     if (slot->stage == Slot::Stage::current) current.push_back(slot.get());
   }
   refusal_.clear();
   for (Slot* slot : current) {
     lock_switches(*slot).unlock();
     close_steps(*slot);
-    for (const StrategyIntent& intent : slot->member.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
+    for (const StrategyIntent& intent : slot->instance.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
       slot->add_intent(intent, intent.anchor_closed_at);
     record_intents(*slot);
     if (ports_.live) send_missing_exits(*slot);
@@ -362,14 +365,14 @@ bool StrategyWorker::finish_backlog() {
   return has_more;
 }
 
-// Evaluates a time step without the bars for which the venue has stopped waiting.
+// Evaluates time steps that lack some products' bars, once the venue has stopped waiting for those bars.
 void StrategyWorker::close_steps(Slot& slot) {
   Time closed{INT64_MAX};
-  for (const auto& one : slot.member.products())
-    closed = std::min(closed, ports_.bars->closed_through(one.product, slot.next - 1));
-  if (const auto end = slot.member.period_end(); end && closed < *end && has_all_bars(slot, *end)) closed = *end;
-  for (StrategyIntent& intent : slot.member.close_steps(closed)) {
-    if (slot.last) intent.tape = place_of(*slot.last);
+  for (const auto& one : slot.instance.products())
+    closed = std::min(closed, ports_.bars->closed_through(one.product, slot.next_offset - 1));
+  if (const auto end = slot.instance.period_end(); end && closed < *end && has_all_bars(slot, *end)) closed = *end;
+  for (StrategyIntent& intent : slot.instance.close_steps(closed)) {
+    if (slot.last_entry) intent.tape = place_of(*slot.last_entry);
     slot.add_intent(intent, intent.anchor_closed_at);
   }
 }
@@ -380,9 +383,9 @@ bool StrategyWorker::has_all_bars(const Slot& slot, Time period_end) const {
   if (!ports_.live) return period_end <= periods_closed_;
   const Time now = ports_.now();
   if (now < period_end || is_checking_clock() || !ports_.closures || !ports_.last_bar) return false;
-  return std::ranges::all_of(slot.member.products(), [&](const StrategyProgress::Product& one) {
+  return std::ranges::all_of(slot.instance.products(), [&](const StrategyProgress::Product& one) {
     const LastBar last = ports_.last_bar(one.product);
-    return last.length_ns > 0 && last.closed_at <= slot.member.last_bar() && now - last.closed_at >= quiet_ns &&
+    return last.length_ns > 0 && last.closed_at <= slot.instance.last_bar() && now - last.closed_at >= quiet_ns &&
            !is_bar_due(last, period_end + last.length_ns / 2, ports_.closures(one.product));
   });
 }
@@ -391,7 +394,7 @@ std::optional<Time> StrategyWorker::next_period_end() const {
   std::lock_guard lock(mutex_);
   std::optional<Time> next;
   for (const auto& slot : slots_)
-    if (const auto end = slot->member.period_end(); end && *end > periods_closed_) next = std::min(next.value_or(*end), *end);
+    if (const auto end = slot->instance.period_end(); end && *end > periods_closed_) next = std::min(next.value_or(*end), *end);
   return next;
 }
 
@@ -410,21 +413,22 @@ bool StrategyWorker::follow_journal() {
   std::vector<ActionLog::Change> changes;
   if (const Offset end = ports_.journal->committed(ports_.account); end > actions_.read)
     for_each_entry(*ports_.journal, ports_.account, actions_.read + 1, end, [&](const Entry& entry) {
-      actions_.take(entry, changes);
-      if (is_alone_ || !entry.is_input()) return;
+      actions_.apply(entry, changes);
+      if (is_only_worker_ || !entry.is_input()) return;
       for (const Event& event : entry.events) {  // another worker may have changed a model
         const auto* adopted = std::get_if<ModelAdopted>(&event.body);
         const auto* switched = std::get_if<ModelSwitched>(&event.body);
-        if ((adopted || switched) && !models_.was_done(adopted ? adopted->key : switched->key)) models_.take_fact(event.body);
+        if ((adopted || switched) && !models_.has_processed(adopted ? adopted->key : switched->key))
+          models_.take_fact(event.body);
       }
     });
   bool in_time = true;
   for (const auto& [action, withdrawn] : changes)
     for (const auto& slot : slots_) {
-      if (!slot->member.schedule(action, withdrawn)) in_time = false;
-      if (slot->member.was_adjusted_for(action)) in_time = false;
+      if (!slot->instance.schedule(action, withdrawn)) in_time = false;
+      if (slot->instance.was_adjusted_for(action)) in_time = false;
     }
-  if (!in_time) start_over("a split or dividend was recorded after its bars, so the bars are evaluated again");
+  if (!in_time) request_recovery("a split or dividend was recorded after its bars, so the bars are evaluated again");
   return in_time;
 }
 

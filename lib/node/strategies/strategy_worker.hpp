@@ -30,8 +30,8 @@ class StrategyWorker {
     bool is_updating = false;  // a new version or a warm-up waits for history
   };
 
-  // `ports` must outlive the worker. `is_alone` means that the account has no other worker.
-  StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_alone);
+  // `ports` must outlive the worker.
+  StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_only_worker);
   ~StrategyWorker();
   StrategyWorker(const StrategyWorker&) = delete;
   StrategyWorker& operator=(const StrategyWorker&) = delete;
@@ -45,7 +45,7 @@ class StrategyWorker {
   std::shared_ptr<const Report> report() const { return report_.get(); }
   bool is_silent() const;
   // Whether the worker has lagged for so long that settle() no longer waits for it. This happens only on a live clock.
-  bool is_overdue() const { return ports_.live && wait_left().count() <= 0; }
+  bool is_overdue() const { return ports_.live && remaining_settle_time().count() <= 0; }
 
   // See StrategyRunner.
   void settle();
@@ -61,26 +61,26 @@ class StrategyWorker {
   void restart();
   void set_timer();
   bool is_checking_clock() const;
-  void correct_start();
-  bool is_waiting(Slot& slot) const;
-  std::chrono::milliseconds wait_left() const;
+  void correct_start_time();
+  bool needs_polling(Slot& slot) const;
+  std::chrono::milliseconds remaining_settle_time() const;
   bool step();
   std::optional<Offset> prepare();
   bool process_chunk(const BarTape::Piece& piece, Offset from);
-  void take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
+  void process_bar(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
   bool finish_backlog();
   void close_steps(Slot& slot);
   bool has_all_bars(const Slot& slot, Time period_end) const;
-  std::optional<BarObserved> as_read_by(const Slot& slot, BarObserved bar) const;
+  std::optional<BarObserved> bar_for_strategy(const Slot& slot, BarObserved bar) const;
   TapePlace place_of(const Entry& entry) const;
   bool follow_journal();
   bool is_settled() const;
-  void start_over(const std::string& why);
+  void request_recovery(const std::string& why);
   void set_pause_reason(const std::string& why);
   Slot* slot_of(SignalSourceId strategy);
 
   // runner_recovery.cpp
-  bool begin();
+  bool try_recover();
   std::optional<StrategyCheckpoint> cached_checkpoint() const;
   bool recover(const StrategyCheckpoint* cached, FactLookback lookback);
   bool recover(Slot& slot, const RecoveryFacts& facts, const StrategyCheckpoint* cached);
@@ -88,7 +88,7 @@ class StrategyWorker {
   bool restore(Slot& slot, const StrategyCheckpoint& checkpoint);
   void replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from, const RecordedCheckpoints::One* positions);
   void seek(Slot& slot, const StrategyCheckpoint& checkpoint);
-  void adopt_first();
+  void adopt_first_versions();
   void cache_checkpoint();
   std::string packed_state(Slot& slot);
   void record_checkpoint(Slot& slot);
@@ -97,22 +97,22 @@ class StrategyWorker {
   bool load_history(Slot& slot);
   bool fetch_gap(Slot& slot);
   void request_gap(Slot& slot);
-  bool tape_reaches_back(const Slot& slot);
-  void take_gap(Slot& slot, Time before);
+  bool tape_covers_last_bar(const Slot& slot);
+  void process_gap_bars(Slot& slot, Time before);
   bool warm_up_model(Slot& slot);
   bool update_version(Slot& slot);
   void retry_warm_up(Slot& slot);
   WarmUpBars past_bars(Slot& slot, const WarmUpRequest& request);
   WarmUpBars warm_up_bars(Slot& slot, const WarmUpRequest& request);
-  void advise(const Slot& slot, const BarObserved& bar);
+  void evaluate_model(const Slot& slot, const BarObserved& bar);
 
   // runner_recording.cpp
   bool record_intents();
   bool record_intents(Slot& slot);
-  bool record_next_intent(Slot& slot, bool is_net);
+  bool record_next_intent(Slot& slot, bool survives_netting);
   void send_missing_exits(Slot& slot);
   bool record_advice();
-  void raise(Slot& slot, Code rule, Severity severity, const std::string& text);
+  void raise_alert(Slot& slot, Code rule, Severity severity, const std::string& text);
   void record_alerts(Slot& slot);
   bool try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject);
   Outcome record_and_wait(std::vector<Message> messages, const std::string& producer);
@@ -134,7 +134,7 @@ class StrategyWorker {
   std::unique_lock<std::mutex> lock_switches(Slot& slot);
 
   const Ports& ports_;
-  const bool is_alone_;
+  const bool is_only_worker_;
   std::string name_;
   bool polls_;  // set if changes to strategy files, or new bars of the node's own venue, must be polled for
 
@@ -151,11 +151,11 @@ class StrategyWorker {
   mutable std::timed_mutex mutex_;  // guards the members below
   ModelRegistry models_;
   std::vector<std::unique_ptr<Slot>> slots_;
-  bool is_recovered_ = false;             // it has recovered from the journal
+  bool is_recovered_ = false;
   std::optional<Offset> awaited_commit_;  // the recovery waits until the journal is committed up to here
-  Offset facts_ = 0;                      // its state reflects the journal up to here
+  Offset applied_through_ = 0;            // its state reflects the journal up to here
   std::uint64_t generation_ = 0;          // the tape generation to which the offsets below belong
-  Offset known_end_ = 0;                  // the tape's end at recovery
+  Offset tape_end_at_recovery_ = 0;
   Offset tape_end_ = 0;
   bool awaits_backlog_ = false;  // the venue has announced bars that are not on the tape yet
   Offset cached_at_ = 0;
@@ -169,7 +169,7 @@ class StrategyWorker {
   std::string pause_reason_;
   std::chrono::steady_clock::time_point polled_at_;
   Time started_at_{};
-  std::optional<Clock::time_point> unchecked_start_;  // until the node has checked the clock that gave started_at_
+  std::optional<Clock::time_point> unchecked_start_;  // set until the clock behind started_at_ is verified
   bool has_failed_ = false;                           // its last step threw
   Worker worker_;
 };

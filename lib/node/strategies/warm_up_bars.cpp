@@ -48,8 +48,8 @@ WarmUpRequest warm_up_request(const StrategyVersionAdopted& version, std::option
 std::vector<AnchorBar> WarmUpBars::anchors(const StrategyVersionAdopted& version, AnchorBuilder& builder) const {
   std::vector<AnchorBar> complete = combined;
   builder.adopt(version);
-  for (const BarObserved& bar : bars) builder.take(bar, complete);
-  builder.pass(version.after, complete);
+  for (const BarObserved& bar : bars) builder.add_bar(bar, complete);
+  builder.advance_to(version.after, complete);
   builder.end_history();
   std::ranges::stable_sort(complete, {}, &AnchorBar::closed_at);
   return complete;

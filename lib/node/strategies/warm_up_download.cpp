@@ -1,8 +1,8 @@
 // Downloads the broker's history for a strategy's warm-up, in up to four rounds:
-// 1. anchor: bars of the strategy's base timeframe (its anchor), or daily bars if that is longer.
-// 2. live_length: bars of the live feed's length, if round 1 returned none.
-// 3. earlier: older bars, if the market was closed for much of the time.
-// 4. unfinished: the shorter bars that make up the current, unfinished anchor bar.
+// 1. Bars of the strategy's base timeframe (its anchor), or daily bars if that timeframe is longer.
+// 2. Bars of the live feed's interval, if round 1 returned none.
+// 3. Older bars, if the market was closed for much of the time.
+// 4. The shorter bars that make up the current, unfinished base bar.
 #include "node/strategies/warm_up_download.hpp"
 
 #include <algorithm>
@@ -51,7 +51,7 @@ bool WarmUpDownload::poll() {
       download_.emplace(tape_, queries_);
     }
     if (!download_->done()) return false;
-    take_replies();
+    merge_replies();
   }
   return true;
 }
@@ -69,7 +69,7 @@ std::optional<BarQuery> WarmUpDownload::query_for(ProductId product) {
       if (request_.span_ns == 0) break;
       interval = is_intraday ? request_.anchor : "1d";
       return BarQuery{product, interval, first, request_.until, true};
-    case Round::live_length:
+    case Round::live_interval:
       if (request_.span_ns == 0 || !has_shorter_bars || interval == live_interval_) break;
       if (!reply.bars.empty() || reply.status == QueryStatus::try_again) break;
       interval = live_interval_;
@@ -89,16 +89,16 @@ std::optional<BarQuery> WarmUpDownload::query_for(ProductId product) {
   return std::nullopt;
 }
 
-void WarmUpDownload::take_replies() {
+void WarmUpDownload::merge_replies() {
   for (std::size_t i = 0; i < queries_.size(); ++i) {
     const HistoryReply& part = download_->replies()[i];
-    HistoryReply& whole = replies_[queries_[i].product];
-    if (!part.error.empty() || whole.status != QueryStatus::ok) whole.error = part.error;
-    whole.status = part.status;
+    HistoryReply& merged = replies_[queries_[i].product];
+    if (!part.error.empty() || merged.status != QueryStatus::ok) merged.error = part.error;
+    merged.status = part.status;
     if (part.status != QueryStatus::ok) continue;  // a partial download would leave a gap
-    whole.adjusted = whole.adjusted || part.adjusted;
-    extend_series(whole.bars, part.bars);
-    std::erase_if(whole.bars, [&](const BarObserved& bar) { return bar.closed_at > request_.until; });
+    merged.adjusted = merged.adjusted || part.adjusted;
+    extend_series(merged.bars, part.bars);
+    std::erase_if(merged.bars, [&](const BarObserved& bar) { return bar.closed_at > request_.until; });
   }
   queries_.clear();
   download_.reset();

@@ -24,10 +24,10 @@ class WarmUpDownload {
   Time started_at() const { return started_at_; }
 
  private:
-  enum class Round : std::uint8_t { anchor, live_length, earlier, unfinished, done };
+  enum class Round : std::uint8_t { anchor, live_interval, earlier, unfinished, done };
 
   std::optional<BarQuery> query_for(ProductId product);
-  void take_replies();
+  void merge_replies();
   Time before_end(std::int64_t span_ns) const { return Time{std::max<std::int64_t>(0, request_.until.ns - span_ns)}; }
 
   std::shared_ptr<BarTape> tape_;

@@ -70,19 +70,19 @@ void undo_adjustment(std::span<BarObserved> bars, const strategy::CorporateActio
   }
 }
 
-double price_fall_before(const WarmUpSeries& series, std::size_t index) {
+double close_to_open_ratio(const WarmUpSeries& series, std::size_t index) {
   return static_cast<double>(series[index - 1].close.units()) / static_cast<double>(series[index].open.units());
 }
 
 // A file does not declare whether it is split-adjusted. It counts as adjusted if undoing the adjustment brings the price jump
 // closer to the expected one. That is the split ratio at the ex-date, or no jump where the file meets the unadjusted bars.
-void undo_file_adjustment(WarmUpSeries& series, std::size_t from_file, const strategy::CorporateAction& split) {
-  const std::size_t before = bars_before_split(series, split), seam = std::min(before, from_file);
-  if (seam == 0 || seam == series.size()) return;
+void undo_file_adjustment(WarmUpSeries& series, std::size_t file_bar_count, const strategy::CorporateAction& split) {
+  const std::size_t before = bars_before_split(series, split), boundary_index = std::min(before, file_bar_count);
+  if (boundary_index == 0 || boundary_index == series.size()) return;
   const double ratio = std::log(static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares));
-  const double jump = std::log(price_fall_before(series, seam));
-  const double error = jump - (seam == before ? ratio : 0);
-  if (std::abs(error + ratio) < std::abs(error)) undo_adjustment(std::span(series).first(seam), split);
+  const double jump = std::log(close_to_open_ratio(series, boundary_index));
+  const double error = jump - (boundary_index == before ? ratio : 0);
+  if (std::abs(error + ratio) < std::abs(error)) undo_adjustment(std::span(series).first(boundary_index), split);
 }
 
 // Does nothing if the prices show no jump at the split.
@@ -90,7 +90,7 @@ void adjust_for_split(WarmUpSeries& series, const strategy::CorporateAction& spl
   const std::size_t before = bars_before_split(series, split);
   if (before == 0 || before == series.size()) return;
   const double ratio = std::log(static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares));
-  const double jump = std::log(price_fall_before(series, before));
+  const double jump = std::log(close_to_open_ratio(series, before));
   if (std::abs(jump - ratio) < std::abs(jump))
     undo_adjustment(std::span(series).first(before), {split.product, split.at, split.old_shares, split.new_shares});
 }
@@ -100,8 +100,8 @@ std::string unexplained_jump(const WarmUpSeries& series, std::span<const strateg
   constexpr double factor_min = 1.45, tolerance = 0.07;
   for (std::size_t i = series.size(); i-- > 1;) {
     if (series[i - 1].close <= Price{} || series[i].open <= Price{}) continue;
-    const double fall = price_fall_before(series, i);
-    if (std::max(fall, 1 / fall) < factor_min || !share_ratio_near(fall, tolerance, 2)) continue;
+    const double gap_ratio = close_to_open_ratio(series, i);
+    if (std::max(gap_ratio, 1 / gap_ratio) < factor_min || !share_ratio_near(gap_ratio, tolerance, 2)) continue;
     if (std::ranges::any_of(splits, [&](const auto& split) { return bars_before_split(series, split) == i; })) continue;
     return std::string(series[i].product.text()) + " jumps from " + series[i - 1].close.text() + " to " + series[i].open.text() +
            " on " + iso_date(series[i].opened_at);
@@ -110,7 +110,7 @@ std::string unexplained_jump(const WarmUpSeries& series, std::span<const strateg
 }
 
 // Throws if the file ends long before the other bars begin, or if its price differs from theirs at their last common time.
-void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const WarmUpRequest& request, Time last_split) {
+void check_file_continuity(const WarmUpFile& file, const WarmUpSeries& series, const WarmUpRequest& request, Time last_split) {
   constexpr double difference_max = 0.1;  // vendors differ, and some adjust for dividends
   const std::int64_t holiday_ns = 7 * ns_per_day + bars::bar_length_of(request.anchor);
   const Time end = file.bars.back().closed_at, next = series.empty() ? request.until : series.front().opened_at;
@@ -122,10 +122,10 @@ void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const W
   const auto close_of = [&](const WarmUpSeries& bars) {
     return std::ranges::min_element(bars, {}, [&](const BarObserved& bar) { return std::abs(bar.closed_at - common); })->close;
   };
-  const Price file_close = close_of(file.bars), traded = close_of(series);
-  if (std::abs(static_cast<double>(file_close.units()) / static_cast<double>(traded.units()) - 1) > difference_max)
+  const Price file_close = close_of(file.bars), venue_close = close_of(series);
+  if (std::abs(static_cast<double>(file_close.units()) / static_cast<double>(venue_close.units()) - 1) > difference_max)
     throw TextFileError(file.name + " has a close of " + file_close.text() + " on " + iso_date(common + -1) +
-                        ", but the venue has " + traded.text() + ". It may be of another product, or lack a split");
+                        ", but the venue has " + venue_close.text() + ". It may be of another product, or lack a split");
 }
 
 // `splits` are the splits in the journal. Any other split that the file lists is applied here, to both the file's and the
@@ -140,11 +140,11 @@ void extend_by_file(WarmUpSeries& series, WarmUpFile file, const WarmUpRequest& 
   std::int64_t covered_ns = 0;
   for (const BarObserved& bar : series) covered_ns += bar.closed_at - bar.opened_at;
   if (file.bars.empty() || covered_ns >= request.span_ns) return;
-  check_file_fits(file, series, request, splits.empty() ? Time{INT64_MIN} : splits.front().at);
+  check_file_continuity(file, series, request, splits.empty() ? Time{INT64_MIN} : splits.front().at);
   const Time first = series.empty() ? Time{INT64_MAX} : series.front().opened_at;
   extend_series(series, file.bars);
-  const auto from_file = std::ranges::count_if(series, [&](const BarObserved& bar) { return bar.opened_at < first; });
-  for (const auto& split : splits) undo_file_adjustment(series, static_cast<std::size_t>(from_file), split);
+  const auto file_bar_count = std::ranges::count_if(series, [&](const BarObserved& bar) { return bar.opened_at < first; });
+  for (const auto& split : splits) undo_file_adjustment(series, static_cast<std::size_t>(file_bar_count), split);
 }
 
 }  // namespace
@@ -156,7 +156,7 @@ bool WarmUpSources::fetch(const WarmUpRequest& request, Time now) {
   return downloads_.try_emplace(request.key, broker_, request, now).first->second.poll();
 }
 
-WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions) {
+WarmUpBars WarmUpSources::merge(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions) {
   std::map<ProductId, WarmUpSeries> recorded_series;
   const std::int64_t too_long_ns = bars::bar_length_of(request.anchor) / 2 * 3;
   for (const BarObserved& bar : recorded)

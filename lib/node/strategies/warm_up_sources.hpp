@@ -20,8 +20,8 @@ class WarmUpSources {
   // Starts or continues the download, and returns whether it has ended. It does not wait.
   bool fetch(const WarmUpRequest& request, Time now);
   // Combines the sources, and discards the download. The broker's history is omitted unless fetch() has finished.
-  WarmUpBars take(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions);
-  // Discards finished downloads that take() has not consumed.
+  WarmUpBars merge(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions);
+  // Discards finished downloads that merge() has not consumed.
   void discard_unused();
 
  private:

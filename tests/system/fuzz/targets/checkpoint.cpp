@@ -56,7 +56,7 @@ StrategyCheckpoint::Member member_after_bars(const std::string& strategy_file) {
     const Time at{(1'704'205'800 + 60 * minute) * ns_per_s};
     const Price low = Price::whole(100 + minute + minute % 7), high = low + Price::whole(2);
     for (const StrategyBinding& bound : bindings)
-      builder.take({bound.product, low, high, low, high, Quantity::whole(5), at, at + 60 * ns_per_s}, anchors);
+      builder.add_bar({bound.product, low, high, low, high, Quantity::whole(5), at, at + 60 * ns_per_s}, anchors);
   }
   for (std::span<const AnchorBar> rest = anchors; !rest.empty();) rest = rest.subspan(running.advance(rest));
   member.state = running.checkpoint();
