@@ -21,7 +21,7 @@ Time wall_clock() {
 }
 
 // A stub account without orders or products, used to test the subscription to account events.
-class Listener : public BrokerDesk {
+class SubscriptionProbe : public BrokerDesk {
  public:
   void say(std::vector<Message>) override {}
   std::optional<DeskOrder> find(const std::string&) const override { return std::nullopt; }
@@ -41,7 +41,7 @@ class Listener : public BrokerDesk {
   void show(std::vector<BarObserved>) override {}
   Time now() const override { return wall_clock(); }
   AccountId account() const override { return AccountId("check"); }
-  const std::vector<ProductDefined>& products() const override { return none_; }
+  const std::vector<ProductDefined>& products() const override { return no_products_; }
 
   // Waits for the subscription. Returns the error, or an empty string on success.
   std::string wait(std::int64_t within_ms) {
@@ -55,7 +55,7 @@ class Listener : public BrokerDesk {
   std::condition_variable changed_;
   bool subscribed_ = false;
   std::string last_error_;
-  const std::vector<ProductDefined> none_;
+  const std::vector<ProductDefined> no_products_;
 };
 
 class Checker {
@@ -63,11 +63,11 @@ class Checker {
   Checker(const BinanceSettings& settings, const ApiKey& key) : settings_(settings), key_(key) {}
 
   std::vector<BrokerCheck> run(const std::vector<ProductDefined>& products) {
-    if (!clock() || !account()) return results_;
-    rights();
-    fees();
-    for (const BinanceProduct& one : settings_.products) product(one, products);
-    events();
+    if (!check_venue_clock() || !check_venue_account()) return results_;
+    check_venue_rights();
+    check_venue_fees();
+    for (const BinanceProduct& one : settings_.products) check_venue_product(one, products);
+    check_venue_events();
     return results_;
   }
 
@@ -78,11 +78,11 @@ class Checker {
 
   Reply send_request(const Request& request) const {
     const Time now = wall_clock();
-    const Stamp stamp{now.ns / ns_per_ms + ahead_ms_, settings_.rules.recv_window_ms};
+    const Stamp stamp{now.ns / ns_per_ms + venue_clock_ahead_ms_, settings_.rules.recv_window_ms};
     return read_body(fetch(settings_.hosts, http(request, key_, stamp), settings_.rules.connect_within_ms), now);
   }
 
-  bool clock() {
+  bool check_venue_clock() {
     const Time before = wall_clock();
     const Reply reply = send_request({Call::time});
     const Time after = wall_clock();
@@ -90,18 +90,18 @@ class Checker {
       add("clock", Verdict::missing, settings_.hosts.rest_host + " is not responding: " + reply.text);
       return false;
     }
-    ahead_ms_ =
+    venue_clock_ahead_ms_ =
         reply.result.as_object().at("serverTime").to_number<std::int64_t>() - (before.ns + (after - before) / 2) / ns_per_ms;
-    const bool in_sync = std::abs(ahead_ms_) < 500;
+    const bool in_sync = std::abs(venue_clock_ahead_ms_) < 500;
     add("clock", in_sync ? Verdict::good : Verdict::warning,
-        "the venue's clock is " + std::to_string(ahead_ms_) + " ms ahead" +
+        "the venue's clock is " + std::to_string(venue_clock_ahead_ms_) + " ms ahead" +
             (in_sync
                  ? ""
                  : ". Requests use the venue's time, but you should synchronize this machine's clock (see `chronyc tracking`)"));
     return true;
   }
 
-  bool account() {
+  bool check_venue_account() {
     const Reply reply = send_request({Call::account});
     if (!reply.good()) {
       add("key", Verdict::missing,
@@ -118,13 +118,15 @@ class Checker {
     return true;
   }
 
-  void rights() {
+  void check_venue_rights() {
     const Reply reply = send_request({Call::rights});
     if (!reply.good())  // test networks lack this endpoint
       return add("rights", Verdict::warning,
                  "cannot read the API key's permissions (" + reply.text + "). Check that withdrawals are disabled");
     const json::object& body = reply.result.as_object();
-    const auto has_permission = [&](const char* what) { return body.contains(what) && body.at(what).as_bool(); };
+    const auto has_permission = [&](const char* permission) {
+      return body.contains(permission) && body.at(permission).as_bool();
+    };
     if (!has_permission("enableSpotAndMarginTrading"))
       add("rights", Verdict::missing, "the API key has no trading permission. Enable spot trading for it");
     else if (has_permission("enableWithdrawals"))
@@ -135,7 +137,7 @@ class Checker {
       add("rights", Verdict::good, "trading enabled, withdrawals disabled, restricted by IP address");
   }
 
-  void fees() {
+  void check_venue_fees() {
     if (settings_.products.empty()) return;
     const Reply reply = send_request(commission(settings_.products.front().symbol));
     if (!reply.good()) return add("fees", Verdict::warning, "cannot read the fee settings: " + reply.text);
@@ -149,26 +151,27 @@ class Checker {
     add("fees", Verdict::good, "charged in the purchased asset for buys, and in " + settings_.currency + " for sells");
   }
 
-  void product(const BinanceProduct& one, const std::vector<ProductDefined>& products) {
-    const std::string name(one.product.text());
-    const auto defined = std::ranges::find(products, one.product, &ProductDefined::product);
+  void check_venue_product(const BinanceProduct& configured, const std::vector<ProductDefined>& products) {
+    const std::string name(configured.product.text());
+    const auto defined = std::ranges::find(products, configured.product, &ProductDefined::product);
     if (defined == products.end()) return add(name, Verdict::missing, "this product is not defined in the account's profile");
-    const Reply reply = send_request(instrument(one.symbol));
-    if (!reply.good()) return add(name, Verdict::missing, one.symbol + ": " + reply.text);
-    const Instrument listing = read_instrument(reply.result, one.symbol);
+    const Reply reply = send_request(instrument(configured.symbol));
+    if (!reply.good()) return add(name, Verdict::missing, configured.symbol + ": " + reply.text);
+    const Instrument listing = read_instrument(reply.result, configured.symbol);
     results_.push_back(
-        check_product(*defined, report_of(listing, one.product, {}, wall_clock()), listing.quote, settings_.currency));
+        check_product(*defined, report_of(listing, configured.product, {}, wall_clock()), listing.quote, settings_.currency));
     if (results_.back().verdict == Verdict::missing) return;
     const Money test_notional = std::max(listing.notional_min, Money::whole(5)) + listing.notional_min;
     const Reply test_reply = send_request(
-        {Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", test_notional.text()}}});
+        {Call::test,
+         {{"symbol", configured.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", test_notional.text()}}});
     add(name + " test order", test_reply.good() ? Verdict::good : Verdict::missing,
         test_reply.good() ? "the venue accepted a test order (no order was placed)"
                           : "the venue rejected a test order: " + test_reply.text);
   }
 
-  void events() {
-    Listener listener;
+  void check_venue_events() {
+    SubscriptionProbe listener;
     BinanceSettings without_products = settings_;
     without_products.products.clear();
     Session session(without_products, key_, listener, static_cast<std::uint64_t>(wall_clock().ns));
@@ -183,7 +186,7 @@ class Checker {
 
   const BinanceSettings& settings_;
   const ApiKey& key_;
-  std::int64_t ahead_ms_ = 0;
+  std::int64_t venue_clock_ahead_ms_ = 0;
   std::vector<BrokerCheck> results_;
 };
 

@@ -1,5 +1,5 @@
-// The WebSocket and REST transport for Binance spot. One I/O thread delivers socket events to the protocol handler (Speaker) and
-// performs the actions that it returns. A link is a numbered WebSocket connection, and a LinkOrder opens, closes or pings one.
+// The WebSocket and REST transport for Binance spot. One I/O thread delivers socket events to the protocol handler and performs
+// the actions that it returns. Each WebSocket connection is identified by its link number.
 #include "venues/binance_spot/connection.hpp"
 
 #include <spdlog/spdlog.h>
@@ -24,36 +24,36 @@ using asio::use_awaitable;
 using std::chrono::milliseconds;
 using tls_client::WebSocket;
 
-constexpr auto tick_every = milliseconds(20);
-constexpr auto close_within = milliseconds(1'000);
-constexpr std::int64_t fetch_within_ms = 10'000;
+constexpr auto handler_tick_interval = milliseconds(20);
+constexpr auto socket_close_timeout = milliseconds(1'000);
+constexpr std::int64_t rest_timeout_ms = 10'000;
 constexpr std::size_t frame_bytes_max = 8'388'608, body_bytes_max = 33'554'432;  // exchangeInfo is the largest response
 
 // The request target contains a signature, so error messages must not include it.
 asio::awaitable<void> send_rest_request(asio::io_context& io, ssl::context& tls, const BinanceHosts& hosts,
-                                        const HttpRequest& rest_request, std::int64_t within_ms, HttpAnswer& answer) {
+                                        const HttpRequest& rest_request, std::int64_t timeout_ms, HttpAnswer& result) {
   try {
     const tls_client::Resource resource{hosts.rest_host, hosts.rest_port, rest_request.target, body_bytes_max};
     tls_client::Request request;
     request.method_string(rest_request.verb);
     if (!rest_request.key_name.empty()) request.set("X-MBX-APIKEY", rest_request.key_name);
     if (rest_request.verb == "POST") request.content_length(0);
-    tls_client::Response response = co_await tls_client::send(io, tls, resource, request, within_ms);
-    answer.status = response.result_int();
-    answer.body = std::move(response.body());
-    answer.retry_after_s = tls_client::header_number(response, "Retry-After");
-    answer.weight_used = tls_client::header_number(response, "X-MBX-USED-WEIGHT-1M");
+    tls_client::Response response = co_await tls_client::send(io, tls, resource, request, timeout_ms);
+    result.status = response.result_int();
+    result.body = std::move(response.body());
+    result.retry_after_s = tls_client::header_number(response, "Retry-After");
+    result.weight_used = tls_client::header_number(response, "X-MBX-USED-WEIGHT-1M");
   } catch (const std::exception& error) {
-    answer.body = tls_client::error_text(error);
+    result.body = tls_client::error_text(error);
   }
 }
 
 }  // namespace
 
 struct Connection::Runner {
-  Runner(Speaker& speaker, const BinanceHosts& hosts_to_use, std::function<Time()> clock)
-      : handler_(speaker), hosts_(hosts_to_use), now_(std::move(clock)), tls_(make_tls(hosts_to_use.ca_file)), timer_(io_) {
-    asio::co_spawn(io_, ticks(), asio::detached);
+  Runner(ProtocolHandler& protocol, const BinanceHosts& hosts_to_use, std::function<Time()> clock)
+      : handler_(protocol), hosts_(hosts_to_use), now_(std::move(clock)), tls_(make_tls(hosts_to_use.ca_file)), timer_(io_) {
+    asio::co_spawn(io_, run_timer(), asio::detached);
     thread_ = std::thread([this] { io_.run(); });
   }
 
@@ -65,22 +65,22 @@ struct Connection::Runner {
   void post(std::function<void(Time)> work) {
     asio::post(io_, [this, work = std::move(work)] {
       if (stopping_) return;
-      guarded([&] { work(now_()); });
+      log_exceptions([&] { work(now_()); });
       perform();
     });
   }
 
  private:
-  asio::awaitable<void> ticks() {
+  asio::awaitable<void> run_timer() {
     while (!stopping_) {
-      timer_.expires_after(tick_every);
+      timer_.expires_after(handler_tick_interval);
       co_await timer_.async_wait(use_awaitable);
       if (stopping_) break;
-      guarded([&] { handler_.tick(now_()); });
+      log_exceptions([&] { handler_.tick(now_()); });
       perform();
     }
     for (auto& [number, stream] : streams_) asio::co_spawn(io_, WebSocket::close(stream), asio::detached);
-    const auto deadline = std::chrono::steady_clock::now() + close_within;
+    const auto deadline = std::chrono::steady_clock::now() + socket_close_timeout;
     while (!streams_.empty() && std::chrono::steady_clock::now() < deadline) {
       timer_.expires_after(milliseconds(5));
       co_await timer_.async_wait(use_awaitable);
@@ -89,7 +89,7 @@ struct Connection::Runner {
   }
 
   // Logs exceptions, so that one failing callback does not stop the I/O thread.
-  void guarded(const std::function<void()>& work) {
+  void log_exceptions(const std::function<void()>& work) {
     try {
       work();
     } catch (const std::exception& error) {
@@ -99,11 +99,11 @@ struct Connection::Runner {
 
   void perform() {
     for (Action& action : handler_.take_actions()) {
-      if (auto* order = std::get_if<LinkOrder>(&action)) {
-        perform(*order);
+      if (auto* command = std::get_if<LinkCommand>(&action)) {
+        perform(*command);
       } else if (auto* text = std::get_if<WriteText>(&action)) {
         const auto found = streams_.find(text->link);
-        if (found == streams_.end()) continue;  // the Speaker is notified of the closed connection through lost()
+        if (found == streams_.end()) continue;  // the ProtocolHandler is notified of the closed connection through lost()
         asio::co_spawn(io_, WebSocket::write(found->second, std::move(text->text)), asio::detached);
       } else {
         asio::co_spawn(io_, fetch_one(std::move(std::get<Fetch>(action))), asio::detached);
@@ -111,26 +111,26 @@ struct Connection::Runner {
     }
   }
 
-  void perform(const LinkOrder& order) {
-    if (order.kind == LinkOrder::Kind::open) {
+  void perform(const LinkCommand& command) {
+    if (command.kind == LinkCommand::Kind::open) {
       const auto stream = std::make_shared<WebSocket>(io_, tls_);
-      streams_.emplace(order.link, stream);
-      asio::co_spawn(io_, run_websocket(order.link, stream), asio::detached);
+      streams_.emplace(command.link, stream);
+      asio::co_spawn(io_, run_websocket(command.link, stream), asio::detached);
       return;
     }
-    const auto found = streams_.find(order.link);
+    const auto found = streams_.find(command.link);
     if (found == streams_.end()) return;
-    if (order.kind == LinkOrder::Kind::close)
-      found->second->abort(order.why);
+    if (command.kind == LinkCommand::Kind::close)
+      found->second->abort(command.why);
     else
       asio::co_spawn(io_, WebSocket::ping(found->second), asio::detached);
   }
 
   asio::awaitable<void> fetch_one(Fetch fetch_action) {
-    HttpAnswer answer;
-    co_await send_rest_request(io_, tls_, hosts_, fetch_action.request, fetch_within_ms, answer);
+    HttpAnswer result;
+    co_await send_rest_request(io_, tls_, hosts_, fetch_action.request, rest_timeout_ms, result);
     if (stopping_) co_return;
-    guarded([&] { handler_.fetched(fetch_action.id, answer, now_()); });
+    log_exceptions([&] { handler_.fetched(fetch_action.id, result, now_()); });
     perform();
   }
 
@@ -150,11 +150,11 @@ struct Connection::Runner {
     streams_.erase(link);
     if (stopping_) co_return;
     spdlog::warn("binance: connection {} to {}:{} closed: {}", link, hosts_.api_host, hosts_.api_port, why);
-    guarded([&] { handler_.lost(link, why, now_()); });
+    log_exceptions([&] { handler_.lost(link, why, now_()); });
     perform();
   }
 
-  Speaker& handler_;
+  ProtocolHandler& handler_;
   const BinanceHosts hosts_;
   const std::function<Time()> now_;
   asio::io_context io_{1};
@@ -165,18 +165,18 @@ struct Connection::Runner {
   std::thread thread_;
 };
 
-Connection::Connection(Speaker& speaker, const BinanceHosts& hosts, std::function<Time()> now)
-    : runner_(std::make_unique<Runner>(speaker, hosts, std::move(now))) {}
+Connection::Connection(ProtocolHandler& protocol, const BinanceHosts& hosts, std::function<Time()> now)
+    : runner_(std::make_unique<Runner>(protocol, hosts, std::move(now))) {}
 Connection::~Connection() = default;
 void Connection::post(std::function<void(Time)> work) { runner_->post(std::move(work)); }
 
-HttpAnswer fetch(const BinanceHosts& hosts, const HttpRequest& request, std::int64_t within_ms) {
+HttpAnswer fetch(const BinanceHosts& hosts, const HttpRequest& request, std::int64_t timeout_ms) {
   asio::io_context io(1);
   ssl::context tls = make_tls(hosts.ca_file);
-  HttpAnswer answer;
-  asio::co_spawn(io, send_rest_request(io, tls, hosts, request, within_ms, answer), asio::detached);
+  HttpAnswer result;
+  asio::co_spawn(io, send_rest_request(io, tls, hosts, request, timeout_ms, result), asio::detached);
   io.run();
-  return answer;
+  return result;
 }
 
 }  // namespace tally::binance_spot

@@ -1,6 +1,6 @@
-// Network transport for a Speaker, the protocol state machine. It runs the WebSocket API and REST over TLS, and verifies the
-// certificate chain and host name. It only delivers input and performs the Speaker's actions. The Speaker is called only on the
-// connection's I/O thread.
+// Network transport for a ProtocolHandler, the protocol state machine. It runs the WebSocket API and REST over TLS, and verifies
+// the certificate chain and host name. It only delivers input and performs the ProtocolHandler's actions. The ProtocolHandler is
+// called only on the connection's I/O thread.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ class Connection {
  public:
   // `speaker` and the clock behind `now` must outlive the connection. Throws std::runtime_error if the CA file of `hosts` cannot
   // be read.
-  Connection(Speaker& speaker, const BinanceHosts& hosts, std::function<Time()> now);
+  Connection(ProtocolHandler& speaker, const BinanceHosts& hosts, std::function<Time()> now);
   ~Connection();  // closes open sockets gracefully
 
   // Queues `work` for the I/O thread. Thread-safe and non-blocking.

@@ -7,25 +7,25 @@ namespace tally::binance_spot {
 namespace {
 
 template <class D>
-D bound(const boost::json::object& filter, const char* name) {
+D filter_value(const boost::json::object& filter, const char* name) {
   return D::parse(filter.at(name).as_string());
 }
 
 // A step size or bound of zero means that there is no constraint.
-void take_filter(const boost::json::object& filter, Instrument& out) {
+void apply_symbol_filter(const boost::json::object& filter, Instrument& out) {
   const std::string_view kind = filter.at("filterType").as_string();
   if (kind == "PRICE_FILTER") {
-    out.tick = bound<Price>(filter, "tickSize");
+    out.tick = filter_value<Price>(filter, "tickSize");
   } else if (kind == "LOT_SIZE" || kind == "MARKET_LOT_SIZE") {
-    out.lot = std::max(out.lot, bound<Quantity>(filter, "stepSize"));
-    out.quantity_min = std::max(out.quantity_min, bound<Quantity>(filter, "minQty"));
-    const auto maximum = bound<Quantity>(filter, "maxQty");
+    out.lot = std::max(out.lot, filter_value<Quantity>(filter, "stepSize"));
+    out.quantity_min = std::max(out.quantity_min, filter_value<Quantity>(filter, "minQty"));
+    const auto maximum = filter_value<Quantity>(filter, "maxQty");
     if (maximum > Quantity{}) out.quantity_max = out.quantity_max == Quantity{} ? maximum : std::min(out.quantity_max, maximum);
   } else if (kind == "NOTIONAL" || kind == "MIN_NOTIONAL") {
-    out.notional_min = std::max(out.notional_min, bound<Money>(filter, "minNotional"));
+    out.notional_min = std::max(out.notional_min, filter_value<Money>(filter, "minNotional"));
     const boost::json::value* applies = filter.if_contains("applyMaxToMarket");
     if (filter.contains("maxNotional") && (!applies || applies->as_bool()))
-      out.notional_max = bound<Money>(filter, "maxNotional");
+      out.notional_max = filter_value<Money>(filter, "maxNotional");
   }
 }
 
@@ -40,7 +40,7 @@ Instrument read_instrument(const boost::json::value& from, const std::string& sy
     out.base = row.at("baseAsset").as_string();
     out.quote = row.at("quoteAsset").as_string();
     out.status = row.at("status").as_string();
-    for (const boost::json::value& filter : row.at("filters").as_array()) take_filter(filter.as_object(), out);
+    for (const boost::json::value& filter : row.at("filters").as_array()) apply_symbol_filter(filter.as_object(), out);
     return out;
   }
   throw std::runtime_error("the venue returned no instrument definition for " + symbol +

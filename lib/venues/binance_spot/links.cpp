@@ -1,5 +1,5 @@
-// Lifecycle of the WebSocket API connections ("links"): timeouts, pings, reconnects and replacement. One link is active
-// (`serving_`). A LinkOrder is a command for the transport to open, close or ping a link.
+// Lifecycle of the WebSocket API connections ("links"): timeouts, pings, reconnects and replacement. One link is active at a
+// time.
 #include "venues/binance_spot/links.hpp"
 
 #include <algorithm>
@@ -8,21 +8,21 @@ namespace tally::binance_spot {
 
 constexpr std::int64_t stable_after_ns = 60 * ns_per_s;  // a connection that lasts this long resets the reconnect backoff
 
-void Links::tick(Time now, bool paused, std::vector<LinkOrder>& out) {
+void Links::tick(Time now, bool paused, std::vector<LinkCommand>& out) {
   for (auto& [number, link] : links_) check_timeouts(number, link, now, out);
   const bool connecting = std::ranges::any_of(links_, [](const auto& one) { return one.second.stage < Stage::ready; });
-  const bool served = serving_ != 0 && !links_.at(serving_).needs_replacement;
-  if (connecting || served || paused || now < reconnect_at_) return;
+  const bool has_usable_link = active_ != 0 && !links_.at(active_).needs_replacement;
+  if (connecting || has_usable_link || paused || now < reconnect_at_) return;
   Link link;
   link.since = link.received_at = now;
   links_.emplace(++last_number_, link);
-  out.push_back({LinkOrder::Kind::open, last_number_, {}});
+  out.push_back({LinkCommand::Kind::open, last_number_, {}});
 }
 
-void Links::check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkOrder>& out) {
+void Links::check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkCommand>& out) {
   const auto elapsed = [&](Time since, std::int64_t ms) { return now - since > ms * ns_per_ms; };
   const auto close = [&](const char* why) {
-    if (!std::exchange(link.closing, true)) out.push_back({LinkOrder::Kind::close, number, why});
+    if (!std::exchange(link.closing, true)) out.push_back({LinkCommand::Kind::close, number, why});
   };
   if (link.stage < Stage::ready && elapsed(link.since, rules_.connect_within_ms))
     return close("timed out subscribing to account events");
@@ -32,7 +32,7 @@ void Links::check_timeouts(unsigned number, Link& link, Time now, std::vector<Li
   if (link.pinged && elapsed(link.received_at, rules_.ping_after_ms + rules_.pong_within_ms)) return close("ping timed out");
   if (link.pinged || !elapsed(link.received_at, rules_.ping_after_ms)) return;
   link.pinged = true;
-  out.push_back({LinkOrder::Kind::ping, number, {}});
+  out.push_back({LinkCommand::Kind::ping, number, {}});
 }
 
 void Links::opened(unsigned link, Time now) {
@@ -42,21 +42,20 @@ void Links::opened(unsigned link, Time now) {
   found->second.received_at = now;
 }
 
-// The handshake is complete, so this link takes over from the active one.
-void Links::greeted(unsigned link, Time now) {
+// The link takes over from the active one.
+void Links::on_handshake_done(unsigned link, Time now) {
   const auto found = links_.find(link);
   if (found == links_.end()) return;
-  if (const auto before = links_.find(serving_); before != links_.end()) {
-    before->second.stage = Stage::draining;
-    before->second.since = now;
+  if (const auto previous = links_.find(active_); previous != links_.end()) {
+    previous->second.stage = Stage::draining;
+    previous->second.since = now;
   }
   found->second.stage = Stage::ready;
   found->second.since = now;
-  serving_ = link;
+  active_ = link;
 }
 
-// A frame was received.
-void Links::heard(unsigned link, Time now) {
+void Links::on_frame(unsigned link, Time now) {
   const auto found = links_.find(link);
   if (found == links_.end()) return;
   found->second.received_at = now;
@@ -73,7 +72,7 @@ void Links::lost(unsigned link, Time now) {
   const bool unexpected = found->second.stage != Stage::draining;
   if (found->second.stage == Stage::ready && now - found->second.since > stable_after_ns) backoff_.reset();
   links_.erase(found);
-  if (serving_ == link) serving_ = 0;
+  if (active_ == link) active_ = 0;
   if (unexpected) reconnect_at_ = now + backoff_.next_ms() * ns_per_ms;
 }
 

@@ -2,7 +2,7 @@
 // shutdown, a replacement is opened, which takes over once it is subscribed to account events. Pure: timestamped events go in,
 // and socket commands come out.
 //
-//   opening ──opened()──> handshake (clock sync, logon, subscription) ──greeted()──> ready ──replacement is ready──> draining
+//   opening ──opened()──> handshake (clock, logon, subscription) ──on_handshake_done()──> ready ──replaced──> draining
 #pragma once
 
 #include <map>
@@ -20,14 +20,19 @@ class Links {
   Links(const BinanceRules& rules, std::uint64_t seed) : rules_(rules), backoff_(rules.backoff_ms, rules.backoff_ms_max, seed) {}
 
   // No connection is opened while `paused` by the venue's rate limit.
-  void tick(Time now, bool paused, std::vector<LinkOrder>& out);
+  void tick(Time now, bool paused, std::vector<LinkCommand>& out);
   void opened(unsigned link, Time now);
-  void greeted(unsigned link, Time now);  // the handshake is complete
-  void heard(unsigned link, Time now);    // a frame was received
-  void ends_soon(unsigned link);          // the server announced the end of the connection or its event stream
+  void on_handshake_done(unsigned link, Time now);
+  void on_frame(unsigned link, Time now);
+  void ends_soon(unsigned link);  // the server announced the end of the connection or its event stream
   void lost(unsigned link, Time now);
 
-  unsigned serving() const { return serving_; }  // the active connection, or 0 if there is none
+  unsigned active_link() const { return active_; }  // the active connection, or 0 if there is none
+
+  // Names of earlier releases.
+  void greeted(unsigned link, Time now) { on_handshake_done(link, now); }
+  void heard(unsigned link, Time now) { on_frame(link, now); }
+  unsigned serving() const { return active_link(); }
 
  private:
   enum class Stage : std::uint8_t { opening, handshake, ready, draining };
@@ -40,12 +45,12 @@ class Links {
     bool closing = false;
   };
 
-  void check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkOrder>& out);
+  void check_timeouts(unsigned number, Link& link, Time now, std::vector<LinkCommand>& out);
 
   BinanceRules rules_;
   binance::Backoff backoff_;
   std::map<unsigned, Link> links_;
-  unsigned last_number_ = 0, serving_ = 0;
+  unsigned last_number_ = 0, active_ = 0;
   Time reconnect_at_;
 };
 

@@ -2,10 +2,10 @@
 // execution reports and further requests come out.
 //
 // An order consists of one or more parts, each a separate order at the venue. An amendment cancels the newest part, waits until
-// it is closed, and places the remainder as a new part. A part's `name` is its client order ID, and its `number` is the venue's
-// order ID. A cancel can replace the client order ID, so a part is identified by its number as soon as that is known.
+// it is closed, and places the remainder as a new part. A cancel can replace the client order ID, so a part is identified by the
+// venue's order ID as soon as that is known.
 //
-//   unsent ──written()──> sent ──response, event or status query──> works (open) ──> ended
+//   unsent ──on_sent()──> sent ──response, event or status query──> open ──> ended
 //                           └─ no response: in doubt. The status is polled with backoff until it is known.
 //
 // Invariants
@@ -24,27 +24,28 @@
 
 namespace tally::binance_spot {
 
-// A request to send to the venue. `look` queries an order's status, and `trades` queries its fills.
+// A request to send to the venue.
 struct Step {
-  enum class Kind : std::uint8_t { place, cancel, look, trades };
-  Kind kind = Kind::look;
+  enum class Kind : std::uint8_t { place, cancel, status, trades, look = status };  // `look` is the name of earlier releases
+  Kind kind = Kind::status;
   ClientOrderId order{};
-  std::string symbol{}, name{};
+  std::string symbol{};
+  std::string name{};       // client order ID
   std::int64_t number = 0;  // the venue's order ID, or 0 if not known yet
   bool renamed = false;     // place only: BrokerDesk must record the client order ID first
   OrderCommanded terms{};   // place only
   Quantity quantity{};
 };
 // An alert for the operator.
-struct Trouble {
+struct OrderAlert {
   ClientOrderId order;
   std::string text;
 };
 // The output of a call.
-struct Told {
+struct OrderEffects {
   std::vector<Message> say;  // reports for the account
   std::vector<Step> steps;
-  std::vector<Trouble> troubles;
+  std::vector<OrderAlert> troubles;
   std::vector<std::pair<ClientOrderId, std::string>> names;  // IDs that BrokerDesk must record before the steps are sent
 };
 
@@ -54,50 +55,60 @@ class Orders {
 
   bool knows(const ClientOrderId& order) const { return orders_.contains(order); }
   // Looks up an order by a part's client order ID or venue order ID. Returns nullopt if it is not tracked here.
-  std::optional<ClientOrderId> owner(const std::string& name) const;
-  std::optional<ClientOrderId> owner(const std::string& symbol, std::int64_t number) const;
+  std::optional<ClientOrderId> owner(const std::string& client_id) const;
+  std::optional<ClientOrderId> owner(const std::string& symbol, std::int64_t venue_id) const;
   // Returns the original client order ID of a tracked order, or the current ID of any other order.
   std::string placed_as(const OrderSeen& order) const;
 
-  void place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out);
+  void place(const OrderCommanded& command, const std::string& symbol, Time now, OrderEffects& out);
   void restore(const DeskOrder& order, const std::string& symbol, Time now);
   void resume(const ClientOrderId& order, Time now);  // makes the order's unsent part due immediately
-  void cancel(const ClientOrderId& order, Time now, Told& out);
-  void change(const OrderChangeCommanded& change, Time now, Told& out);
+  void cancel(const ClientOrderId& order, Time now, OrderEffects& out);
+  void change(const OrderChangeCommanded& change, Time now, OrderEffects& out);
 
-  // The outcomes of steps. A place step is repeated until written() confirms that it was sent.
-  void written(const std::string& name, Time now);
-  void refused(const std::string& name, const std::string& text, Time now, Told& out);
-  void unanswered(const std::string& name, const std::string& why, Time now, Told& out);
-  void cancel_refused(const std::string& name, const std::string& text, Time now);
-  void looked(const OrderSeen& seen, Time now, Told& out);  // the result of a status query
+  // The outcomes of requests. A place request is repeated until on_sent() confirms that it was sent.
+  void on_sent(const std::string& client_id, Time now);
+  void refused(const std::string& client_id, const std::string& text, Time now, OrderEffects& out);
+  void unanswered(const std::string& client_id, const std::string& why, Time now, OrderEffects& out);
+  void cancel_refused(const std::string& client_id, const std::string& text, Time now);
+  void on_status_result(const OrderSeen& update, Time now, OrderEffects& out);
   // Records that the venue does not list the part. Once the grace period is over, returns its order with the part's quantity.
-  std::optional<OrderCommanded> note_absence(const std::string& name, Time now);
-  void not_found(const std::string& name, Time now, Told& out);  // the venue's trades and balances also show no fill
+  std::optional<OrderCommanded> note_absence(const std::string& client_id, Time now);
+  void not_found(const std::string& client_id, Time now, OrderEffects& out);  // the venue's trades and balances also show no fill
 
-  void seen(const OrderSeen& seen, const std::string& reason, Time now, Told& out);  // a status from a response or event
+  void on_order_update(const OrderSeen& update, const std::string& reason, Time now,
+                       OrderEffects& out);  // a status from a response or event
   // Records a fill and emits `report` unless it is a duplicate. Returns false if the order is not tracked here.
-  bool traded(const TradeSeen& trade, const Message& report, Time now, Told& out);
+  bool traded(const TradeSeen& trade, const Message& report, Time now, OrderEffects& out);
 
-  void due(Time now, Told& out);   // runs the timers, so call it frequently
-  void look_at_all(Time now);      // schedules a status query for every open order, after events may have been lost
-  bool unsettled(Time now) const;  // whether any order has an unknown status that no alert has reported yet
+  void run_timers(Time now, OrderEffects& out);  // call it frequently
+  void query_all_open(Time now);                 // schedules a status query for every open order, after events may have been lost
+  bool unsettled(Time now) const;                // whether any order has an unknown status that no alert has reported yet
   // Returns a `status` report for each open order.
   std::vector<ExecutionReported> open(Time now) const;
 
+  // Names of earlier releases.
+  void written(const std::string& client_id, Time now) { on_sent(client_id, now); }
+  void looked(const OrderSeen& update, Time now, OrderEffects& out) { on_status_result(update, now, out); }
+  void seen(const OrderSeen& update, const std::string& reason, Time now, OrderEffects& out) {
+    on_order_update(update, reason, now, out);
+  }
+  void due(Time now, OrderEffects& out) { run_timers(now, out); }
+  void look_at_all(Time now) { query_all_open(now); }
+
  private:
   struct Part {
-    enum class State : std::uint8_t { unsent, sent, works, ended };
-    std::string name;
+    enum class State : std::uint8_t { unsent, sent, open, ended };
+    std::string client_id;
     Quantity quantity;
     State state = State::unsent;
-    std::int64_t number = 0;
+    std::int64_t venue_id = 0;
     Time sent_at;
     Quantity executed_at_venue, traded;  // the venue's cumulative quantity, and the sum of the fills received
     std::set<std::int64_t> trades;
-    Standing end = Standing::works;
+    SpotOrderStatus final_status = SpotOrderStatus::open;
     std::string reason;
-    bool doubted = false;
+    bool is_in_doubt = false;
     bool absent = false;  // the venue responded with "order not found"
   };
   struct Order {
@@ -108,13 +119,13 @@ class Orders {
     bool alarmed = false;
     bool sent_elsewhere = false;
     bool may_lack_events = false;  // events may have been lost since the last status query
-    bool cancel_wanted = false;
+    bool cancel_requested = false;
     std::string cancel_refusal;
-    Time canceled_at;  // time of the last cancel request for the newest part
+    Time cancel_sent_at;  // time of the last cancel request for the newest part
     std::optional<OrderChangeCommanded> change;
-    bool rest_placed = false;  // the amendment's replacement part exists
+    bool remainder_placed = false;  // the amendment's replacement part exists
     std::optional<OrderChangeReported> change_report;
-    std::optional<ExecutionReported> end;
+    std::optional<ExecutionReported> final_report;
     std::optional<Time> closed_at;
     Time next_query_at;
     unsigned query_attempts = 0;  // inconclusive status queries, for the backoff
@@ -124,25 +135,30 @@ class Orders {
 
   Time grace_end(const Part& part) const { return part.sent_at + (rules_.recv_window_ms + rules_.believe_after_ms) * ns_per_ms; }
   void forget(const ClientOrderId& order);
-  Order* order_of(const std::string& name);
-  static Part& part_of(Order& order, const std::string& name);
-  static void record_number(const Order& order, const Part& part, Told& out);
-  void add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out);
-  void apply_venue_status(Order& order, Part& part, const OrderSeen& seen, const std::string& reason, Time now, Told& out);
-  void cancel_newest_part(Order& order, Time now, Told& out);
-  void advance_order(Order& order, Time now, Told& out);
-  void begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out);
-  void continue_change(Order& order, Time now, Told& out);
-  void report_change(Order& order, bool changed, std::string text, Time now, Told& out);
-  void close(Order& order, Time now, Told& out);
-  void query_by(Order& order, Time at) const { order.next_query_at = std::min(order.next_query_at, at); }
+  Order* order_of(const std::string& client_id);
+  static Part& part_of(Order& order, const std::string& client_id);
+  static void record_venue_id(const Order& order, const Part& part, OrderEffects& out);
+  void add_part(Order& order, std::string client_id, Quantity quantity, Time now, OrderEffects& out);
+  void apply_venue_status(Order& order, Part& part, const OrderSeen& update, const std::string& reason, Time now,
+                          OrderEffects& out);
+  void cancel_newest_part(Order& order, Time now, OrderEffects& out);
+  void advance_order(Order& order, Time now, OrderEffects& out);
+  void begin_change(Order& order, const OrderChangeCommanded& change, Time now, OrderEffects& out);
+  void continue_change(Order& order, Time now, OrderEffects& out);
+  void report_change(Order& order, bool changed, std::string text, Time now, OrderEffects& out);
+  void close(Order& order, Time now, OrderEffects& out);
+  void schedule_query(Order& order, Time at) const { order.next_query_at = std::min(order.next_query_at, at); }
   ExecutionReported report(const Order& order, ExecutionType type, Time now) const;
 
   AccountId account_;
   BinanceRules rules_;
   std::map<ClientOrderId, Order> orders_;  // closed orders are kept for a day
-  std::map<std::string, ClientOrderId> names_;
-  std::map<std::pair<std::string, std::int64_t>, ClientOrderId> numbers_;
+  std::map<std::string, ClientOrderId> by_client_id_;
+  std::map<std::pair<std::string, std::int64_t>, ClientOrderId> by_venue_id_;
 };
+
+// Names of earlier releases.
+using Told = OrderEffects;
+using Trouble = OrderAlert;
 
 }  // namespace tally::binance_spot

@@ -15,16 +15,16 @@ namespace tally::binance_spot {
 enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
 using Fate = PlacementResult;  // alias kept for compatibility with earlier releases
 
-// Binance error codes. The first two mean a timestamp outside recvWindow, and a violated symbol filter.
-constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
+// Binance error codes.
+constexpr std::int64_t outside_recv_window = -1021, symbol_filter_violated = -1013, no_such_order = -2013, archived_order = -2026,
                        unknown_symbol = -1121, too_many_orders = -1015;
 
 // Classifies an error response. Anything that is not a known rejection is in doubt.
-inline PlacementResult fate_of(const Reply& reply) {
+inline PlacementResult classify_placement_error(const Reply& reply) {
   if (reply.status == 0 || reply.status >= 500) return PlacementResult::in_doubt;
   switch (reply.code) {
-    case against_filters:
-    case out_of_window:
+    case symbol_filter_violated:
+    case outside_recv_window:
       return PlacementResult::never_arrived;
     case too_many_orders:
     case -1022:  // invalid signature
@@ -41,10 +41,14 @@ inline PlacementResult fate_of(const Reply& reply) {
 // Binance has one code for all rejections by its matching engine, and tells them apart by fixed messages.
 inline OrderCause cause_of(const Reply& reply) {
   if (reply.code == too_many_orders) return OrderCause::rate_limited;
-  if (reply.code == out_of_window) return OrderCause::broker_unavailable;
+  if (reply.code == outside_recv_window) return OrderCause::broker_unavailable;
   if (reply.code == -2010 && reply.text.starts_with("Account has insufficient balance")) return OrderCause::insufficient_funds;
   if (reply.text.starts_with("Market is closed")) return OrderCause::market_closed;
   return OrderCause::other;
 }
+
+// Names of earlier releases.
+constexpr std::int64_t out_of_window = outside_recv_window, against_filters = symbol_filter_violated;
+inline PlacementResult fate_of(const Reply& reply) { return classify_placement_error(reply); }
 
 }  // namespace tally::binance_spot

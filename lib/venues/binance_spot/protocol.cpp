@@ -1,5 +1,4 @@
-// Parsers for Binance spot responses and account events. A Word is one parsed WebSocket message. Standing is an order's status,
-// in which `works` means open.
+// Parsers for Binance spot responses and account events.
 #include "venues/binance_spot/protocol.hpp"
 
 #include <algorithm>
@@ -27,12 +26,12 @@ Time first_time_of(const json::object& object, std::initializer_list<const char*
   return {};
 }
 
-Standing standing_of(std::string_view status) {
-  if (status == "FILLED") return Standing::filled;
-  if (status == "CANCELED") return Standing::canceled;
-  if (status == "REJECTED") return Standing::rejected;
-  if (status.starts_with("EXPIRED")) return Standing::expired;  // includes EXPIRED_IN_MATCH (self-trade prevention)
-  return Standing::works;                                       // NEW, PENDING_NEW, PARTIALLY_FILLED, PENDING_CANCEL
+SpotOrderStatus parse_spot_status(std::string_view status) {
+  if (status == "FILLED") return SpotOrderStatus::filled;
+  if (status == "CANCELED") return SpotOrderStatus::canceled;
+  if (status == "REJECTED") return SpotOrderStatus::rejected;
+  if (status.starts_with("EXPIRED")) return SpotOrderStatus::expired;  // includes EXPIRED_IN_MATCH (self-trade prevention)
+  return SpotOrderStatus::open;                                        // NEW, PENDING_NEW, PARTIALLY_FILLED, PENDING_CANCEL
 }
 
 Side side_of(std::string_view side) {
@@ -48,7 +47,7 @@ OrderEvent read_order_event(const json::object& event) {
   order.name = original.empty() ? text_at(event, "c") : original;
   order.number = int64_field_at(event, "i");
   order.status = text_at(event, "X");
-  order.standing = standing_of(order.status);
+  order.standing = parse_spot_status(order.status);
   order.side = side_of(text_at(event, "S"));
   order.quantity = decimal_at<Quantity>(event, "q");
   order.executed = decimal_at<Quantity>(event, "z");
@@ -69,7 +68,7 @@ OrderEvent read_order_event(const json::object& event) {
   return out;
 }
 
-Word read_event(const json::object& event) {
+ParsedFrame read_event(const json::object& event) {
   const std::string kind = text_at(event, "e");
   if (kind == "executionReport") return read_order_event(event);
   if (kind == "balanceUpdate") return TransferSeen{text_at(event, "a"), decimal_at<Money>(event, "d"), time_at(event, "T")};
@@ -108,12 +107,12 @@ Reply read_reply(json::object& frame) {
 
 }  // namespace
 
-Word read_frame(std::string_view text) {
+ParsedFrame read_frame(std::string_view text) {
   json::value value = json::parse(text);
   json::object& frame = value.as_object();
   if (frame.contains("status")) return read_reply(frame);
   if (const json::value* event = frame.if_contains("event")) return read_event(event->as_object());
-  return frame.contains("e") ? read_event(frame) : Word(Notice::other);
+  return frame.contains("e") ? read_event(frame) : ParsedFrame(Notice::other);
 }
 
 Reply read_body(const HttpAnswer& answer, Time now) {
@@ -146,7 +145,7 @@ OrderSeen read_order(const json::value& from) {
   order.name = text_at(row, row.contains("origClientOrderId") ? "origClientOrderId" : "clientOrderId");
   order.number = int64_field_at(row, "orderId");
   order.status = text_at(row, "status");
-  order.standing = standing_of(order.status);
+  order.standing = parse_spot_status(order.status);
   order.side = side_of(text_at(row, "side"));
   order.quantity = decimal_at<Quantity>(row, "origQty");
   order.executed = decimal_at<Quantity>(row, "executedQty");

@@ -31,14 +31,14 @@ struct Reply {
   bool good() const { return status == 200; }
 };
 
-// Order status. `works` means open.
-enum class Standing : std::uint8_t { works, filled, canceled, expired, rejected };
+// `works` is the name that `open` had in earlier releases.
+enum class SpotOrderStatus : std::uint8_t { open, filled, canceled, expired, rejected, works = open };
 
 struct OrderSeen {
   std::string symbol;
   std::string name;         // original client order ID, also in cancel events
   std::int64_t number = 0;  // the venue's order ID
-  Standing standing = Standing::works;
+  SpotOrderStatus standing = SpotOrderStatus::open;
   std::string status;  // the venue's status string
   Side side = Side::buy;
   Quantity quantity, executed;  // executed: cumulative filled quantity
@@ -69,10 +69,10 @@ struct TransferSeen {
   Money amount;
   Time at;
 };
-enum class Notice : std::uint8_t { other, ends_soon, events_end };   // ignored event, server shutdown, end of the event stream
-using Word = std::variant<Reply, OrderEvent, TransferSeen, Notice>;  // one parsed WebSocket message
+enum class Notice : std::uint8_t { other, ends_soon, events_end };  // ignored event, server shutdown, end of the event stream
+using ParsedFrame = std::variant<Reply, OrderEvent, TransferSeen, Notice>;  // one parsed WebSocket message
 
-Word read_frame(std::string_view text);
+ParsedFrame read_frame(std::string_view text);
 Reply read_body(const HttpAnswer& answer, Time now);
 
 OrderSeen read_order(const boost::json::value& from);  // parses the result of order.place, order.cancel or order.status
@@ -87,5 +87,9 @@ std::vector<Balance> read_balances(const boost::json::value& from);
 // The taker rate, from a symbol's commissions or from the account. It ignores the BNB discount, which stops when the BNB balance
 // runs out.
 std::optional<Ratio> read_fee_rate(const boost::json::value& from);
+
+// Names of earlier releases.
+using Standing = SpotOrderStatus;
+using Word = ParsedFrame;
 
 }  // namespace tally::binance_spot

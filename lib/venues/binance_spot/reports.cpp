@@ -31,10 +31,11 @@ ExecutionId execution_of(const std::string& symbol, std::int64_t trade) {
   return ExecutionId(bytes.substr(0, ExecutionId::length_max - number.size()) + number);
 }
 
-ClientOrderId order_id_of(const std::string& name, std::int64_t number) {
-  if (const ClientOrderId own = own_order_id_in(name); !own.empty()) return own;  // also matches the ID of a replacement order
-  const auto id = id_of<ClientOrderId>(name);
-  return id ? *id : ClientOrderId("binance-" + std::to_string(number));
+ClientOrderId order_id_of(const std::string& client_id, std::int64_t venue_id) {
+  if (const ClientOrderId own = own_order_id_in(client_id); !own.empty())
+    return own;  // also matches the ID of a replacement order
+  const auto id = id_of<ClientOrderId>(client_id);
+  return id ? *id : ClientOrderId("binance-" + std::to_string(venue_id));
 }
 
 Message trade_report(const TradeSeen& trade, const ClientOrderId& order, const Market& market, const std::string& currency,
@@ -71,7 +72,8 @@ ProductId product_of_asset(const std::string& asset, const std::vector<Market>& 
 }
 
 // Reports the cash effect of a trade in a symbol that is not one of the account's products.
-std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
+std::optional<VenueFactReported> unlisted_symbol_trade_report(const TradeSeen& trade, const std::string& currency,
+                                                              AccountId account) {
   if (!trade.symbol.ends_with(currency)) return std::nullopt;
   const Money trade_value = notional(trade.price, trade.quantity);
   VenueFactReported fact;

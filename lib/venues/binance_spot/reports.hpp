@@ -26,8 +26,14 @@ Message trade_report(const TradeSeen& trade, const ClientOrderId& order, const M
 ProductId product_of_asset(const std::string& asset, const std::vector<Market>& markets);
 // Reports the cash effect of a trade in a symbol that is not one of the account's products. Returns nullopt if the symbol is not
 // quoted in the account currency.
-std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account);
+std::optional<VenueFactReported> unlisted_symbol_trade_report(const TradeSeen& trade, const std::string& currency,
+                                                              AccountId account);
 std::optional<VenueFactReported> transfer_report(const TransferSeen& transfer, const std::vector<Market>& markets,
                                                  const std::string& currency, AccountId account);
+
+// Names of earlier releases.
+inline std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
+  return unlisted_symbol_trade_report(trade, currency, account);
+}
 
 }  // namespace tally::binance_spot

@@ -1,5 +1,4 @@
-// Builds Binance spot requests, and encodes them for the WebSocket API or REST. An order's `name` is its client order ID, and the
-// `_numbered` requests use the venue's order ID instead.
+// Builds Binance spot requests, and encodes them for the WebSocket API or REST.
 #include "venues/binance_spot/requests.hpp"
 
 #include <algorithm>
@@ -16,13 +15,13 @@ using binance::percent_encoded;
 namespace {
 
 // An endpoint: its WebSocket method, its REST verb and path (empty if unavailable), and its rate limit weight.
-struct CallRow {
+struct SpotEndpoint {
   Call call;
   std::string_view method, verb, path;
   bool is_signed;
   std::int64_t weight;
 };
-constexpr std::array<CallRow, 13> calls{{
+constexpr std::array<SpotEndpoint, 13> spot_endpoints{{
     {Call::time, "time", "GET", "/api/v3/time", false, 1},
     {Call::logon, "session.logon", "", "", true, 2},
     {Call::subscribe, "userDataStream.subscribe", "", "", false, 2},
@@ -38,7 +37,7 @@ constexpr std::array<CallRow, 13> calls{{
     {Call::rights, "", "GET", "/sapi/v1/account/apiRestrictions", true, 1},
 }};
 
-const CallRow& row_of_call(Call call) { return *std::ranges::find(calls, call, &CallRow::call); }
+const SpotEndpoint& spot_endpoint_of(Call call) { return *std::ranges::find(spot_endpoints, call, &SpotEndpoint::call); }
 
 Field number(std::string name, std::int64_t value) { return {std::move(name), std::to_string(value), true}; }
 
@@ -93,7 +92,7 @@ const char* prevention_of(SelfTrade self_trade) {
 
 }  // namespace
 
-std::int64_t weight_of(Call call) { return row_of_call(call).weight; }
+std::int64_t weight_of(Call call) { return spot_endpoint_of(call).weight; }
 
 std::string cannot_place(const OrderCommanded& order) {
   if (order.time_in_force == TimeInForce::day) return "Binance does not support day orders. Use time in force GTC, IOC or FOK";
@@ -104,14 +103,14 @@ std::string cannot_place(const OrderCommanded& order) {
   return {};
 }
 
-Request place(const OrderCommanded& order, const std::string& name, Quantity quantity, const std::string& symbol,
+Request place(const OrderCommanded& order, const std::string& client_id, Quantity quantity, const std::string& symbol,
               SelfTrade self_trade) {
   Request request{Call::place,
                   {{"symbol", symbol},
                    {"side", order.side == Side::buy ? "BUY" : "SELL"},
                    {"type", type_of(order.type)},
                    {"quantity", quantity.text()},
-                   {"newClientOrderId", name},
+                   {"newClientOrderId", client_id},
                    {"newOrderRespType", "RESULT"},
                    {"selfTradePreventionMode", prevention_of(self_trade)}}};
   if (has_limit(order.type)) {
@@ -122,31 +121,32 @@ Request place(const OrderCommanded& order, const std::string& name, Quantity qua
   return request;
 }
 
-Request cancel(const std::string& symbol, const std::string& name) {
-  return {Call::cancel, {{"symbol", symbol}, {"origClientOrderId", name}}};
+Request cancel(const std::string& symbol, const std::string& client_id) {
+  return {Call::cancel, {{"symbol", symbol}, {"origClientOrderId", client_id}}};
 }
-Request cancel_numbered(const std::string& symbol, std::int64_t order) {
-  return {Call::cancel, {{"symbol", symbol}, number("orderId", order)}};
+Request cancel_by_venue_id(const std::string& symbol, std::int64_t venue_id) {
+  return {Call::cancel, {{"symbol", symbol}, number("orderId", venue_id)}};
 }
-Request order_named(const std::string& symbol, const std::string& name) {
-  return {Call::order, {{"symbol", symbol}, {"origClientOrderId", name}}};
+Request status_by_client_id(const std::string& symbol, const std::string& client_id) {
+  return {Call::order, {{"symbol", symbol}, {"origClientOrderId", client_id}}};
 }
-Request order_numbered(const std::string& symbol, std::int64_t order) {
-  return {Call::order, {{"symbol", symbol}, number("orderId", order)}};
+Request status_by_venue_id(const std::string& symbol, std::int64_t venue_id) {
+  return {Call::order, {{"symbol", symbol}, number("orderId", venue_id)}};
 }
 Request open_orders(const std::string& symbol) { return {Call::open_orders, {{"symbol", symbol}}}; }
 Request trades_from(const std::string& symbol, std::int64_t id) {
   return {Call::trades, {{"symbol", symbol}, number("fromId", id), number("limit", static_cast<std::int64_t>(trades_max))}};
 }
 Request newest_trade(const std::string& symbol) { return {Call::trades, {{"symbol", symbol}, number("limit", 1)}}; }
-Request trades_of(const std::string& symbol, std::int64_t order) {
-  return {Call::trades, {{"symbol", symbol}, number("orderId", order), number("limit", static_cast<std::int64_t>(trades_max))}};
+Request trades_of(const std::string& symbol, std::int64_t venue_id) {
+  return {Call::trades,
+          {{"symbol", symbol}, number("orderId", venue_id), number("limit", static_cast<std::int64_t>(trades_max))}};
 }
 Request instrument(const std::string& symbol) { return {Call::instrument, {{"symbol", symbol}}}; }
 Request commission(const std::string& symbol) { return {Call::commission, {{"symbol", symbol}}}; }
 
 std::string frame(std::uint64_t id, const Request& request, const Stamp& stamp) {
-  const CallRow& row = row_of_call(request.call);
+  const SpotEndpoint& row = spot_endpoint_of(request.call);
   std::vector<Field> fields = request.fields;
   if (row.is_signed) add_stamp(fields, stamp);
   return frame_of(id, row.method, fields);
@@ -156,11 +156,11 @@ std::string logon_frame(std::uint64_t id, const ApiKey& key, const Stamp& stamp)
   std::vector<Field> fields{{"apiKey", key.name}};  // the signature requires the fields in alphabetical order
   add_stamp(fields, stamp);
   fields.push_back({"signature", key.sign(query_of(fields))});
-  return frame_of(id, row_of_call(Call::logon).method, fields);
+  return frame_of(id, spot_endpoint_of(Call::logon).method, fields);
 }
 
 HttpRequest http(const Request& request, const ApiKey& key, const Stamp& stamp) {
-  const CallRow& row = row_of_call(request.call);
+  const SpotEndpoint& row = spot_endpoint_of(request.call);
   std::vector<Field> fields = request.fields;
   if (row.is_signed) {
     add_stamp(fields, stamp);

@@ -55,15 +55,15 @@ struct Stamp {
   std::int64_t window_ms = 5'000;
 };
 
-// `name` is the client order ID, and `quantity` is the order's remaining quantity.
-Request place(const OrderCommanded& order, const std::string& name, Quantity quantity, const std::string& symbol,
+// `quantity` is the order's remaining quantity.
+Request place(const OrderCommanded& order, const std::string& client_id, Quantity quantity, const std::string& symbol,
               SelfTrade self_trade);
 // Returns why Binance cannot accept an order with these terms, or an empty string if it can.
 std::string cannot_place(const OrderCommanded& order);
-Request cancel(const std::string& symbol, const std::string& name);
-Request cancel_numbered(const std::string& symbol, std::int64_t number);
-Request order_named(const std::string& symbol, const std::string& name);
-Request order_numbered(const std::string& symbol, std::int64_t number);
+Request cancel(const std::string& symbol, const std::string& client_id);
+Request cancel_by_venue_id(const std::string& symbol, std::int64_t venue_id);
+Request status_by_client_id(const std::string& symbol, const std::string& client_id);
+Request status_by_venue_id(const std::string& symbol, std::int64_t venue_id);
 Request open_orders(const std::string& symbol);
 Request trades_from(const std::string& symbol, std::int64_t id);  // up to trades_max trades, starting with `id`
 Request newest_trade(const std::string& symbol);
@@ -77,5 +77,12 @@ std::string frame(std::uint64_t id, const Request& request, const Stamp& stamp);
 std::string logon_frame(std::uint64_t id, const ApiKey& key, const Stamp& stamp);
 
 HttpRequest http(const Request& request, const ApiKey& key, const Stamp& stamp);
+
+// Names of earlier releases.
+inline Request cancel_numbered(const std::string& symbol, std::int64_t venue_id) { return cancel_by_venue_id(symbol, venue_id); }
+inline Request order_named(const std::string& symbol, const std::string& client_id) {
+  return status_by_client_id(symbol, client_id);
+}
+inline Request order_numbered(const std::string& symbol, std::int64_t venue_id) { return status_by_venue_id(symbol, venue_id); }
 
 }  // namespace tally::binance_spot

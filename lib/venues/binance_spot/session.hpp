@@ -5,8 +5,8 @@
 // On connect, it synchronizes the clock and sends session.logon and userDataStream.subscribe. It then queries every open order,
 // because Binance does not replay missed events.
 //
-// A "survey" collects the account state for reconciliation (VenueStateRequested). It reads the open orders and new trades, then
-// the balances, then the trades again. The last two steps repeat until no trade has happened between them.
+// For reconciliation (VenueStateRequested), it takes a snapshot of the account. It reads the open orders and new trades, then the
+// balances, then the trades again. The last two steps repeat until no trade has happened between them.
 #pragma once
 
 #include <deque>
@@ -21,7 +21,7 @@
 
 namespace tally::binance_spot {
 
-class Session : public Speaker {
+class Session : public ProtocolHandler {
  public:
   Session(const BinanceSettings& settings, ApiKey key, BrokerDesk& desk, std::uint64_t seed);
 
@@ -40,7 +40,7 @@ class Session : public Speaker {
   // ---- socket events ----
   void tick(Time now) override;
   void opened(unsigned link, Time now) override;
-  void heard(unsigned link, Time now) override { links_.heard(link, now); }
+  void heard(unsigned link, Time now) override { links_.on_frame(link, now); }
   void text(unsigned link, std::string_view payload, Time now) override;
   void lost(unsigned link, const std::string& why, Time now) override;
   void fetched(std::uint64_t id, const HttpAnswer& answer, Time now) override;
@@ -55,9 +55,9 @@ class Session : public Speaker {
     instrument,
     place,
     cancel,
-    look,  // an order's status
+    order_status,
     trades_of_order,
-    owner,  // the order behind an unidentified trade
+    order_of_trade,  // identifies the order behind an unknown trade
     open_orders,
     trades,
     balances,
@@ -69,27 +69,27 @@ class Session : public Speaker {
     Purpose purpose = Purpose::clock;
     Request request{};
     std::size_t market = 0;
-    std::string name{};       // client order ID
-    std::int64_t number = 0;  // the venue's order ID
-    bool of_survey = false;
+    std::string client_id{};
+    std::int64_t venue_id = 0;  // the venue's order ID
+    bool for_snapshot = false;
     unsigned tries = 0;
     unsigned link = 0;  // the WebSocket connection, or 0 for REST
-    Time from{};        // earliest time to send
-    Time sent_at{}, until{};
+    Time not_before{};
+    Time sent_at{}, timeout_at{};
     Time deadline{};  // latest time to send an order, if the journal specifies one
   };
   struct Trades {  // trade tracking for one market
     std::set<std::int64_t> reported;
     // Trade ID at which the next query starts. All earlier trades are reported. Empty until a starting point is known.
-    std::optional<std::int64_t> from;
-    std::map<std::int64_t, std::vector<TradeSeen>> ownerless;  // trades of unidentified orders, by venue order ID
+    std::optional<std::int64_t> next_query_id;
+    std::map<std::int64_t, std::vector<TradeSeen>> unidentified;  // trades of unidentified orders, by venue order ID
   };
   enum class Stage : std::uint8_t { orders, balances, late_trades };
-  struct Survey {
+  struct AccountSnapshot {
     VenueStateRequested query;
-    Time until;
+    Time timeout_at;
     Stage stage = Stage::orders;
-    std::size_t open = 0;  // outstanding requests
+    std::size_t pending_queries = 0;
     bool failed = false;
     std::uint64_t trades_seen_before = 0;
     std::vector<OrderSeen> external_orders;
@@ -104,8 +104,8 @@ class Session : public Speaker {
   void enqueue(Query query);
   void send_now(Query query, unsigned link, Time now);
   void write(Query query, unsigned link, std::string text, std::uint64_t id, Time now);
-  void flush(Time now);
-  void time_out(Time now);
+  void send_queued(Time now);
+  void expire_requests(Time now);
 
   void handle_reply(const Query& query, Reply reply, Time now);
   void handle_success(const Query& query, const Reply& reply, Time now);
@@ -115,10 +115,10 @@ class Session : public Speaker {
   void handle_instrument(const Query& query, const Reply& reply, Time now);
   void handle_order_error(const Query& query, const Reply& reply, Time now);
 
-  void event(const OrderEvent& event, Time now);
+  void handle_order_event(const OrderEvent& event, Time now);
   void report_external_order(const OrderEvent& event, std::size_t market, Time now);
-  void trade(const TradeSeen& trade, const std::string& name, Time now, Told& output);
-  void dispatch(Told output, Time now);
+  void report_trade(const TradeSeen& trade, const std::string& client_id, Time now, OrderEffects& output);
+  void dispatch(OrderEffects output, Time now);
   void dispatch(const Step& step, Time now);
   void send_order(const Step& step, Query query, Time now);
   std::optional<std::string> exit_refusal(const OrderCommanded& order, Time now);
@@ -126,15 +126,15 @@ class Session : public Speaker {
   void report_connection(const std::string& why);
 
   // Whether the venue has reported that the symbol does not exist.
-  bool is_unknown(std::size_t market) const { return instruments_[market] && markets_[market].base.empty(); }
-  void begin_survey(Time now);
-  void continue_survey(Time now);
-  void query_trades(std::size_t market, bool of_survey);
+  bool is_unlisted_symbol(std::size_t market) const { return instruments_[market] && markets_[market].base.empty(); }
+  void begin_snapshot(Time now);
+  void continue_snapshot(Time now);
+  void query_trades(std::size_t market, bool for_snapshot);
   void handle_trades(const Query& query, const Reply& reply, Time now);
-  void handle_trade_owner(const Query& query, const OrderSeen& order, Time now);
+  void handle_order_of_trade(const Query& query, const OrderSeen& order, Time now);
   void handle_absence_check(const Query& query, const Reply& reply, Time now);
   Quantity position_in(const std::vector<Balance>& balances, std::size_t market) const;
-  void finish_survey(bool complete, Time now);
+  void finish_snapshot(bool complete, Time now);
   void load_recorded_trades(Time now);
 
   BinanceSettings settings_;
@@ -150,14 +150,14 @@ class Session : public Speaker {
   std::int64_t clock_ahead_ms_ = 0;  // the venue's clock minus ours
   std::int64_t clock_error_ms_ = 0;  // half the round trip of that measurement
   Time clock_at_, instruments_at_;
-  std::uint64_t ids_ = 0;
+  std::uint64_t last_request_id_ = 0;
   std::map<std::uint64_t, Query> in_flight_;
   std::deque<Query> waiting_;
   std::deque<VenueStateRequested> state_requests_;
-  std::optional<Survey> survey_;
-  std::uint64_t trades_seen_ = 0;  // counts newly seen trades, so that a survey can detect concurrent trading
+  std::optional<AccountSnapshot> snapshot_;
+  std::uint64_t trades_seen_ = 0;  // counts newly seen trades, so that a snapshot can detect concurrent trading
   bool connected_ = false;
-  bool may_lack_trades_ = true;  // from a gap in the account events until the next complete survey
+  bool may_lack_trades_ = true;  // from a gap in the account events until the next complete snapshot
   ManualTradeGuard manual_trades_;
   std::string key_error_;  // the last API key error, to avoid repeating its alert
   std::vector<Action> actions_;

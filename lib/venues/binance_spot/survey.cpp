@@ -1,5 +1,4 @@
-// The part of Session that collects the account state (a "survey") for reconciliation: open orders, trades and balances. The desk
-// (BrokerDesk) holds the adapter's record of orders and fills. Told holds the reports and requests that Orders produces.
+// The part of Session that takes a snapshot of the account for reconciliation: open orders, trades and balances.
 #include <algorithm>
 
 #include "venues/binance_spot/session.hpp"
@@ -29,8 +28,8 @@ Money balance_in(const std::vector<Balance>& balances, const std::string& asset)
 
 }  // namespace
 
-// Loads the IDs of the trades that the desk has recorded recently, or of all if none is recent. Trade queries resume at the
-// oldest.
+// Loads the IDs of the recently recorded trades, or of all recorded trades if none is recent. Trade queries then start at the
+// oldest loaded ID.
 void Session::load_recorded_trades(Time now) {
   for (const Time from : {now + -look_back_ns, Time{}}) {
     bool found = false;
@@ -44,91 +43,97 @@ void Session::load_recorded_trades(Time now) {
     if (found) break;
   }
   for (Trades& trades : trades_)
-    if (!trades.reported.empty()) trades.from = *trades.reported.begin();
+    if (!trades.reported.empty()) trades.next_query_id = *trades.reported.begin();
 }
 
+// Queues a request for the account's state.
 void Session::ask(const VenueStateRequested& query, Time now) {
   constexpr std::size_t state_requests_max = 64;
   if (state_requests_.size() >= state_requests_max) state_requests_.pop_front();
   state_requests_.push_back(query);
-  continue_survey(now);
-  flush(now);
+  continue_snapshot(now);
+  send_queued(now);
 }
 
-void Session::begin_survey(Time now) {
-  survey_ = Survey{};
-  survey_->query = state_requests_.front();
-  survey_->until = now + settings_.rules.ask_within_ms * ns_per_ms;
+void Session::begin_snapshot(Time now) {
+  snapshot_ = AccountSnapshot{};
+  snapshot_->query = state_requests_.front();
+  snapshot_->timeout_at = now + settings_.rules.ask_within_ms * ns_per_ms;
   state_requests_.pop_front();
-  orders_.look_at_all(now);
+  orders_.query_all_open(now);
   for (std::size_t i = 0; i < markets_.size(); ++i) {
-    if (is_unknown(i)) continue;
-    ++survey_->open;
+    if (is_unlisted_symbol(i)) continue;
+    ++snapshot_->pending_queries;
     enqueue({Purpose::open_orders, open_orders(markets_[i].symbol), i, {}, 0, true});
     query_trades(i, true);
   }
 }
 
-void Session::query_trades(std::size_t market, bool of_survey) {
+void Session::query_trades(std::size_t market, bool for_snapshot) {
   const std::string& symbol = markets_[market].symbol;
-  const auto& from = trades_[market].from;
-  if (of_survey) ++survey_->open;
-  enqueue({Purpose::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, of_survey});
+  const auto& from = trades_[market].next_query_id;
+  if (for_snapshot) ++snapshot_->pending_queries;
+  enqueue({Purpose::trades, from ? trades_from(symbol, *from) : newest_trade(symbol), market, {}, 0, for_snapshot});
 }
 
-void Session::continue_survey(Time now) {
-  if (!survey_ && !state_requests_.empty()) begin_survey(now);
-  if (!survey_) return;
-  if (survey_->failed || now >= survey_->until) return finish_survey(false, now);
+void Session::continue_snapshot(Time now) {
+  if (!snapshot_ && !state_requests_.empty()) begin_snapshot(now);
+  if (!snapshot_) return;
+  if (snapshot_->failed || now >= snapshot_->timeout_at) return finish_snapshot(false, now);
   const bool has_instruments = std::ranges::all_of(instruments_, [](const auto& one) { return one.has_value(); });
-  if (survey_->open > 0 || !has_instruments || orders_.unsettled(now)) return;
-  if (survey_->stage == Stage::balances) {  // the balances may include trades that have not been reported yet
-    survey_->stage = Stage::late_trades;
+  if (snapshot_->pending_queries > 0 || !has_instruments || orders_.unsettled(now)) return;
+  if (snapshot_->stage == Stage::balances) {  // the balances may include trades that have not been reported yet
+    snapshot_->stage = Stage::late_trades;
     for (std::size_t i = 0; i < markets_.size(); ++i)
-      if (!is_unknown(i)) query_trades(i, true);
+      if (!is_unlisted_symbol(i)) query_trades(i, true);
     return;
   }
-  if (survey_->stage == Stage::late_trades && trades_seen_ == survey_->trades_seen_before) return finish_survey(true, now);
-  survey_->stage = Stage::balances;
-  survey_->trades_seen_before = trades_seen_;
-  ++survey_->open;
+  if (snapshot_->stage == Stage::late_trades && trades_seen_ == snapshot_->trades_seen_before) return finish_snapshot(true, now);
+  snapshot_->stage = Stage::balances;
+  snapshot_->trades_seen_before = trades_seen_;
+  ++snapshot_->pending_queries;
   enqueue({Purpose::balances, {Call::account, {}}, 0, {}, 0, true});
 }
 
 void Session::handle_trades(const Query& query, const Reply& reply, Time now) {
   const std::vector<TradeSeen> page = read_trades(reply.result);
   Trades& trades = trades_[query.market];
-  if (query.purpose == Purpose::trades && !trades.from) {  // earlier trades are already part of the opening balances
-    trades.from = page.empty() ? 0 : page.back().id + 1;
+  if (query.purpose == Purpose::trades && !trades.next_query_id) {  // earlier trades are already part of the opening balances
+    trades.next_query_id = page.empty() ? 0 : page.back().id + 1;
     return;
   }
-  Told output;  // collects the page, so that it is recorded as one journal entry
+  OrderEffects output;  // collects the page, so that it is recorded as one journal entry
   for (const TradeSeen& one : page) {
     const auto own = orders_.owner(one.symbol, one.order);
     if (own) {
-      trade(one, std::string(own->text()), now, output);
+      report_trade(one, std::string(own->text()), now, output);
     } else if (!trades.reported.contains(one.id)) {
-      std::vector<TradeSeen>& waiting = trades.ownerless[one.order];
+      std::vector<TradeSeen>& waiting = trades.unidentified[one.order];
       if (waiting.empty()) {
-        if (query.of_survey && survey_) ++survey_->open;
-        enqueue({Purpose::owner, order_numbered(one.symbol, one.order), query.market, {}, one.order, query.of_survey});
+        if (query.for_snapshot && snapshot_) ++snapshot_->pending_queries;
+        enqueue({Purpose::order_of_trade,
+                 status_by_venue_id(one.symbol, one.order),
+                 query.market,
+                 {},
+                 one.order,
+                 query.for_snapshot});
       }
       if (std::ranges::find(waiting, one.id, &TradeSeen::id) == waiting.end()) waiting.push_back(one);
     }
   }
   dispatch(std::move(output), now);
   if (query.purpose != Purpose::trades || page.empty()) return;
-  trades.from = page.back().id;
+  trades.next_query_id = page.back().id;
   std::erase_if(trades.reported, [&](std::int64_t id) { return id < page.front().id; });
-  if (page.size() >= trades_max) query_trades(query.market, query.of_survey && survey_.has_value());
+  if (page.size() >= trades_max) query_trades(query.market, query.for_snapshot && snapshot_.has_value());
 }
 
-void Session::handle_trade_owner(const Query& query, const OrderSeen& order, Time now) {
-  auto waiting = trades_[query.market].ownerless.extract(query.number);
+void Session::handle_order_of_trade(const Query& query, const OrderSeen& order, Time now) {
+  auto waiting = trades_[query.market].unidentified.extract(query.venue_id);
   if (!waiting) return;
-  Told output;
-  orders_.seen(order, {}, now, output);  // it may be one of our in-doubt orders
-  for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, output);
+  OrderEffects output;
+  orders_.on_order_update(order, {}, now, output);  // it may be one of our in-doubt orders
+  for (const TradeSeen& one : waiting.mapped()) report_trade(one, orders_.placed_as(order), now, output);
   dispatch(std::move(output), now);
 }
 
@@ -143,22 +148,22 @@ Quantity Session::position_in(const std::vector<Balance>& balances, std::size_t 
 // The venue's order list may lag. An order is closed as never received only if neither the trades nor the balance show a fill.
 void Session::handle_absence_check(const Query& query, const Reply& reply, Time now) {
   if (query.purpose == Purpose::absence_trades) {
-    if (trades_[query.market].from) handle_trades(query, reply, now);
-    return enqueue({Purpose::absence_balances, {Call::account, {}}, query.market, query.name});
+    if (trades_[query.market].next_query_id) handle_trades(query, reply, now);
+    return enqueue({Purpose::absence_balances, {Call::account, {}}, query.market, query.client_id});
   }
-  const std::optional<OrderCommanded> order = orders_.note_absence(query.name, now);
-  if (!order || !trades_[query.market].ownerless.empty()) return;
+  const std::optional<OrderCommanded> order = orders_.note_absence(query.client_id, now);
+  if (!order || !trades_[query.market].unidentified.empty()) return;
   const Quantity held = position_in(read_balances(reply.result), query.market);
   if (possible_fill(desk_, *order, order->quantity, held) != Quantity{}) return;
-  Told output;
-  orders_.not_found(query.name, now, output);
+  OrderEffects output;
+  orders_.not_found(query.client_id, now, output);
   dispatch(std::move(output), now);
 }
 
-void Session::finish_survey(bool complete, Time now) {
-  const Survey done = *std::exchange(survey_, std::nullopt);
-  std::erase_if(waiting_, [](const Query& query) { return query.of_survey; });
-  for (auto& [id, query] : in_flight_) query.of_survey = false;
+void Session::finish_snapshot(bool complete, Time now) {
+  const AccountSnapshot done = *std::exchange(snapshot_, std::nullopt);
+  std::erase_if(waiting_, [](const Query& query) { return query.for_snapshot; });
+  for (auto& [id, query] : in_flight_) query.for_snapshot = false;
   VenueStateReported report;
   report.request = done.query.request;
   report.account = account_;

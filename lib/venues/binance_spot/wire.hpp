@@ -1,5 +1,5 @@
-// The interface between the network transport (Connection) and the protocol logic (Speaker). It is kept small so that the slow
-// Boost.Beast sources rarely need recompiling.
+// The interface between the network transport (Connection) and the protocol logic (ProtocolHandler). It is kept small so that the
+// slow Boost.Beast sources rarely need recompiling.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@
 namespace tally::binance_spot {
 
 // ---- commands for the transport. A `link` is the number of a WebSocket connection. ----
-struct LinkOrder {
+struct LinkCommand {
   enum class Kind : std::uint8_t { open, close, ping };
   Kind kind = Kind::open;
   unsigned link = 0;
@@ -27,10 +27,10 @@ struct HttpRequest {
   std::string key_name;  // value of the X-MBX-APIKEY header, or empty to omit it
 };
 struct Fetch {
-  std::uint64_t id = 0;  // passed back to Speaker::fetched()
+  std::uint64_t id = 0;  // passed back to ProtocolHandler::fetched()
   HttpRequest request;
 };
-using Action = std::variant<LinkOrder, WriteText, Fetch>;
+using Action = std::variant<LinkCommand, WriteText, Fetch>;
 
 struct HttpAnswer {
   unsigned status = 0;  // HTTP status. If 0, there was no response and `body` holds the error
@@ -40,9 +40,9 @@ struct HttpAnswer {
 };
 
 // The protocol handler. All calls come from the I/O thread, which then performs the commands from take_actions().
-class Speaker {
+class ProtocolHandler {
  public:
-  virtual ~Speaker() = default;
+  virtual ~ProtocolHandler() = default;
   virtual void tick(Time now) = 0;  // every 20 ms or so
   virtual void opened(unsigned link, Time now) = 0;
   virtual void heard(unsigned link, Time now) = 0;  // a ping or pong was received
@@ -51,5 +51,9 @@ class Speaker {
   virtual void fetched(std::uint64_t id, const HttpAnswer& answer, Time now) = 0;
   virtual std::vector<Action> take_actions() = 0;
 };
+
+// Names of earlier releases.
+using LinkOrder = LinkCommand;
+using Speaker = ProtocolHandler;
 
 }  // namespace tally::binance_spot

@@ -1,6 +1,5 @@
-// Broker adapter for FIX 4.4. After each logon, it waits for resent messages, and then runs an inquiry, which queries the status
-// of every open order and compares it with the desk's record. The desk (BrokerDesk) stores orders and fills, and its say()
-// reports to the account. An order's "names" are its ClOrdIDs, and doubt() requests another inquiry.
+// Broker adapter for FIX 4.4. After each logon, it waits for resent messages. It then runs an inquiry, which queries the status
+// of every open order and compares it with our own record in the BrokerDesk. The desk also passes reports to the account.
 #include "venues/fix/fix_adapter.hpp"
 
 #include <algorithm>
@@ -16,7 +15,7 @@ namespace {
 
 constexpr const char* not_connected = "NOT_CONNECTED: the FIX session is not logged on, so nothing was sent";
 constexpr auto fix_worker_interval = std::chrono::milliseconds(20);
-constexpr std::int64_t silent_order_wait_ns = 30 * ns_per_s;
+constexpr std::int64_t unanswered_order_wait_ns = 30 * ns_per_s;
 constexpr std::int64_t unlisted_order_pause_ns = 15 * ns_per_s;
 constexpr std::int64_t closed_orders_listed_ns = 3'600 * ns_per_s;  // a broker may drop them at the end of its session
 
@@ -27,11 +26,11 @@ std::optional<std::string> refusal_unless(bool was_sent) {
 }  // namespace
 
 struct FixAdapter::Discrepancies {
-  std::vector<DeskOrder> missing;   // the broker's CumQty exceeds the fills that we received
-  std::vector<DeskOrder> doubtful;  // accepted earlier, but now unknown to the broker
-  std::vector<DeskOrder> unproven;  // not reported by the broker, but may still have been sent
-  std::vector<DeskOrder> absent;    // still unknown to the broker after the grace period
-  bool silent = false;              // a status request got no response
+  std::vector<DeskOrder> missing_fills;  // the broker's CumQty exceeds the fills that we received
+  std::vector<DeskOrder> forgotten;      // accepted earlier, but now unknown to the broker
+  std::vector<DeskOrder> possibly_sent;  // not reported by the broker, but may still have been sent
+  std::vector<DeskOrder> absent;         // still unknown to the broker after the grace period
+  bool has_unanswered_query = false;
 };
 
 FixAdapter::FixAdapter(FixSettings settings, std::vector<FixSymbol> symbols, std::filesystem::path directory)
@@ -53,21 +52,21 @@ const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
 void FixAdapter::start(BrokerDesk& desk) {
   desk_ = &desk;
   handler_ = std::make_unique<FixReportHandler>(settings_, encoder_, desk);
-  orders_ =
+  order_line_ =
       std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { on_message(one, false); });
   if (settings_.drop_copy)
     drop_copy_ = std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true),
                                            [this](const FixMessage& one) { on_message(one, true); });
   market_.emplace(settings_, symbols_);
   if (settings_.market_data)
-    prices_ = std::make_unique<FixLine>(*settings_.market_data, directory_ / "prices",
-                                        [this](const FixMessage& one) { on_market_data(one); });
+    market_data_line_ = std::make_unique<FixLine>(*settings_.market_data, directory_ / "prices",
+                                                  [this](const FixMessage& one) { on_market_data(one); });
   prices_logon_ = 0;
   stopping_ = false;
-  worker_ = std::thread([this] { work(); });
-  orders_->session().start();
+  worker_ = std::thread([this] { run_worker(); });
+  order_line_->session().start();
   if (drop_copy_) drop_copy_->session().start();
-  if (prices_) prices_->session().start();
+  if (market_data_line_) market_data_line_->session().start();
 }
 
 void FixAdapter::stop() {
@@ -79,9 +78,9 @@ void FixAdapter::stop() {
   wake_.notify_all();
   worker_.join();
   phase_ = Phase::down;
-  prices_.reset();
+  market_data_line_.reset();
   drop_copy_.reset();
-  orders_.reset();
+  order_line_.reset();
   desk_->connected(false, "stopped");
 }
 
@@ -103,12 +102,12 @@ std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
   const std::optional<DeskOrder> recorded = desk_->find(std::string(order.order.text()));
   if (recorded && (!recorded->venue_order.empty() || recorded->filled > Quantity{}))
     return std::nullopt;  // the broker already has it
-  const bool sends = ready();
-  if (const std::optional<bool> before = remember(order.order, sends)) return refusal_unless(*before);
-  if (!sends) return not_connected;
+  const bool can_send = ready();
+  if (const std::optional<bool> before = record_send_attempt(order.order, can_send)) return refusal_unless(*before);
+  if (!can_send) return not_connected;
   const bool short_sale = is_short_sale(order);
   if (short_sale) desk_->name(order.order, short_sale_name(order.order));
-  if (orders_->session().send(short_sale ? encoder_.sell_short(order, desk_->now()) : encoder_.place(order, desk_->now())))
+  if (order_line_->session().send(short_sale ? encoder_.sell_short(order, desk_->now()) : encoder_.place(order, desk_->now())))
     return std::nullopt;
   const std::lock_guard lock(mutex_);
   placed_[order.order] = false;
@@ -116,7 +115,7 @@ std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
 }
 
 // Records whether the order may have been sent. Returns the earlier value for a known order, or nullopt for a new one.
-std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool was_sent) {
+std::optional<bool> FixAdapter::record_send_attempt(const ClientOrderId& order, bool was_sent) {
   const std::lock_guard lock(mutex_);
   const auto [before, fresh] = placed_.emplace(order, was_sent);
   if (!fresh) return before->second;
@@ -132,24 +131,25 @@ std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool was_se
 void FixAdapter::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) {
   if (!ready()) return;
   const DeskOrder recorded = desk_->find(std::string(cancel.order.text())).value_or(order);
-  const std::string name = next_cancel_name(recorded);
-  desk_->name(cancel.order, name);
-  orders_->session().send(encoder_.cancel(recorded, name, handler_->current_name(recorded), desk_->now()));
+  const std::string cl_ord_id = next_cancel_name(recorded);
+  desk_->name(cancel.order, cl_ord_id);
+  order_line_->session().send(encoder_.cancel(recorded, cl_ord_id, handler_->current_name(recorded), desk_->now()));
 }
 
 void FixAdapter::change(const OrderChangeCommanded& change, const DeskOrder& order) {
   if (handler_->repeat_answer(change.order, change.number)) return;
   const DeskOrder recorded = desk_->find(std::string(change.order.text())).value_or(order);
-  const std::string name = change_name(change.order, change.number);
+  const std::string cl_ord_id = change_name(change.order, change.number);
   // Already sent. The ClOrdID in the order's status will show whether it succeeded.
-  if (std::ranges::find(recorded.names, name) != recorded.names.end()) {
+  if (std::ranges::find(recorded.names, cl_ord_id) != recorded.names.end()) {
     handler_->expect_change(change.order, change.number, 0);
-    return handler_->doubt();
+    return handler_->request_inquiry();
   }
-  const bool sends = ready();
-  if (sends) desk_->name(change.order, name);
-  handler_->expect_change(change.order, change.number, orders_->logons());
-  if (!sends || !orders_->session().send(encoder_.change(recorded, change, handler_->current_name(recorded), desk_->now())))
+  const bool can_send = ready();
+  if (can_send) desk_->name(change.order, cl_ord_id);
+  handler_->expect_change(change.order, change.number, order_line_->logons());
+  if (!can_send ||
+      !order_line_->session().send(encoder_.change(recorded, change, handler_->current_name(recorded), desk_->now())))
     handler_->changed(change.order, change.number, false, not_connected, desk_->now());
 }
 
@@ -179,7 +179,7 @@ void FixAdapter::on_message(const FixMessage& message, bool from_drop_copy) {
   if ((message.type == "AO" || message.type == "AP") && !from_drop_copy) {
     const std::lock_guard lock(mutex_);
     if (message.find(710)) position_support_ = PositionSupport::responds;
-    if (position_request_) position_request_->take(message, encoder_, desk_->now());
+    if (position_request_) position_request_->on_message(message, encoder_, desk_->now());
     return wake_.notify_all();
   }
   std::vector<FixReport> reports;
@@ -189,7 +189,7 @@ void FixAdapter::on_message(const FixMessage& message, bool from_drop_copy) {
   } catch (const std::runtime_error& error) {  // not rethrown, because a resend would fail in the same way
     desk_->note(Code::REPORT_UNREADABLE, Severity::critical, message.text(11),
                 std::string(error.what()) + ": " + readable(message));
-    return handler_->doubt();
+    return handler_->request_inquiry();
   }
   for (const FixReport& report : reports) on_report(report, from_drop_copy);
   if (message.type == "9" && !from_drop_copy) handler_->cancel_refused(message);
@@ -200,17 +200,17 @@ void FixAdapter::on_report(const FixReport& report, bool from_drop_copy) {
   const bool is_status = report.type == 'I' || !report.request.empty();
   if (!is_status) return handler_->report(report, from_drop_copy);
   const std::optional<DeskOrder> order = handler_->find(report);
-  if (!order && report.status != '8' && !report.venue_order.empty()) handler_->stranger(report);
-  if (order && report.status != '8') handler_->now_goes_by(order->command.order, report.id);
+  if (!order && report.status != '8' && !report.venue_order.empty()) handler_->on_external_order(report);
+  if (order && report.status != '8') handler_->set_current_cl_ord_id(order->command.order, report.id);
   const std::lock_guard lock(mutex_);
-  if (inquiry_) inquiry_->heard(order ? order->command.order : ClientOrderId{}, report, desk_->now());
+  if (inquiry_) inquiry_->on_report(order ? order->command.order : ClientOrderId{}, report, desk_->now());
   wake_.notify_all();
 }
 
 // Handles a Reject or BusinessMessageReject of one of our messages. A Reject may identify it only by its sequence number.
 void FixAdapter::on_reject(const FixMessage& message) {
   const std::string type = message.text(372);
-  FixMessage request = orders_->session().sent(std::atoi(message.text(45).c_str()));
+  FixMessage request = order_line_->session().sent(std::atoi(message.text(45).c_str()));
   if (request.type.empty() || (!type.empty() && type != request.type)) request = {type, {{11, message.text(379)}}};
   std::string reason = "the broker rejected a message (35=" + request.type + ")";
   if (message.find(371)) reason += " because of tag " + message.text(371);
@@ -218,17 +218,17 @@ void FixAdapter::on_reject(const FixMessage& message) {
   if (request.type == "H" || request.type == "AF" || request.type == "AD" || request.type == "AN") {
     const std::lock_guard lock(mutex_);
     const bool unsupported = message.text(380) == "3" || message.text(373) == "11";  // applies to all requests of this type
-    if (inquiry_) inquiry_->refused(request.type, unsupported ? std::string() : request.text(11));
+    if (inquiry_) inquiry_->on_reject(request.type, unsupported ? std::string() : request.text(11));
     if (position_request_ && request.type == "AN") position_request_->refuse(reason);
     return wake_.notify_all();
   }
   desk_->note(Code::MESSAGE_REFUSED, Severity::critical, request.text(11), reason);
   const bool about_order = request.type == "D" || request.type == "F" || request.type == "G";
-  if (!about_order || !handler_->request_refused(request, reason)) handler_->doubt();
+  if (!about_order || !handler_->request_refused(request, reason)) handler_->request_inquiry();
 }
 
 // ---- the worker ----
-void FixAdapter::work() {
+void FixAdapter::run_worker() {
   desk_->connected(false, "connecting");
   std::unique_lock lock(mutex_);
   while (!stopping_) {
@@ -236,7 +236,7 @@ void FixAdapter::work() {
     try {
       step();
     } catch (const std::exception& error) {  // the desk failed, e.g. on a full disk. A new inquiry recovers the lost reports
-      handler_->doubt();
+      handler_->request_inquiry();
       std::this_thread::sleep_for(std::chrono::seconds(1));
     }
     lock.lock();
@@ -245,16 +245,16 @@ void FixAdapter::work() {
 }
 
 void FixAdapter::step() {
-  for (const FixMessage& message : orders_->session().take_refused()) on_message(message, false);
-  report_session_errors(*orders_, "orders");
+  for (const FixMessage& message : order_line_->session().take_refused()) on_message(message, false);
+  report_session_errors(*order_line_, "orders");
   if (drop_copy_) {
     for (const FixMessage& message : drop_copy_->session().take_refused()) on_message(message, true);
     report_session_errors(*drop_copy_, "drop copy");
   }
-  if (prices_) follow_prices();
-  const std::uint64_t logons = orders_->logons();
-  const bool is_up = orders_->session().logged_on() && logons > 0;
-  if (phase_ != Phase::down && (!is_up || logons != logon_)) go_down(orders_->why());
+  if (market_data_line_) poll_market_data();
+  const std::uint64_t logons = order_line_->logons();
+  const bool is_up = order_line_->session().logged_on() && logons > 0;
+  if (phase_ != Phase::down && (!is_up || logons != logon_)) on_disconnected(order_line_->why());
   if (!is_up) {
     std::vector<VenueStateRequested> queries;
     {
@@ -269,11 +269,11 @@ void FixAdapter::step() {
     const std::unique_lock lock(mutex_);
     if (!fence_passed_) return;
   }
-  if (orders_->take_withheld()) handler_->doubt();
+  if (order_line_->take_withheld()) handler_->request_inquiry();
   drive_inquiry();
 }
 
-void FixAdapter::go_down(const std::string& why) {
+void FixAdapter::on_disconnected(const std::string& why) {
   phase_ = Phase::down;
   {
     const std::lock_guard lock(mutex_);
@@ -288,7 +288,7 @@ void FixAdapter::go_down(const std::string& why) {
 
 // Sends a TestRequest as a fence: its Heartbeat arrives after all resent messages.
 void FixAdapter::recover() {
-  logon_ = orders_->logons();
+  logon_ = order_line_->logons();
   FixMessage fence{"1", {{112, "TALLY" + std::to_string(logon_)}}};
   {
     const std::lock_guard lock(mutex_);
@@ -296,12 +296,12 @@ void FixAdapter::recover() {
     fence_passed_ = false;
   }
   phase_ = Phase::recovering;
-  orders_->session().send(fence);
+  order_line_->session().send(fence);
 }
 
 void FixAdapter::begin_inquiry() {
   if (phase_ == Phase::recovering) phase_ = Phase::querying;
-  handler_->take_doubt();
+  handler_->consume_inquiry_request();
   const std::string request = "S" + std::to_string(desk_->now().ns / ns_per_ms) + "N" + std::to_string(++inquiries_);
   FixInquiry inquiry(request, desk_->open_orders(), settings_.answer_ms * ns_per_ms, desk_->now());
   const bool checks_absence =
@@ -318,7 +318,7 @@ void FixAdapter::begin_inquiry() {
     if ((active_requests_.empty() && !checks_absence) || !settings_.position_reports) return;
     position_request_.emplace("P" + request, settings_.answer_ms * ns_per_ms, desk_->now());
   }
-  orders_->session().send(encoder_.positions("P" + request, desk_->now()));
+  order_line_->session().send(encoder_.positions("P" + request, desk_->now()));
 }
 
 void FixAdapter::drive_inquiry() {
@@ -330,54 +330,54 @@ void FixAdapter::drive_inquiry() {
     if (!inquiry_) {
       const bool is_due = phase_ == Phase::recovering || !state_requests_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
       lock.unlock();
-      if (is_due || handler_->take_doubt()) begin_inquiry();
+      if (is_due || handler_->consume_inquiry_request()) begin_inquiry();
       return;
     }
     queries = inquiry_->next(encoder_, now);
-    if (inquiry_->over() && !awaits_positions(now)) finished = inquiry_;
+    if (inquiry_->is_complete() && !awaits_positions(now)) finished = inquiry_;
   }
-  for (const FixMessage& query : queries) orders_->session().send(query);
+  for (const FixMessage& query : queries) order_line_->session().send(query);
   if (!finished) return;
   const Discrepancies found = reconcile_orders(*finished);
   const bool can_recover_fills = drop_copy_ || settings_.trade_capture;
-  if (!found.missing.empty() && can_recover_fills) {
+  if (!found.missing_fills.empty() && can_recover_fills) {
     if (await_fills_until_ == Time{}) await_fills_until_ = desk_->now() + settings_.answer_ms * ns_per_ms;
     if (settings_.trade_capture && !trades_requested_)
-      for (const DeskOrder& order : found.missing)
-        orders_->session().send(
+      for (const DeskOrder& order : found.missing_fills)
+        order_line_->session().send(
             encoder_.trades_of(order, "T" + std::string(order.command.order.text()) + "N" + std::to_string(inquiries_)));
     trades_requested_ = true;
     if (desk_->now() < await_fills_until_) return;
   }
-  conclude(found);
+  finish_inquiry(found);
 }
 
 FixAdapter::Discrepancies FixAdapter::reconcile_orders(const FixInquiry& inquiry) {
   Discrepancies found;
-  for (const FixInquiry::Asked& queried : inquiry.orders()) reconcile_order(queried, found);
+  for (const FixInquiry::OrderQuery& queried : inquiry.orders()) reconcile_order(queried, found);
   return found;
 }
 
 // Compares the broker's status of one order with the desk's record. Idempotent: it only reports the closing of an order that is
 // still open, or the acceptance of one that is not yet acknowledged.
-void FixAdapter::reconcile_order(const FixInquiry::Asked& queried, Discrepancies& found) {
+void FixAdapter::reconcile_order(const FixInquiry::OrderQuery& queried, Discrepancies& found) {
   const std::optional<DeskOrder> order = desk_->find(std::string(queried.order.command.order.text()));
   if (!order || order->closed) return;
   const ClientOrderId& id = order->command.order;
   const FixReport& report = queried.report;
-  if (queried.word == FixInquiry::Word::silent) {
-    if (desk_->now() - order->command.commanded_at > silent_order_wait_ns && order->venue_order.empty())
-      return found.unproven.push_back(*order);
-    found.silent = true;
+  if (queried.word == FixInquiry::Outcome::unanswered) {
+    if (desk_->now() - order->command.commanded_at > unanswered_order_wait_ns && order->venue_order.empty())
+      return found.possibly_sent.push_back(*order);
+    found.has_unanswered_query = true;
     return;
   }
-  if (queried.word == FixInquiry::Word::unknown) {
-    if (!order->venue_order.empty() || order->filled > Quantity{}) return found.doubtful.push_back(*order);
+  if (queried.word == FixInquiry::Outcome::unknown) {
+    if (!order->venue_order.empty() || order->filled > Quantity{}) return found.forgotten.push_back(*order);
     // FIX orders have no send deadline, so another machine may still send this one. And if the desk's record was lost, the broker
     // does not resend the reports that it held.
     const Time commanded_at = order->command.commanded_at;
     const bool may_be_forgotten = commanded_at < desk_->coverage().began && desk_->now() - commanded_at > closed_orders_listed_ns;
-    if (order->sent_elsewhere || (order->restored && may_be_forgotten)) return found.unproven.push_back(*order);
+    if (order->sent_elsewhere || (order->restored && may_be_forgotten)) return found.possibly_sent.push_back(*order);
     const Time deadline = std::max(commanded_at, order->deadline());
     const Time grace_end = deadline + std::max(settings_.grace_ms * ns_per_ms, order_in_flight_ns);
     if (inquired_at_ < grace_end) return keep_in_doubt(*order, std::min(grace_end, inquired_at_ + unlisted_order_pause_ns));
@@ -385,24 +385,24 @@ void FixAdapter::reconcile_order(const FixInquiry::Asked& queried, Discrepancies
   }
   if (const std::uint32_t number = handler_->open_change(id, logon_); number != 0 && report.status != 'E')
     handler_->changed(id, number, report.id == change_name(id, number), "determined by an order status request", report.at);
-  if (report.cumulative.value_or(Quantity{}) > order->filled) return found.missing.push_back(*order);
+  if (report.cumulative.value_or(Quantity{}) > order->filled) return found.missing_fills.push_back(*order);
   if (report.ended() && !(report.status == '3' && order->command.time_in_force != TimeInForce::day))
     return handler_->ended(report, *order);
   if (order->venue_order.empty() && report.status != 'A')
-    desk_->say({Message(say_report(report, ExecutionType::accepted, *order))});
+    desk_->say({Message(to_execution_report(report, ExecutionType::accepted, *order))});
 }
 
-void FixAdapter::keep_in_doubt(const DeskOrder& order, Time until) {
+void FixAdapter::keep_in_doubt(const DeskOrder& order, Time recheck_at) {
   unlisted_.insert(order.command.order);
-  inquiry_due_ = std::min(inquiry_due_.value_or(until), until);
+  inquiry_due_ = std::min(inquiry_due_.value_or(recheck_at), recheck_at);
 }
 
-void FixAdapter::end_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions) {
+void FixAdapter::reject_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions) {
   for (const DeskOrder& order : found.absent) {
     const OrderCommanded& command = order.command;
     if (positions &&
         possible_fill(*desk_, command, order.leaves(), listed_position(*positions, command.batch.product)) != Quantity{}) {
-      found.unproven.push_back(order);
+      found.possibly_sent.push_back(order);
       continue;
     }
     const std::optional<DeskOrder> current = desk_->find(std::string(command.order.text()));
@@ -411,29 +411,29 @@ void FixAdapter::end_absent_orders(Discrepancies& found, const std::optional<std
     rejection.at = desk_->now();
     rejection.text = order_obstacle::text(order_obstacle::not_at_venue,
                                           "the broker has no record of the order: it never arrived or was rejected");
-    desk_->say({Message(say_report(rejection, ExecutionType::rejected, order))});
+    desk_->say({Message(to_execution_report(rejection, ExecutionType::rejected, order))});
   }
 }
 
-void FixAdapter::conclude(Discrepancies found) {
+void FixAdapter::finish_inquiry(Discrepancies found) {
   std::optional<std::vector<VenuePosition>> positions;
-  const bool settled = (active_requests_.empty() && found.absent.empty()) || settle_positions(positions);
+  const bool positions_resolved = (active_requests_.empty() && found.absent.empty()) || collect_positions(positions);
   for (const DeskOrder& order : found.absent) keep_in_doubt(order, desk_->now() + unlisted_order_pause_ns);
-  if (settled) end_absent_orders(found, positions);
+  if (positions_resolved) reject_absent_orders(found, positions);
   const auto alert = [&](const std::vector<DeskOrder>& orders, Code rule, const std::string& text) {
     for (const DeskOrder& order : orders)
       if (alerted_orders_.insert(order.command.order).second)
         desk_->note(rule, Severity::critical, std::string(order.command.order.text()), text);
   };
-  alert(found.missing, Code::EXECUTIONS_MISSING,
+  alert(found.missing_fills, Code::EXECUTIONS_MISSING,
         "the broker's filled quantity for this order exceeds the fills it reported, and it does not resend them. Get the missing "
         "fills from the broker and enter them manually");
-  alert(found.doubtful, Code::ORDER_FORGOTTEN,
+  alert(found.forgotten, Code::ORDER_FORGOTTEN,
         "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
-  alert(found.unproven, Code::ORDER_UNKNOWN,
+  alert(found.possibly_sent, Code::ORDER_UNKNOWN,
         "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
         "Check the order at the broker, then run `tally broker resolve`");
-  if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) alerted_orders_.clear();
+  if (found.missing_fills.empty() && found.forgotten.empty() && found.possibly_sent.empty()) alerted_orders_.clear();
   {
     const std::lock_guard lock(mutex_);
     position_request_.reset();
@@ -443,7 +443,7 @@ void FixAdapter::conclude(Discrepancies found) {
     phase_ = Phase::ready;
     desk_->connected(true, "");
   }
-  const bool complete = found.missing.empty() && !found.silent && settled;
+  const bool complete = found.missing_fills.empty() && !found.has_unanswered_query && positions_resolved;
   for (const VenueStateRequested& query : std::exchange(active_requests_, {})) report_state(query, complete, positions);
 }
 
@@ -453,7 +453,7 @@ bool FixAdapter::awaits_positions(Time now) const {
          position_request_->state(now) == FixPositionRequest::State::waiting;
 }
 
-bool FixAdapter::settle_positions(std::optional<std::vector<VenuePosition>>& positions) {
+bool FixAdapter::collect_positions(std::optional<std::vector<VenuePosition>>& positions) {
   using State = FixPositionRequest::State;
   const Time now = desk_->now();
   std::string reason = "positionReports is false";
@@ -499,7 +499,7 @@ void FixAdapter::report_state(const VenueStateRequested& query, bool complete,
       }
       open.cumulative = order.filled;
       open.leaves = order.leaves();
-      state.open_orders.push_back(say_report(open, ExecutionType::status, order));
+      state.open_orders.push_back(to_execution_report(open, ExecutionType::status, order));
     }
   }
   desk_->say({Message(std::move(state))});
@@ -517,34 +517,34 @@ void FixAdapter::on_market_data(const FixMessage& message) {
   }
 }
 
-void FixAdapter::follow_prices() {
-  report_session_errors(*prices_, "prices");
+void FixAdapter::poll_market_data() {
+  report_session_errors(*market_data_line_, "prices");
   std::vector<FixMessage> subscriptions;
   std::vector<BarObserved> bars;
   {
     const std::lock_guard lock(mutex_);
     bars = market_->closed(desk_->now());
-    if (prices_->logons() != prices_logon_ && prices_->session().logged_on())
-      subscriptions = market_->subscribe(prices_logon_ = prices_->logons());
+    if (market_data_line_->logons() != prices_logon_ && market_data_line_->session().logged_on())
+      subscriptions = market_->subscribe(prices_logon_ = market_data_line_->logons());
   }
-  for (const FixMessage& message : subscriptions) prices_->session().send(message);
+  for (const FixMessage& message : subscriptions) market_data_line_->session().send(message);
   if (!bars.empty()) desk_->show(std::move(bars));
 }
 
 void FixAdapter::report_session_errors(FixLine& line, const std::string& session) {
-  const std::string complaint = line.take_complaint();
-  if (complaint.empty()) return;
-  const bool is_sequence_error = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
+  const std::string error = line.take_complaint();
+  if (error.empty()) return;
+  const bool is_sequence_error = error.find("too low") != std::string::npos || error.find("SeqNum") != std::string::npos;
   if (is_sequence_error)
     desk_->note(Code::SEQUENCE_NUMBERS, Severity::critical, session,
-                complaint + ". Agree on the next sequence numbers with the broker and set them. Nothing is sent until then");
+                error + ". Agree on the next sequence numbers with the broker and set them. Nothing is sent until then");
   else
-    desk_->note(Code::SESSION_ENDED, Severity::warning, session, complaint);
+    desk_->note(Code::SESSION_ENDED, Severity::warning, session, error);
 }
 
 // ---- sequence numbers ----
 FixNumbers FixAdapter::numbers(bool drop_copy) {
-  FixLine* running = drop_copy ? drop_copy_.get() : orders_.get();
+  FixLine* running = drop_copy ? drop_copy_.get() : order_line_.get();
   if (running) return running->session().numbers();
   return FixLine(line_settings(drop_copy), directory_of(drop_copy), [](const FixMessage&) {}).session().numbers();
 }
@@ -555,7 +555,7 @@ std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, Brok
   if (repair.drop_copy && !settings_.drop_copy)
     return "no FIX drop copy session is configured. Add one to the broker's configuration";
   std::unique_ptr<FixLine> temporary_line;
-  FixLine* line = repair.drop_copy ? drop_copy_.get() : orders_.get();
+  FixLine* line = repair.drop_copy ? drop_copy_.get() : order_line_.get();
   if (!line) {
     temporary_line =
         std::make_unique<FixLine>(line_settings(repair.drop_copy), directory_of(repair.drop_copy), [](const FixMessage&) {});

@@ -63,34 +63,34 @@ class FixAdapter final : public BrokerAdapter {
 
   std::filesystem::path directory_of(bool drop_copy) const;
   const FixLineSettings& line_settings(bool drop_copy) const;
-  std::optional<bool> remember(const ClientOrderId& order, bool was_sent);
+  std::optional<bool> record_send_attempt(const ClientOrderId& order, bool was_sent);
   bool is_short_sale(const OrderCommanded& order) const;
   void on_message(const FixMessage& message, bool from_drop_copy);
   void on_report(const FixReport& report, bool from_drop_copy);
   void on_reject(const FixMessage& message);
 
   // The worker thread runs all inquiries and phase transitions.
-  void work();
+  void run_worker();
   void step();
-  void go_down(const std::string& why);
+  void on_disconnected(const std::string& why);
   void recover();
   void begin_inquiry();
   void drive_inquiry();
   Discrepancies reconcile_orders(const FixInquiry& inquiry);
-  void reconcile_order(const FixInquiry::Asked& queried, Discrepancies& found);
-  void conclude(Discrepancies found);
-  void end_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions);
+  void reconcile_order(const FixInquiry::OrderQuery& queried, Discrepancies& found);
+  void finish_inquiry(Discrepancies found);
+  void reject_absent_orders(Discrepancies& found, const std::optional<std::vector<VenuePosition>>& positions);
   void keep_in_doubt(const DeskOrder& order, Time until);
   bool awaits_positions(Time now) const;  // under mutex_
   // Returns false if the request must be repeated. `positions` stays empty if the broker cannot report them.
-  bool settle_positions(std::optional<std::vector<VenuePosition>>& positions);
+  bool collect_positions(std::optional<std::vector<VenuePosition>>& positions);
   void report_state(const VenueStateRequested& query, bool complete,
                     const std::optional<std::vector<VenuePosition>>& positions = {});
   void report_session_errors(FixLine& line, const std::string& session);
   void on_market_data(const FixMessage& message);
-  void follow_prices();
+  void poll_market_data();
 
-  bool ready() const { return phase_ == Phase::ready && orders_->logons() == logon_; }
+  bool ready() const { return phase_ == Phase::ready && order_line_->logons() == logon_; }
 
   const FixSettings settings_;
   const std::vector<FixSymbol> symbols_;
@@ -98,9 +98,9 @@ class FixAdapter final : public BrokerAdapter {
   const std::filesystem::path directory_;
   BrokerDesk* desk_ = nullptr;
   std::unique_ptr<FixReportHandler> handler_;
-  std::unique_ptr<FixLine> orders_;
+  std::unique_ptr<FixLine> order_line_;
   std::unique_ptr<FixLine> drop_copy_;
-  std::unique_ptr<FixLine> prices_;
+  std::unique_ptr<FixLine> market_data_line_;
   std::atomic<Phase> phase_{Phase::down};
   std::atomic<std::uint64_t> logon_{0};  // the logon count to which phase_ applies
   std::thread worker_;

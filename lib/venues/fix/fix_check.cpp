@@ -23,15 +23,15 @@ struct FixProbeResults {
   std::mutex mutex;
   std::condition_variable updated;
   std::optional<Clock::time_point> heartbeat_at;
-  std::int64_t clock_ahead_ns = 0;  // our clock minus the broker's
-  bool has_status = false;          // OrderStatusRequest (H) got a response
-  bool has_mass_status = false;     // OrderMassStatusRequest (AF) got a response
-  std::string refused;              // the message types that the broker rejected
-  bool waiting = false;             // the broker has pending reports
+  std::int64_t clock_ahead_ns = 0;   // our clock minus the broker's
+  bool has_status = false;           // OrderStatusRequest (H) got a response
+  bool has_mass_status = false;      // OrderMassStatusRequest (AF) got a response
+  std::string rejected_types;        // the message types that the broker rejected
+  bool has_pending_reports = false;  // the broker has pending reports
   const FixOrders* orders = nullptr;
   std::optional<FixPositionRequest> positions;
 
-  void take(const FixMessage& message) {
+  void on_message(const FixMessage& message) {
     const std::lock_guard lock(mutex);
     if (message.type == "0" && message.text(112) == probe) {
       heartbeat_at = Clock::now();
@@ -40,15 +40,15 @@ struct FixProbeResults {
       if (positions && (message.text(372) == "AN" || message.text(372).empty()))
         positions->refuse("the broker rejected the request: " + message.text(58));
       else
-        refused += " " + message.text(372);
+        rejected_types += " " + message.text(372);
     } else if (message.type == "AO" || message.type == "AP") {
-      if (positions) positions->take(message, *orders, wall_clock());
+      if (positions) positions->on_message(message, *orders, wall_clock());
     } else if (message.type == "8" && (message.text(150) == "I" || message.find(584))) {
       (message.text(11) == probe ? has_status : has_mass_status) = true;
     } else if (message.type == "8" && message.text(11) == probe) {
       has_status = true;
     } else if (message.type != "0") {
-      waiting = true;
+      has_pending_reports = true;
       updated.notify_all();
       throw std::runtime_error("left unprocessed until the node starts");
     }
@@ -57,7 +57,7 @@ struct FixProbeResults {
   template <class Condition>
   bool wait(std::chrono::milliseconds longest, Condition condition) {
     std::unique_lock lock(mutex);
-    return updated.wait_for(lock, longest, [&] { return waiting || condition(); });
+    return updated.wait_for(lock, longest, [&] { return has_pending_reports || condition(); });
   }
 };
 
@@ -103,7 +103,8 @@ std::vector<BrokerCheck> FixAdapter::check() {
     const std::string name = drop_copy ? "drop copy" : "session";
     try {
       FixProbeResults results;
-      FixLine line(line_settings(drop_copy), directory_of(drop_copy), [&](const FixMessage& message) { results.take(message); });
+      FixLine line(line_settings(drop_copy), directory_of(drop_copy),
+                   [&](const FixMessage& message) { results.on_message(message); });
       line.session().start();
       if (!wait_for_fix_logon(line)) {
         checks.push_back({name, Verdict::missing, "logon failed: " + line.why()});
@@ -121,7 +122,7 @@ std::vector<BrokerCheck> FixAdapter::check() {
         checks.push_back({name + " heartbeat", Verdict::good, "response received in " + std::to_string(ms) + " ms"});
         if (!drop_copy) checks.push_back(clock_check(results.clock_ahead_ns));
       }
-      if (!drop_copy && !results.waiting && !symbols_.empty()) {
+      if (!drop_copy && !results.has_pending_reports && !symbols_.empty()) {
         DeskOrder probe_order;
         probe_order.command.order = ClientOrderId(probe);
         probe_order.command.batch.product = symbols_.front().product;
@@ -131,14 +132,14 @@ std::vector<BrokerCheck> FixAdapter::check() {
         const std::lock_guard lock(results.mutex);
         if (results.has_status || results.has_mass_status)
           checks.push_back({"order status", Verdict::good, "the broker responds to order status requests"});
-        else if (!results.waiting)
+        else if (!results.has_pending_reports)
           checks.push_back({"order status", Verdict::warning,
                             "no response. After a disconnect you will have to reconcile open orders with the broker manually"});
-        if (!results.refused.empty())
-          checks.push_back({"refused", Verdict::warning, "the broker rejected these message types:" + results.refused});
+        if (!results.rejected_types.empty())
+          checks.push_back({"refused", Verdict::warning, "the broker rejected these message types:" + results.rejected_types});
       }
-      if (!drop_copy && !results.waiting) checks.push_back(positions_check(line, results, encoder_, settings_));
-      if (results.waiting)
+      if (!drop_copy && !results.has_pending_reports) checks.push_back(positions_check(line, results, encoder_, settings_));
+      if (results.has_pending_reports)
         checks.push_back({name, Verdict::good, "the broker has pending reports, which are processed when the node starts"});
     } catch (const std::exception& error) {
       checks.push_back({name, Verdict::missing, error.what()});

@@ -1,8 +1,5 @@
 // One round of FIX order status queries: an OrderMassStatusRequest (AF), then an OrderStatusRequest (H) for each unreported
-// order.
-//
-// Asked tracks one order. `names` are its untried ClOrdIDs, and `under` is the one being queried. Its result `word` is none
-// (pending), told (status received), unknown (the broker does not know the order) or silent (no response).
+// order. An amended order has several ClOrdIDs, which are tried in turn.
 #include "venues/fix/fix_inquiry.hpp"
 
 #include <algorithm>
@@ -13,7 +10,7 @@ FixInquiry::FixInquiry(std::string request, std::vector<DeskOrder> open, std::in
     : request_(std::move(request)), timeout_ns_(timeout_ns), last_activity_(now) {
   for (DeskOrder& order : open) {
     std::vector<std::string> names = order_names(order);
-    orders_.push_back({std::move(order), std::move(names), Word::none, {}, {}, {}});
+    orders_.push_back({std::move(order), std::move(names), Outcome::pending, {}, {}, {}});
   }
 }
 
@@ -27,52 +24,55 @@ std::vector<FixMessage> FixInquiry::next(const FixOrders& encoder, Time now) {
   if (awaits_mass_status_) return {};
   std::vector<FixMessage> requests;
   std::size_t outstanding = 0;
-  for (Asked& query : orders_) {
-    if (query.word != Word::none) continue;
-    if (!supports_status_request_ || (!query.under.empty() && now - query.asked_at >= timeout_ns_))
-      query.word = Word::silent;
+  for (auto& [order, untried_ids, outcome, last_report, pending_id, sent_at] : orders_) {
+    if (outcome != Outcome::pending) continue;
+    if (!supports_status_request_ || (!pending_id.empty() && now - sent_at >= timeout_ns_))
+      outcome = Outcome::unanswered;
     else if (++outstanding > open_questions_max)
       break;
-    else if (query.under.empty()) {
-      query.under = query.names.front();
-      query.names.erase(query.names.begin());
-      query.asked_at = now;
-      requests.push_back(encoder.status(query.order, query.under));
+    else if (pending_id.empty()) {
+      pending_id = untried_ids.front();
+      untried_ids.erase(untried_ids.begin());
+      sent_at = now;
+      requests.push_back(encoder.status(order, pending_id));
     }
   }
   return requests;
 }
 
-// Handles a status report. OrdStatus 8 (rejected) is taken to mean that the broker does not know the ClOrdID.
-void FixInquiry::heard(const ClientOrderId& order, const FixReport& report, Time now) {
+// OrdStatus 8 (rejected) is taken to mean that the broker does not know the ClOrdID.
+void FixInquiry::on_report(const ClientOrderId& order, const FixReport& report, Time now) {
   last_activity_ = now;
   if (report.request == request_) {
     ++mass_reports_;
     if (report.last || (report.total >= 0 && mass_reports_ >= report.total)) awaits_mass_status_ = false;
   }
-  const auto query = std::ranges::find(orders_, order, [](const Asked& one) { return one.order.command.order; });
-  if (order.empty() || query == orders_.end() || query->word == Word::told) return;
-  query->report = report;
+  const auto query = std::ranges::find(orders_, order, [](const OrderQuery& one) { return one.order.command.order; });
+  if (order.empty() || query == orders_.end()) return;
+  auto& [queried_order, untried_ids, outcome, last_report, pending_id, sent_at] = *query;
+  if (outcome == Outcome::reported) return;
+  last_report = report;
   if (report.status != '8')
-    query->word = Word::told;
-  else if (!query->under.empty() && query->names.empty())
-    query->word = Word::unknown;
+    outcome = Outcome::reported;
+  else if (!pending_id.empty() && untried_ids.empty())
+    outcome = Outcome::unknown;
   else
-    query->under.clear();  // try the order's next ClOrdID
+    pending_id.clear();  // try the order's next ClOrdID
 }
 
-void FixInquiry::refused(const std::string& type, const std::string& name) {
+void FixInquiry::on_reject(const std::string& type, const std::string& cl_ord_id) {
   if (type == "AF") awaits_mass_status_ = false;
   if (type != "H") return;
-  const auto query = std::ranges::find(orders_, name, &Asked::under);
-  if (!name.empty() && query != orders_.end())
-    query->word = Word::silent;
+  const auto query = std::ranges::find(orders_, cl_ord_id, &OrderQuery::under);
+  if (!cl_ord_id.empty() && query != orders_.end())
+    query->word = Outcome::unanswered;
   else
     supports_status_request_ = false;
 }
 
-bool FixInquiry::over() const {
-  return begun_ && !awaits_mass_status_ && std::ranges::none_of(orders_, [](const Asked& one) { return one.word == Word::none; });
+bool FixInquiry::is_complete() const {
+  return begun_ && !awaits_mass_status_ &&
+         std::ranges::none_of(orders_, [](const OrderQuery& one) { return one.word == Outcome::pending; });
 }
 
 }  // namespace tally

@@ -12,15 +12,22 @@ namespace tally {
 
 class FixInquiry {
  public:
-  // The result for one order. none: pending. told: status received. unknown: the broker does not know the order. silent: the
-  // request timed out or was rejected.
-  enum class Word : std::uint8_t { none, told, unknown, silent };
+  enum class Outcome : std::uint8_t {
+    pending,
+    reported,
+    unknown,     // the broker does not know the order
+    unanswered,  // the request timed out or was rejected
+    // Names of earlier releases.
+    none = pending,
+    told = reported,
+    silent = unanswered
+  };
   // The progress of the query for one order.
-  struct Asked {
+  struct OrderQuery {
     DeskOrder order;                 // as of the start of the inquiry
     std::vector<std::string> names;  // ClOrdIDs not yet tried
-    Word word = Word::none;
-    FixReport report;   // set if `word` is told or unknown
+    Outcome word = Outcome::pending;
+    FixReport report;   // set if the outcome is `reported` or `unknown`
     std::string under;  // ClOrdID of the outstanding request, or empty
     Time asked_at;
   };
@@ -31,15 +38,22 @@ class FixInquiry {
 
   std::vector<FixMessage> next(const FixOrders& encoder, Time now);  // the requests to send now
   // Handles a status report. `order` is empty for an external order.
-  void heard(const ClientOrderId& order, const FixReport& report, Time now);
-  void refused(const std::string& type, const std::string& name);  // the broker rejected a request of this MsgType
-  bool over() const;                                               // whether every order has a result
-  const std::vector<Asked>& orders() const { return orders_; }
+  void on_report(const ClientOrderId& order, const FixReport& report, Time now);
+  void on_reject(const std::string& type, const std::string& cl_ord_id);  // `type` is the rejected request's MsgType
+  bool is_complete() const;                                               // whether every order has a result
+  const std::vector<OrderQuery>& orders() const { return orders_; }
+
+  // Names of earlier releases.
+  using Word = Outcome;
+  using Asked = OrderQuery;
+  void heard(const ClientOrderId& order, const FixReport& report, Time now) { on_report(order, report, now); }
+  void refused(const std::string& type, const std::string& cl_ord_id) { on_reject(type, cl_ord_id); }
+  bool over() const { return is_complete(); }
 
  private:
   std::string request_;
   std::int64_t timeout_ns_;
-  std::vector<Asked> orders_;
+  std::vector<OrderQuery> orders_;
   bool begun_ = false;
   bool awaits_mass_status_ = true;       // more responses to AF may arrive
   bool supports_status_request_ = true;  // false once the broker has rejected H as a message type

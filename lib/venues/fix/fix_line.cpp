@@ -1,5 +1,5 @@
-// One FIX session ("line"). It keeps the latest reason for being disconnected, and any session error ("complaint") for the
-// adapter to alert.
+// One FIX session. It keeps the latest reason for being disconnected, and any session error that the adapter should raise as an
+// alert.
 #include "venues/fix/fix_line.hpp"
 
 #include <fstream>

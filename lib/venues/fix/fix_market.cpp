@@ -56,29 +56,29 @@ void FixMarket::take(const FixMessage& message, Time now) {
     const auto listing = std::ranges::find(symbols_, entry.symbol, &FixSymbol::symbol);
     if (listing == symbols_.end()) continue;
     Book& book = books_[listing->product];
-    if (entry.type == '0' || entry.type == '1') take_quote(listing->product, entry, now);
+    if (entry.type == '0' || entry.type == '1') apply_quote(listing->product, entry, now);
     if (entry.type != '2' || bar_source_ != FixBarsFrom::trades || entry.action != '0' || !entry.price) continue;
     // Each snapshot repeats the latest trade, and the first snapshot's trade predates the subscription.
-    const bool fresh = message.type == "X" || (book.newest_trade && entry.at > *book.newest_trade);
+    const bool is_new_trade = message.type == "X" || (book.newest_trade && entry.at > *book.newest_trade);
     book.newest_trade = std::max(book.newest_trade.value_or(entry.at), entry.at);
-    if (fresh) add(listing->product, *entry.price, entry.size, entry.at, now);
+    if (is_new_trade) add_to_bar(listing->product, *entry.price, entry.size, entry.at, now);
   }
 }
 
-void FixMarket::take_quote(const ProductId& product, const Entry& entry, Time now) {
+void FixMarket::apply_quote(const ProductId& product, const Entry& entry, Time now) {
   Book& book = books_[product];
   (entry.type == '0' ? book.bid : book.offer) = entry.action == '2' ? std::nullopt : entry.price;
   if (bar_source_ != FixBarsFrom::quotes || !book.bid || !book.offer || *book.bid > *book.offer) return;
   const std::int64_t bid = book.bid->units();
-  add(product, Price::from_units(bid + (book.offer->units() - bid) / 2), {}, entry.at, now);
+  add_to_bar(product, Price::from_units(bid + (book.offer->units() - bid) / 2), {}, entry.at, now);
 }
 
-void FixMarket::add(const ProductId& product, Price price, Quantity size, Time at, Time now) {
+void FixMarket::add_to_bar(const ProductId& product, Price price, Quantity size, Time at, Time now) {
   const std::int64_t begin = at.ns - at.ns % bar_ns_;
   // The bar is already closed, or the timestamp is in the future.
   if (begin + bar_ns_ + lateness_ns <= now.ns || begin > now.ns + bar_ns_) return;
-  const BarObserved fresh{product, price, price, price, price, {}, {begin}, {begin + bar_ns_}};
-  BarObserved& bar = books_[product].bars.try_emplace(begin, fresh).first->second;
+  const BarObserved new_bar{product, price, price, price, price, {}, {begin}, {begin + bar_ns_}};
+  BarObserved& bar = books_[product].bars.try_emplace(begin, new_bar).first->second;
   bar.high = std::max(bar.high, price);
   bar.low = std::min(bar.low, price);
   bar.close = price;

@@ -43,8 +43,8 @@ class FixMarket {
     std::map<std::int64_t, BarObserved> bars;  // by open time. At most two are open
   };
   std::vector<Entry> entries_of(const FixMessage& message) const;
-  void take_quote(const ProductId& product, const Entry& entry, Time now);
-  void add(const ProductId& product, Price price, Quantity size, Time at, Time now);
+  void apply_quote(const ProductId& product, const Entry& entry, Time now);
+  void add_to_bar(const ProductId& product, Price price, Quantity size, Time at, Time now);
 
   std::int64_t bar_ns_;
   FixBarsFrom bar_source_;

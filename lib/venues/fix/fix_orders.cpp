@@ -1,6 +1,5 @@
-// Builds outgoing FIX order messages. A "name" is a ClOrdID: <order> for a new order, <order>Rn for its n-th amendment and
-// <order>Cn for its n-th cancel. <order>:short only records that it was sent as a short sale. DeskOrder is our record of an
-// order.
+// Builds outgoing FIX order messages. The ClOrdID is <order> for a new order, <order>Rn for its n-th amendment and <order>Cn for
+// its n-th cancel. DeskOrder::names records the IDs used so far, plus the marker <order>:short for a short sale.
 #include "venues/fix/fix_orders.hpp"
 
 #include <algorithm>
@@ -64,12 +63,12 @@ void add_venue_order_id(const DeskOrder& order, FixMessage& message) {
     message.fields.push_back({37, std::string(order.venue_order.text())});
 }
 
-std::optional<std::uint32_t> number_after(const ClientOrderId& order, char kind, std::string_view name) {
+std::optional<std::uint32_t> cl_ord_id_suffix_number(const ClientOrderId& order, char kind, std::string_view cl_ord_id) {
   const std::string_view id = order.text();
-  if (name.size() < id.size() + 2 || !name.starts_with(id) || name[id.size()] != kind) return std::nullopt;
+  if (cl_ord_id.size() < id.size() + 2 || !cl_ord_id.starts_with(id) || cl_ord_id[id.size()] != kind) return std::nullopt;
   std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(name.data() + id.size() + 1, name.data() + name.size(), number);
-  if (error != std::errc() || end != name.data() + name.size()) return std::nullopt;
+  const auto [end, error] = std::from_chars(cl_ord_id.data() + id.size() + 1, cl_ord_id.data() + cl_ord_id.size(), number);
+  if (error != std::errc() || end != cl_ord_id.data() + cl_ord_id.size()) return std::nullopt;
   return number;
 }
 
@@ -81,20 +80,21 @@ std::string change_name(const ClientOrderId& order, std::uint32_t number) {
 
 std::string next_cancel_name(const DeskOrder& order) {
   std::uint32_t newest = 0;
-  for (const std::string& name : order.names) newest = std::max(newest, number_after(order.command.order, 'C', name).value_or(0));
+  for (const std::string& cl_ord_id : order.names)
+    newest = std::max(newest, cl_ord_id_suffix_number(order.command.order, 'C', cl_ord_id).value_or(0));
   return std::string(order.command.order.text()) + "C" + std::to_string(newest + 1);
 }
 
-std::optional<std::uint32_t> change_number(const ClientOrderId& order, std::string_view name) {
-  return number_after(order, 'R', name);
+std::optional<std::uint32_t> change_number(const ClientOrderId& order, std::string_view cl_ord_id) {
+  return cl_ord_id_suffix_number(order, 'R', cl_ord_id);
 }
 
 std::string short_sale_name(const ClientOrderId& order) { return std::string(order.text()) + ":short"; }
 
 std::vector<std::string> order_names(const DeskOrder& order) {
   std::vector<std::string> names{std::string(order.command.order.text())};
-  for (const std::string& name : order.names)
-    if (change_number(order.command.order, name)) names.insert(names.begin(), name);
+  for (const std::string& cl_ord_id : order.names)
+    if (change_number(order.command.order, cl_ord_id)) names.insert(names.begin(), cl_ord_id);
   return names;
 }
 
@@ -140,13 +140,13 @@ ProductId FixOrders::product_in(const FixMessage& report) const {
 }
 
 bool FixOrders::marks_short_sales(const ProductId& product) const {
-  static constexpr std::array<std::string_view, 7> no_stocks{"FUT", "OPT", "OOF", "FOR", "FXSPOT", "CASH", "CFD"};
-  const auto is_no_stock = [](const FixField& field) {
-    return (field.tag == 167 && std::ranges::find(no_stocks, field.value) != no_stocks.end()) ||
+  static constexpr std::array<std::string_view, 7> non_stock_types{"FUT", "OPT", "OOF", "FOR", "FXSPOT", "CASH", "CFD"};
+  const auto marks_non_stock = [](const FixField& field) {
+    return (field.tag == 167 && std::ranges::find(non_stock_types, field.value) != non_stock_types.end()) ||
            (field.tag == 460 && field.value == "4");
   };
   return mark_short_sales_ && std::ranges::none_of(instruments_, [&](const Instrument& one) {
-           return one.name.product == product && std::ranges::any_of(one.fields, is_no_stock);
+           return one.name.product == product && std::ranges::any_of(one.fields, marks_non_stock);
          });
 }
 
@@ -195,8 +195,9 @@ FixMessage FixOrders::positions(const std::string& request, Time now) const {
   return message;
 }
 
-FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, const std::string& current, Time now) const {
-  FixMessage message{"F", {{41, current}, {11, name}}};
+FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& cl_ord_id, const std::string& orig_cl_ord_id,
+                             Time now) const {
+  FixMessage message{"F", {{41, orig_cl_ord_id}, {11, cl_ord_id}}};
   add_venue_order_id(order, message);
   add_account(message);
   add_instrument(order.command.batch.product, message);
@@ -206,9 +207,9 @@ FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, co
   return message;
 }
 
-FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded& change, const std::string& current,
+FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded& change, const std::string& orig_cl_ord_id,
                              Time now) const {
-  FixMessage message{"G", {{41, current}, {11, change_name(change.order, change.number)}}};
+  FixMessage message{"G", {{41, orig_cl_ord_id}, {11, change_name(change.order, change.number)}}};
   add_venue_order_id(order, message);
   add_account(message);
   add_instrument(change.product, message);
@@ -219,8 +220,8 @@ FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded&
   return message;
 }
 
-FixMessage FixOrders::status(const DeskOrder& order, const std::string& name) const {
-  FixMessage message{"H", {{11, name}}};
+FixMessage FixOrders::status(const DeskOrder& order, const std::string& cl_ord_id) const {
+  FixMessage message{"H", {{11, cl_ord_id}}};
   add_venue_order_id(order, message);
   add_account(message);
   add_instrument(order.command.batch.product, message);

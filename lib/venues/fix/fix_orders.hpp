@@ -37,11 +37,12 @@ class FixOrders {
   FixMessage sell_short(const OrderCommanded& order, Time now) const;  // NewOrderSingle (D)
   FixMessage positions(const std::string& request, Time now) const;    // RequestForPositions (AN)
   FixMessage place(const OrderCommanded& order, Time now) const;       // NewOrderSingle (D)
-  // OrderCancelRequest (F). `current` is the OrigClOrdID.
-  FixMessage cancel(const DeskOrder& order, const std::string& name, const std::string& current, Time now) const;
+  // OrderCancelRequest (F).
+  FixMessage cancel(const DeskOrder& order, const std::string& cl_ord_id, const std::string& orig_cl_ord_id, Time now) const;
   // OrderCancelReplaceRequest (G).
-  FixMessage change(const DeskOrder& order, const OrderChangeCommanded& change, const std::string& current, Time now) const;
-  FixMessage status(const DeskOrder& order, const std::string& name) const;        // OrderStatusRequest (H)
+  FixMessage change(const DeskOrder& order, const OrderChangeCommanded& change, const std::string& orig_cl_ord_id,
+                    Time now) const;
+  FixMessage status(const DeskOrder& order, const std::string& cl_ord_id) const;   // OrderStatusRequest (H)
   FixMessage all_statuses(const std::string& request) const;                       // OrderMassStatusRequest (AF)
   FixMessage trades_of(const DeskOrder& order, const std::string& request) const;  // TradeCaptureReportRequest (AD)
 

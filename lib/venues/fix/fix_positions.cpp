@@ -28,9 +28,9 @@ std::optional<Quantity> current_position(const FixMessage& report) {
 
 }  // namespace
 
-void FixPositionRequest::take(const FixMessage& message, const FixOrders& orders, Time now) {
+void FixPositionRequest::on_message(const FixMessage& message, const FixOrders& orders, Time now) {
   if (message.text(710) != id_) return;
-  last_ = now;
+  last_activity_ = now;
   const std::string result = message.text(728);
   if (result == "2") {  // no positions found
     complete_ = true;
@@ -61,8 +61,9 @@ void FixPositionRequest::add(const FixMessage& report, const FixOrders& orders) 
 
 FixPositionRequest::State FixPositionRequest::state(Time now) const {
   if (!refusal_.empty()) return State::refused;
-  if (complete_ || (total_ < 0 && received_ > 0 && now - last_ >= std::min(timeout_ns_, ns_per_s))) return State::reported;
-  return now - last_ >= timeout_ns_ ? State::timed_out : State::waiting;
+  if (complete_ || (total_ < 0 && received_ > 0 && now - last_activity_ >= std::min(timeout_ns_, ns_per_s)))
+    return State::reported;
+  return now - last_activity_ >= timeout_ns_ ? State::timed_out : State::waiting;
 }
 
 std::vector<VenuePosition> FixPositionRequest::positions() const {

@@ -17,10 +17,10 @@ class FixPositionRequest {
   enum class State : std::uint8_t { waiting, reported, refused, timed_out };
 
   FixPositionRequest(std::string id, std::int64_t timeout_ns, Time now)
-      : id_(std::move(id)), timeout_ns_(timeout_ns), last_(now) {}
+      : id_(std::move(id)), timeout_ns_(timeout_ns), last_activity_(now) {}
 
-  // Takes an AO or AP. A response to another request is ignored.
-  void take(const FixMessage& message, const FixOrders& orders, Time now);
+  // Handles an AO or AP. A response to another request is ignored.
+  void on_message(const FixMessage& message, const FixOrders& orders, Time now);
   void refuse(std::string reason) { refusal_ = std::move(reason); }
 
   const std::string& id() const { return id_; }
@@ -33,7 +33,7 @@ class FixPositionRequest {
 
   std::string id_;
   std::int64_t timeout_ns_;
-  Time last_;  // time of the request or the latest response
+  Time last_activity_;  // time of the request or the latest response
   std::string refusal_;
   int total_ = -1;  // -1: not announced
   int received_ = 0;

@@ -1,5 +1,4 @@
-// Parses FIX ExecutionReports (8) and TradeCaptureReports (AE) into FixReport. The say_* functions convert a FixReport to the
-// account's messages. DeskOrder is our record of an order.
+// Parses FIX ExecutionReports (8) and TradeCaptureReports (AE) into FixReport, and converts that to the account's messages.
 #include "venues/fix/fix_report.hpp"
 
 #include <algorithm>
@@ -10,13 +9,13 @@
 namespace tally {
 namespace {
 
-char letter(const FixMessage& message, int tag) {
+char fix_char_field(const FixMessage& message, int tag) {
   const std::string* value = message.find(tag);
   return value && !value->empty() ? value->front() : '?';
 }
 
 template <class D>
-std::optional<D> read_if(const FixMessage& message, int tag) {
+std::optional<D> optional_fix_decimal(const FixMessage& message, int tag) {
   const std::string* value = message.find(tag);
   if (!value || value->empty()) return std::nullopt;
   return read_fix_decimal<D>(*value);
@@ -65,7 +64,7 @@ std::vector<FixFeeTerm> fee_terms_of(const FixMessage& message, const FixSetting
   }
   const std::string type = message.text(13);
   const bool waived = type == "4" || type == "5";
-  if (const auto commission = read_if<Money>(message, 12); commission && !waived)
+  if (const auto commission = optional_fix_decimal<Money>(message, 12); commission && !waived)
     terms.insert(terms.begin(), {fee_basis_of(type), *commission, message.text(479)});
   for (FixFeeTerm& term : terms)
     if (term.currency == settings.currency) term.currency.clear();
@@ -82,8 +81,8 @@ std::optional<Price> average_price_of(const FixMessage& message) {
 }
 
 void read_trade(const FixMessage& message, const FixSettings& settings, FixReport& report) {
-  report.last_quantity = read_if<Quantity>(message, 32).value_or(Quantity{});
-  report.last_price = read_if<Price>(message, 31).value_or(Price{});
+  report.last_quantity = optional_fix_decimal<Quantity>(message, 32).value_or(Quantity{});
+  report.last_price = optional_fix_decimal<Price>(message, 31).value_or(Price{});
   report.fee_terms = fee_terms_of(message, settings);
   compute_fees(report, 1);
 }
@@ -108,8 +107,8 @@ void read_fill_totals(const FixMessage& message, FixReport& report) {
 
 FixReport read_fix_report(const FixMessage& message, const FixSettings& settings) {
   FixReport report;
-  report.type = letter(message, 150);
-  report.status = letter(message, 39);
+  report.type = fix_char_field(message, 150);
+  report.status = fix_char_field(message, 39);
   report.id = message.text(11);
   report.original = message.text(41);
   report.venue_order = message.text(37);
@@ -120,9 +119,9 @@ FixReport read_fix_report(const FixMessage& message, const FixSettings& settings
   report.text = message.text(58);
   report.reason = std::atoi(message.text(103).c_str());
   if (report.text.empty() && report.type == '8') report.text = "broker reason code " + message.text(103);
-  report.side = letter(message, 54) == '1' || letter(message, 54) == '3' ? Side::buy : Side::sell;
-  report.cumulative = read_if<Quantity>(message, 14);
-  report.leaves = read_if<Quantity>(message, 151);
+  report.side = fix_char_field(message, 54) == '1' || fix_char_field(message, 54) == '3' ? Side::buy : Side::sell;
+  report.cumulative = optional_fix_decimal<Quantity>(message, 14);
+  report.leaves = optional_fix_decimal<Quantity>(message, 151);
   report.request = message.text(584);
   if (const std::string* total = message.find(911)) report.total = std::atoi(total->c_str());
   report.last = message.text(912) == "Y";
@@ -177,7 +176,7 @@ bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlie
   return true;
 }
 
-ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {
+ExecutionReported to_execution_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {
   ExecutionReported converted;
   converted.order = order.command.order;
   converted.venue_order = report.venue_order.empty() ? order.venue_order : fix_id<VenueOrderId>(report.venue_order);
@@ -193,8 +192,8 @@ ExecutionReported say_report(const FixReport& report, ExecutionType type, const 
   return converted;
 }
 
-std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) {
-  ExecutionReported trade = say_report(report, ExecutionType::trade, order);
+std::vector<Message> to_fill_messages(const FixReport& report, const DeskOrder& order) {
+  ExecutionReported trade = to_execution_report(report, ExecutionType::trade, order);
   trade.last_quantity = report.last_quantity;
   trade.last_price = report.last_price;
   std::vector<FixFee> foreign;
@@ -223,7 +222,7 @@ std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) 
 }
 
 // Converts a fill of an order that this node did not place. If `busted`, the result reverses the fill.
-VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
+VenueFactReported to_external_fill(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
   VenueFactReported fact;
   fact.execution = fix_id<ExecutionId>(report.execution);
   fact.account = account;

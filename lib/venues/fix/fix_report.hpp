@@ -1,4 +1,4 @@
-// Parsing of an ExecutionReport (8) or TradeCaptureReport (AE), and its conversion to our messages (the say_* functions). Pure.
+// Parsing of an ExecutionReport (8) or TradeCaptureReport (AE), and its conversion to our messages. Pure.
 #pragma once
 
 #include <optional>
@@ -64,10 +64,19 @@ void compute_fees(FixReport& report, Multiplier multiplier);
 // those already cover it.
 bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlier);
 
-ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order);
+ExecutionReported to_execution_report(const FixReport& report, ExecutionType type, const DeskOrder& order);
 // Converts a fill. Fees in foreign currencies are reported apart from the fee in the account currency.
-std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order);
+std::vector<Message> to_fill_messages(const FixReport& report, const DeskOrder& order);
 // Converts a fill of an external order on this account. If `busted`, the result reverses the fill.
-VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted);
+VenueFactReported to_external_fill(const FixReport& report, const ProductId& product, const AccountId& account, bool busted);
+
+// Names of earlier releases.
+inline ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {
+  return to_execution_report(report, type, order);
+}
+inline std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) { return to_fill_messages(report, order); }
+inline VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
+  return to_external_fill(report, product, account, busted);
+}
 
 }  // namespace tally

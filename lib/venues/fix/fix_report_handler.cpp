@@ -1,6 +1,4 @@
-// Forwards a FIX broker's order reports to the desk (BrokerDesk), which records orders and fills and passes them to the account
-// with say(). A report's `type` is its ExecType (150), and its `status` is its OrdStatus (39). The say_* functions convert
-// reports, and doubt() requests an order status query.
+// Forwards a FIX broker's order reports to the BrokerDesk, which records orders and fills and passes them to the account.
 #include "venues/fix/fix_report_handler.hpp"
 
 #include <algorithm>
@@ -11,9 +9,9 @@
 namespace tally {
 
 std::optional<DeskOrder> FixReportHandler::find(const FixReport& report) const {
-  for (const std::string& name : {report.id, report.original})
-    if (!name.empty())
-      if (auto order = desk_.find(name)) return order;
+  for (const std::string& cl_ord_id : {report.id, report.original})
+    if (!cl_ord_id.empty())
+      if (auto order = desk_.find(cl_ord_id)) return order;
   if (report.venue_order.empty() || report.venue_order == "NONE" || report.venue_order == "0") return std::nullopt;
   const auto id = fix_id<VenueOrderId>(report.venue_order);
   for (DeskOrder& order : desk_.open_orders())
@@ -28,35 +26,36 @@ void FixReportHandler::report(const FixReport& report, bool from_drop_copy) {
     DeskOrder unrecorded;
     unrecorded.command.order = own_order_id_in(report.id);
     unrecorded.command.batch.product = encoder_.product_of(report.symbol);
-    if (unrecorded.command.order.empty() || unrecorded.command.batch.product.empty() || !report.trade()) return stranger(report);
+    if (unrecorded.command.order.empty() || unrecorded.command.batch.product.empty() || !report.trade())
+      return on_external_order(report);
     unrecorded.command.side = report.side;
     unrecorded.command.account = desk_.account();
     if (!report.needs_totals || report.last_quantity == report.cumulative) book_fill(report, unrecorded);
     return;
   }
   const ClientOrderId& id = order->command.order;
-  if (report.trade()) return traded(report, *order);
-  if (report.type == 'G' || report.type == 'H') return revised(with_fees(report, order->command.batch.product), *order);
+  if (report.trade()) return on_fill(report, *order);
+  if (report.type == 'G' || report.type == 'H') return on_trade_revision(with_fees(report, order->command.batch.product), *order);
   if (from_drop_copy && (order->closed || !report.ended())) return;
-  switch (report.type) {
-    case '0':
-    case 'L':
-      return say(say_report(report, ExecutionType::accepted, *order));
-    case '5': {
-      now_goes_by(id, report.id);
+  switch (report.type) {  // ExecType (150)
+    case '0':             // new
+    case 'L':             // triggered
+      return forward_report(to_execution_report(report, ExecutionType::accepted, *order));
+    case '5': {  // replaced
+      set_current_cl_ord_id(id, report.id);
       if (const auto number = change_number(id, report.id)) changed(id, *number, true, report.text, report.at);
       return;
     }
-    case '4':
-    case 'C':
+    case '4':  // cancelled
+    case 'C':  // expired
       return ended(report, *order);
     case '3':  // done for day: a GTC order stays open
       if (order->command.time_in_force == TimeInForce::day) ended(report, *order);
       return;
     case '8':
-      return rejected(report, *order);
+      return on_rejected(report, *order);
     case 'D':
-      return restated(report, *order);
+      return on_restated(report, *order);
     default:
       return;  // pending, stopped, suspended or calculated: a later report has the outcome
   }
@@ -70,16 +69,16 @@ FixReport FixReportHandler::with_fees(FixReport report, const ProductId& product
 }
 
 void FixReportHandler::book_fill(FixReport report, const DeskOrder& order) {
-  const std::lock_guard lock(booking_);
+  const std::lock_guard lock(fill_mutex_);
   if (report.needs_totals) {
     std::vector<ExecutionReported> earlier = desk_.executions({});
     std::erase_if(earlier, [&](const ExecutionReported& fill) { return fill.order != order.command.order; });
     if (*report.cumulative <= order.filled || !derive_fill(report, earlier)) return;
   }
-  desk_.say(say_trade(with_fees(std::move(report), order.command.batch.product), order));
+  desk_.say(to_fill_messages(with_fees(std::move(report), order.command.batch.product), order));
 }
 
-void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
+void FixReportHandler::on_fill(const FixReport& report, const DeskOrder& order) {
   book_fill(report, order);
   if (report.status != '2') return;
   // If the broker reports Filled below our quantity, it has reduced the order. No more fills will come, so close it.
@@ -91,25 +90,25 @@ void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
 
 void FixReportHandler::ended(const FixReport& report, const DeskOrder& order) {
   const bool expired = report.status == 'C' || report.status == '3' || report.type == 'C' || report.type == '3';
-  say(say_report(report, expired ? ExecutionType::expired : ExecutionType::canceled, order));
+  forward_report(to_execution_report(report, expired ? ExecutionType::expired : ExecutionType::canceled, order));
   forget(order.command.order);
 }
 
-void FixReportHandler::rejected(const FixReport& report, const DeskOrder& order) {
+void FixReportHandler::on_rejected(const FixReport& report, const DeskOrder& order) {
   const ClientOrderId& id = order.command.order;
   if (const auto number = change_number(id, report.id)) return changed(id, *number, false, report.text, report.at);
-  if (report.id != id.text()) return say(say_report(report, ExecutionType::cancel_rejected, order));
+  if (report.id != id.text()) return forward_report(to_execution_report(report, ExecutionType::cancel_rejected, order));
   constexpr int duplicate = 6;  // the broker already has this ClOrdID, so our order may be open
-  if (report.reason == duplicate) return doubt();
-  say(say_report(report, ExecutionType::rejected, order));
+  if (report.reason == duplicate) return request_inquiry();
+  forward_report(to_execution_report(report, ExecutionType::rejected, order));
   forget(id);
 }
 
-void FixReportHandler::restated(const FixReport& report, const DeskOrder& order) {
+void FixReportHandler::on_restated(const FixReport& report, const DeskOrder& order) {
   if (report.ended()) return ended(report, order);
   desk_.note(Code::ORDER_RESTATED, Severity::warning, std::string(order.command.order.text()),
              "the broker restated the order: " + report.text);
-  doubt();
+  request_inquiry();
 }
 
 void FixReportHandler::cancel_refused(const FixMessage& message) {
@@ -126,8 +125,8 @@ void FixReportHandler::cancel_refused(const FixMessage& message) {
   if (const auto number = change_number(id, refusal.id))
     changed(id, *number, false, refusal.text, refusal.at);
   else if (reason != "3")
-    say(say_report(refusal, ExecutionType::cancel_rejected, *order));  // 3: another cancel is under way
-  if (reason == "0" || reason == "1") doubt();                         // too late, or unknown
+    forward_report(to_execution_report(refusal, ExecutionType::cancel_rejected, *order));  // 3: another cancel is under way
+  if (reason == "0" || reason == "1") request_inquiry();                                   // too late, or unknown
 }
 
 bool FixReportHandler::request_refused(const FixMessage& request, const std::string& reason) {
@@ -139,12 +138,12 @@ bool FixReportHandler::request_refused(const FixMessage& request, const std::str
   if (!order || order->closed) return false;
   const bool acknowledged = !order->venue_order.empty() || order->filled > Quantity{};
   if (request.type == "D" && acknowledged) return false;
-  rejected(refusal, *order);
+  on_rejected(refusal, *order);
   return true;
 }
 
 // ---- trade corrections and busts ----
-std::optional<ExecutionReported> FixReportHandler::trade_of(const FixReport& revision, const DeskOrder& order) const {
+std::optional<ExecutionReported> FixReportHandler::original_trade(const FixReport& revision, const DeskOrder& order) const {
   std::string execution_id(fix_id<ExecutionId>(revision.reference).text());
   {
     const std::lock_guard lock(mutex_);
@@ -158,8 +157,8 @@ std::optional<ExecutionReported> FixReportHandler::trade_of(const FixReport& rev
   return std::nullopt;
 }
 
-void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) {
-  const std::optional<ExecutionReported> trade = trade_of(report, order);
+void FixReportHandler::on_trade_revision(const FixReport& report, const DeskOrder& order) {
+  const std::optional<ExecutionReported> trade = original_trade(report, order);
   TradeRevisionReported revision;
   revision.order = order.command.order;
   revision.execution = trade ? trade->execution : fix_id<ExecutionId>(report.reference);
@@ -172,7 +171,7 @@ void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) 
   if (!trade) {
     FixReport missed = report;
     missed.execution = report.reference;
-    return desk_.say(say_trade(missed, order));
+    return desk_.say(to_fill_messages(missed, order));
   }
   if (report.last_quantity == trade->last_quantity || report.last_quantity == Quantity{}) {
     {
@@ -183,22 +182,21 @@ void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) 
     return desk_.say({Message(revision)});
   }
   std::vector<Message> messages{Message(revision)};  // the quantity changed: bust the original and book a new fill
-  for (Message& one : say_trade(report, order)) messages.push_back(std::move(one));
+  for (Message& one : to_fill_messages(report, order)) messages.push_back(std::move(one));
   desk_.say(std::move(messages));
 }
 
 // ---- amendments ----
 std::string FixReportHandler::current_name(const DeskOrder& order) const {
   const std::lock_guard lock(mutex_);
-  const auto found = current_.find(order.command.order);
-  return found == current_.end() ? std::string(order.command.order.text()) : found->second;
+  const auto found = current_ids_.find(order.command.order);
+  return found == current_ids_.end() ? std::string(order.command.order.text()) : found->second;
 }
 
-// Records the ClOrdID under which the broker now knows the order.
-void FixReportHandler::now_goes_by(const ClientOrderId& order, const std::string& name) {
-  if (name != order.text() && !change_number(order, name)) return;  // ignore the ClOrdID of a cancel
+void FixReportHandler::set_current_cl_ord_id(const ClientOrderId& order, const std::string& cl_ord_id) {
+  if (cl_ord_id != order.text() && !change_number(order, cl_ord_id)) return;  // ignore the ClOrdID of a cancel
   const std::lock_guard lock(mutex_);
-  current_[order] = name;
+  current_ids_[order] = cl_ord_id;
 }
 
 void FixReportHandler::expect_change(const ClientOrderId& order, std::uint32_t number, std::uint64_t logon) {
@@ -235,27 +233,27 @@ std::uint32_t FixReportHandler::open_change(const ClientOrderId& order, std::uin
 
 void FixReportHandler::forget(const ClientOrderId& order) {
   const std::lock_guard lock(mutex_);
-  current_.erase(order);
+  current_ids_.erase(order);
   changes_.erase(order);
 }
 
 // ---- external orders ----
 // Handles a report for an order that this node did not place.
-void FixReportHandler::stranger(const FixReport& report) {
+void FixReportHandler::on_external_order(const FixReport& report) {
   const ProductId product = encoder_.product_of(report.symbol);
   const bool busted = report.type == 'H';
   FixReport fill = report;  // the earlier fills of an external order are not known, so only its first can be derived
   const bool priced = !fill.needs_totals || (fill.last_quantity == fill.cumulative && derive_fill(fill, {}));
   const bool bookable = priced && !product.empty();
   if ((report.trade() || busted) && bookable)
-    desk_.say({Message(say_stranger(with_fees(std::move(fill), product), product, desk_.account(), busted))});
-  const bool unclear = report.type == 'G' || ((report.trade() || busted) && !bookable);
+    desk_.say({Message(to_external_fill(with_fees(std::move(fill), product), product, desk_.account(), busted))});
+  const bool is_unbooked = report.type == 'G' || ((report.trade() || busted) && !bookable);
   {
     const std::lock_guard lock(mutex_);
     if (external_orders_.size() >= remembered_max) external_orders_.clear();
-    if (!external_orders_.insert(report.venue_order).second && !unclear) return;
+    if (!external_orders_.insert(report.venue_order).second && !is_unbooked) return;
   }
-  if (unclear)
+  if (is_unbooked)
     return desk_.note(
         Code::TRADE_OF_OTHERS, Severity::warning, report.venue_order,
         "an external trade or trade correction in " + report.symbol + " was not booked. Execution ID: " + report.execution);

@@ -29,12 +29,12 @@ class FixReportHandler {
   std::optional<DeskOrder> find(const FixReport& report) const;
 
   // Set when a report leaves an ambiguity that only a status request can resolve.
-  bool take_doubt() { return doubt_.exchange(false); }
-  void doubt() { doubt_ = true; }
+  bool consume_inquiry_request() { return needs_inquiry_.exchange(false); }
+  void request_inquiry() { needs_inquiry_ = true; }
 
   // ---- amendments: the last ClOrdID that the broker accepted, and the outcome of the latest request ----
   std::string current_name(const DeskOrder& order) const;
-  void now_goes_by(const ClientOrderId& order, const std::string& name);  // sets the current ClOrdID
+  void set_current_cl_ord_id(const ClientOrderId& order, const std::string& cl_ord_id);
   void expect_change(const ClientOrderId& order, std::uint32_t number, std::uint64_t logon);
   bool repeat_answer(const ClientOrderId& order, std::uint32_t number);  // false if there is no stored response
   void changed(const ClientOrderId& order, std::uint32_t number, bool succeeded, const std::string& text, Time at);
@@ -43,7 +43,13 @@ class FixReportHandler {
 
   // Reports a final order status that was learned from a status request.
   void ended(const FixReport& report, const DeskOrder& order);
-  void stranger(const FixReport& report);  // handles a report for an external order
+  void on_external_order(const FixReport& report);
+
+  // Names of earlier releases.
+  void doubt() { request_inquiry(); }
+  bool take_doubt() { return consume_inquiry_request(); }
+  void now_goes_by(const ClientOrderId& order, const std::string& cl_ord_id) { set_current_cl_ord_id(order, cl_ord_id); }
+  void stranger(const FixReport& report) { on_external_order(report); }
 
  private:
   struct Change {
@@ -51,23 +57,23 @@ class FixReportHandler {
     std::uint64_t logon = 0;
     std::optional<OrderChangeReported> response;
   };
-  void say(ExecutionReported report) { desk_.say({Message(std::move(report))}); }
+  void forward_report(ExecutionReported report) { desk_.say({Message(std::move(report))}); }
   FixReport with_fees(FixReport report, const ProductId& product) const;
   void book_fill(FixReport report, const DeskOrder& order);
-  void traded(const FixReport& report, const DeskOrder& order);
-  void revised(const FixReport& report, const DeskOrder& order);
-  void rejected(const FixReport& report, const DeskOrder& order);
-  void restated(const FixReport& report, const DeskOrder& order);
-  std::optional<ExecutionReported> trade_of(const FixReport& revision, const DeskOrder& order) const;
+  void on_fill(const FixReport& report, const DeskOrder& order);
+  void on_trade_revision(const FixReport& report, const DeskOrder& order);
+  void on_rejected(const FixReport& report, const DeskOrder& order);
+  void on_restated(const FixReport& report, const DeskOrder& order);
+  std::optional<ExecutionReported> original_trade(const FixReport& revision, const DeskOrder& order) const;
   void forget(const ClientOrderId& order);
 
   const FixSettings& settings_;
   const FixOrders& encoder_;
   BrokerDesk& desk_;
-  std::atomic<bool> doubt_{false};
-  std::mutex booking_;        // keeps the order session and the drop copy from deriving the same fill twice
+  std::atomic<bool> needs_inquiry_{false};
+  std::mutex fill_mutex_;     // keeps the order session and the drop copy from deriving the same fill twice
   mutable std::mutex mutex_;  // guards the members below; never held during outgoing calls
-  std::map<ClientOrderId, std::string> current_;
+  std::map<ClientOrderId, std::string> current_ids_;
   std::map<ClientOrderId, Change> changes_;
   std::map<std::string, ExecutionId> corrected_;  // correction ID -> ID of the original trade
   std::set<std::string> external_orders_;

@@ -140,10 +140,10 @@ TEST_CASE("Positions count only if the broker's list is complete and current") {
   for (const Row& row : rows) {
     CAPTURE(row.what);
     FixPositionRequest request("P1", 5 * ns_per_s, {});
-    request.take({"AP", {{710, "P0"}, {728, "2"}}}, orders, {});
+    request.on_message({"AP", {{710, "P0"}, {728, "2"}}}, orders, {});
     for (std::vector<FixField> fields : row.reports) {
       fields.push_back({710, "P1"});
-      request.take({"AP", fields}, orders, {});
+      request.on_message({"AP", fields}, orders, {});
     }
     CHECK(request.state(Time{5 * ns_per_s}) == row.state);
     Quantity held;
