@@ -1,5 +1,4 @@
-// Compiles a model's feature expressions and evaluates them bar by bar. The anchor is the base timeframe, the role is the
-// product's name in expressions, and a strategy::Memory holds one expression's indicator state.
+// Compiles a model's feature expressions with the strategy engine, and evaluates them bar by bar.
 #include "strategy/advice/feature_set.hpp"
 
 #include <algorithm>
@@ -23,7 +22,7 @@ constexpr std::size_t features_max = 256;
 
 // Wraps a feature in a strategy whose only numeric expression it is, so that the strategy engine parses, compiles and evaluates
 // it.
-StrategyDefinition strategy_of(const FeatureDefinition& features, const std::string& expression) {
+StrategyDefinition feature_as_strategy(const FeatureDefinition& features, const std::string& expression) {
   StrategyDefinition definition;
   definition.strategy = SignalSourceId("features");
   definition.roles = {features.role};
@@ -51,27 +50,27 @@ class FeatureValidator {
   // Skips duplicates, because an error in the shared settings is reported once for every feature.
   void add_mistake(Mistake mistake) {
     const auto same = [&](const Mistake& other) { return other.place == mistake.place && other.problem == mistake.problem; };
-    if (std::none_of(found_.begin(), found_.end(), same)) found_.push_back(std::move(mistake));
+    if (std::none_of(mistakes_.begin(), mistakes_.end(), same)) mistakes_.push_back(std::move(mistake));
   }
   void finish() const {
-    if (!found_.empty()) throw Mistakes(found_);
+    if (!mistakes_.empty()) throw Mistakes(mistakes_);
   }
 
  private:
   std::set<std::string> names_;
-  std::vector<Mistake> found_;
+  std::vector<Mistake> mistakes_;
 };
 
-strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature& feature, FeatureValidator& check) {
+strategy::ProgramPtr compile_feature(const FeatureDefinition& definition, const Feature& feature, FeatureValidator& validator) {
   try {
-    strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
+    strategy::ProgramPtr program = strategy::compile(feature_as_strategy(definition, feature.expression));
     if (program->advices.empty() && !program->reads_positions) return program;
     const std::string used = program->reads_positions ? "the position of a strategy" : "the output of a model";
-    check.add_mistake({"values." + feature.name, 0, "a feature cannot use " + used, {}});
+    validator.add_mistake({"values." + feature.name, 0, "a feature cannot use " + used, {}});
   } catch (const Mistakes& mistakes) {
     for (Mistake mistake : mistakes.found) {
       if (mistake.place.starts_with("rules.")) mistake.place = "values." + feature.name;
-      check.add_mistake(std::move(mistake));
+      validator.add_mistake(std::move(mistake));
     }
   }
   return nullptr;
@@ -80,7 +79,7 @@ strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature
 // Generates the fixed bar series that goes into a feature set's hash. The bars start one base timeframe apart and then spread
 // out, so that higher timeframes get bars too. Prices are multiples of 1/64, which doubles represent exactly.
 template <class OnBar>
-void generate_fixed_bars(std::int64_t anchor_ns, const OnBar& on_bar) {
+void generate_fixed_bars(std::int64_t bar_interval_ns, const OnBar& on_bar) {
   constexpr std::int64_t begin = 19'724 * ns_per_day;
   constexpr int bars_per_spacing = 1'500;
   Draws draws(1);
@@ -88,7 +87,7 @@ void generate_fixed_bars(std::int64_t anchor_ns, const OnBar& on_bar) {
   std::int64_t closed_at = begin, price = 6'400;
   for (const std::int64_t spacing : {1, 30, 720})
     for (int i = 0; i < bars_per_spacing; ++i) {
-      closed_at += spacing * anchor_ns;
+      closed_at += spacing * bar_interval_ns;
       const std::int64_t open = price;
       price = std::max<std::int64_t>(640, open + draw(129) - 64);
       const std::int64_t high = std::max(open, price) + draw(33), low = std::min(open, price) - draw(33);
@@ -117,21 +116,21 @@ std::vector<std::string> FeatureSet::indicators() const {
 
 FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
   const auto set = std::make_shared<FeatureSet>();
-  FeatureValidator check;
-  if (!is_name(definition.features)) check.add_mistake({"features", 0, "the feature set needs a name", {}});
+  FeatureValidator validator;
+  if (!is_name(definition.features)) validator.add_mistake({"features", 0, "the feature set needs a name", {}});
   for (const Feature& feature : definition.values) {
-    check.name("values." + feature.name, feature.name);
+    validator.name("values." + feature.name, feature.name);
     set->names_.push_back(feature.name);
-    set->programs_.push_back(compiled(definition, feature, check));
+    set->programs_.push_back(compile_feature(definition, feature, validator));
   }
   for (std::size_t i = 0; i < definition.columns.size(); ++i) {
-    check.name("columns[" + std::to_string(i) + ']', definition.columns[i]);
+    validator.name("columns[" + std::to_string(i) + ']', definition.columns[i]);
     set->names_.push_back(definition.columns[i]);
   }
-  if (definition.values.empty()) check.add_mistake({"values", 0, "the feature set needs at least one value", {}});
+  if (definition.values.empty()) validator.add_mistake({"values", 0, "the feature set needs at least one value", {}});
   if (set->names_.size() > features_max)
-    check.add_mistake({"values", 0, "too many features. The maximum is " + std::to_string(features_max), {}});
-  check.finish();
+    validator.add_mistake({"values", 0, "too many features. The maximum is " + std::to_string(features_max), {}});
+  validator.finish();
 
   set->definition_ = std::move(definition);
   set->anchor_ns_ = set->programs_.front()->anchor_ns;
@@ -152,8 +151,8 @@ Features::Features(FeatureSetPtr set)
     : set_(std::move(set)),
       columns_(set_->definition_.columns.size(), strategy::unknown),
       row_(set_->names_.size(), strategy::unknown) {
-  memories_.reserve(set_->programs_.size());
-  for (const auto& program : set_->programs_) memories_.emplace_back(program);
+  indicator_states_.reserve(set_->programs_.size());
+  for (const auto& program : set_->programs_) indicator_states_.emplace_back(program);
 }
 Features::~Features() = default;
 Features::Features(Features&&) noexcept = default;
@@ -164,12 +163,12 @@ bool Features::take(std::int64_t closed_at, const indicators::Bar& bar) {
   closed_at_ = closed_at;
   row_complete_ = true;
   for (std::size_t i = 0; i < row_.size(); ++i) {
-    if (i < memories_.size()) {
-      memories_[i].take(0, closed_at, bar);
-      const strategy::Evaluated value = memories_[i].evaluate(set_->programs_[i]->roles.front().confidence);
+    if (i < indicator_states_.size()) {
+      indicator_states_[i].take(0, closed_at, bar);
+      const strategy::Evaluated value = indicator_states_[i].evaluate(set_->programs_[i]->roles.front().confidence);
       row_[i] = value.known ? value.value : strategy::unknown;
     } else {
-      row_[i] = columns_[i - memories_.size()];
+      row_[i] = columns_[i - indicator_states_.size()];
     }
     row_complete_ = row_complete_ && std::fabs(row_[i]) <= std::numeric_limits<float>::max();  // models read floats
   }
@@ -181,7 +180,7 @@ void Features::fields(Self& self, Visitor& visit) {
   visit(self.closed_at_, self.row_complete_);
   for (auto& value : self.row_) visit(value);
   for (auto& value : self.columns_) visit(value);
-  for (auto& memory : self.memories_) visit(memory);
+  for (auto& memory : self.indicator_states_) visit(memory);
 }
 
 std::string Features::checkpoint_header() const { return "features.v1 " + std::string(set_->hash_.text()) + '\n'; }

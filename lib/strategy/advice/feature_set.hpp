@@ -99,7 +99,7 @@ class Features {
   std::string checkpoint_header() const;
 
   FeatureSetPtr set_;
-  std::vector<strategy::Memory> memories_;
+  std::vector<strategy::Memory> indicator_states_;
   std::vector<double> columns_;
   std::vector<double> row_;
   std::int64_t closed_at_ = INT64_MIN;

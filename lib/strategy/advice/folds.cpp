@@ -1,12 +1,12 @@
-// Purged walk-forward cross-validation folds, and sample weights by average uniqueness. An Answer is a labelled sample that
-// starts at `asked_at` and whose label is resolved at `answered_at`.
+// Purged walk-forward cross-validation folds, and sample weights by average uniqueness. A sample
+// starts at `asked_at` and its label is resolved at `answered_at`.
 #include "strategy/advice/folds.hpp"
 
 #include <algorithm>
 
 namespace tally::advice {
 
-std::vector<FoldRows> forward_folds(std::span<const Answer> samples, std::size_t count, std::int64_t embargo_ns) {
+std::vector<FoldRows> forward_folds(std::span<const LabelOutcome> samples, std::size_t count, std::int64_t embargo_ns) {
   std::vector<FoldRows> folds;
   const std::size_t rows = samples.size(), parts = count + 1;
   for (std::size_t k = 1; k < parts; ++k) {
@@ -22,27 +22,27 @@ std::vector<FoldRows> forward_folds(std::span<const Answer> samples, std::size_t
   return folds;
 }
 
-std::vector<float> weights_of(std::span<const Answer> samples) {
+std::vector<float> weights_of(std::span<const LabelOutcome> samples) {
   const std::size_t rows = samples.size();
   // For each sample, the index of the first sample that starts once its label is resolved.
-  std::vector<std::size_t> after(rows);
-  std::vector<std::int64_t> open(rows + 1);  // concurrent labels: first as deltas, then as running counts
+  std::vector<std::size_t> span_end(rows);
+  std::vector<std::int64_t> concurrent_labels(rows + 1);  // concurrent labels: first as deltas, then as running counts
   for (std::size_t i = 0; i < rows; ++i) {
     const auto first_after =
         std::lower_bound(samples.begin() + static_cast<std::ptrdiff_t>(i) + 1, samples.end(), samples[i].answered_at,
-                         [](const Answer& sample, std::int64_t at) { return sample.asked_at < at; });
-    after[i] = static_cast<std::size_t>(first_after - samples.begin());
-    ++open[i];
-    --open[after[i]];
+                         [](const LabelOutcome& sample, std::int64_t at) { return sample.asked_at < at; });
+    span_end[i] = static_cast<std::size_t>(first_after - samples.begin());
+    ++concurrent_labels[i];
+    --concurrent_labels[span_end[i]];
   }
-  std::vector<double> shares(rows + 1);  // prefix sums of 1 / open
+  std::vector<double> uniqueness_sums(rows + 1);  // prefix sums of 1 / concurrent_labels
   for (std::size_t i = 0; i < rows; ++i) {
-    if (i > 0) open[i] += open[i - 1];
-    shares[i + 1] = shares[i] + 1.0 / static_cast<double>(open[i]);
+    if (i > 0) concurrent_labels[i] += concurrent_labels[i - 1];
+    uniqueness_sums[i + 1] = uniqueness_sums[i] + 1.0 / static_cast<double>(concurrent_labels[i]);
   }
   std::vector<float> weights(rows);
   for (std::size_t i = 0; i < rows; ++i)
-    weights[i] = static_cast<float>((shares[after[i]] - shares[i]) / static_cast<double>(after[i] - i));
+    weights[i] = static_cast<float>((uniqueness_sums[span_end[i]] - uniqueness_sums[i]) / static_cast<double>(span_end[i] - i));
   return weights;
 }
 

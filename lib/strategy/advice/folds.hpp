@@ -1,4 +1,4 @@
-// Purged walk-forward cross-validation and sample weights. An Answer is a labelled sample, which starts at `asked_at` and whose
+// Purged walk-forward cross-validation and sample weights. A sample starts at `asked_at` and its
 // label is resolved at `answered_at`.
 //
 // Invariants
@@ -21,10 +21,10 @@ struct FoldRows {
 
 // Splits `samples`, sorted by start time, into `count` + 1 equal parts. The first part is used only for training. Each later part
 // is a test set, with the earlier samples as its training set.
-std::vector<FoldRows> forward_folds(std::span<const Answer> samples, std::size_t count, std::int64_t embargo_ns);
+std::vector<FoldRows> forward_folds(std::span<const LabelOutcome> samples, std::size_t count, std::int64_t embargo_ns);
 
 // Returns average uniqueness weights. Overlapping labels depend on the same prices, so they share their weight. A sample's weight
 // is the mean of 1 / (number of concurrent labels) over the samples that start while its label is unresolved.
-std::vector<float> weights_of(std::span<const Answer> samples);
+std::vector<float> weights_of(std::span<const LabelOutcome> samples);
 
 }  // namespace tally::advice

@@ -1,5 +1,5 @@
 // Significance test for a model's walk-forward AUC. The null distribution comes from circularly shifting each fold's predictions
-// (Test::said) against its outcomes (Test::yes). `chance` is the p-value, and `spread` is the null standard deviation.
+// against its outcomes.
 #include "strategy/advice/judge.hpp"
 
 #include <algorithm>
@@ -30,7 +30,10 @@ std::vector<std::int32_t> ranks_of(std::span<const float> predictions) {
 // A test prepared for computing its AUC at any circular shift.
 class ShiftableTest {
  public:
-  explicit ShiftableTest(const Test& test) : ranks_(ranks_of(test.said)), outcomes_(test.yes.begin(), test.yes.end()) {
+  explicit ShiftableTest(const Test& test) {
+    const auto& [predictions, outcomes] = test;
+    ranks_ = ranks_of(predictions);
+    outcomes_.assign(outcomes.begin(), outcomes.end());
     const auto first_cycle = ranks_;  // a vector must not insert its own range
     ranks_.insert(ranks_.end(), first_cycle.begin(), first_cycle.end());
     positives_ = std::accumulate(outcomes_.begin(), outcomes_.end(), std::int64_t{0});
@@ -55,11 +58,11 @@ class ShiftableTest {
 };
 
 // Returns the z-score whose upper tail probability is `share`.
-double upper_tail_z_score(double share) {
+double upper_tail_z_score(double probability) {
   double low = 0, high = 10;
   for (int i = 0; i < 60; ++i) {
     const double middle = (low + high) / 2;
-    (std::erfc(middle / std::sqrt(2.0)) / 2 > share ? low : high) = middle;
+    (std::erfc(middle / std::sqrt(2.0)) / 2 > probability ? low : high) = middle;
   }
   return low;
 }
@@ -68,49 +71,50 @@ double bonferroni_level(std::uint64_t attempts) { return chance_max / static_cas
 
 }  // namespace
 
-double auc_of(std::span<const float> predictions, std::span<const std::uint8_t> yes) {
-  return ShiftableTest({{predictions.begin(), predictions.end()}, {yes.begin(), yes.end()}}).auc(0);
+double auc_of(std::span<const float> predictions, std::span<const std::uint8_t> outcomes) {
+  return ShiftableTest({{predictions.begin(), predictions.end()}, {outcomes.begin(), outcomes.end()}}).auc(0);
 }
 
-Judged shift_test(std::span<const Test> tests, std::uint64_t seed) {
+ShiftTestResult shift_test(std::span<const Test> tests, std::uint64_t seed) {
   double rows = 0;
   for (const Test& test : tests) rows += static_cast<double>(test.yes.size());
   if (rows == 0) return {};
   Draws draws(seed);
-  Judged score{0, 0, 0};
+  ShiftTestResult score{0, 0, 0};
   std::vector<std::vector<double>> shifted_aucs;  // per test: its weighted AUC at each random shift
   for (const Test& test : tests) {
     const ShiftableTest shiftable(test);
-    const double share = static_cast<double>(shiftable.rows()) / rows;
-    score.auc += share * shiftable.auc(0);
-    auto& parts = shifted_aucs.emplace_back();
+    const double weight = static_cast<double>(shiftable.rows()) / rows;
+    score.auc += weight * shiftable.auc(0);
+    auto& fold_aucs = shifted_aucs.emplace_back();
     for (std::size_t i = 0; i < std::min(random_shifts_max, shiftable.rows()); ++i)
-      parts.push_back(share * shiftable.auc(draws.below(shiftable.rows())));
+      fold_aucs.push_back(weight * shiftable.auc(draws.below(shiftable.rows())));
   }
   double sum = 0, squares = 0;
-  std::size_t as_good = 0;
+  std::size_t at_least_as_good = 0;
   for (std::size_t i = 0; i < null_sample_count; ++i) {
     double auc = 0;
-    for (const auto& parts : shifted_aucs)
-      if (!parts.empty()) auc += parts[draws.below(parts.size())];
+    for (const auto& fold_aucs : shifted_aucs)
+      if (!fold_aucs.empty()) auc += fold_aucs[draws.below(fold_aucs.size())];
     sum += auc;
     squares += auc * auc;
-    as_good += auc >= score.auc - 1e-12 ? 1 : 0;
+    at_least_as_good += auc >= score.auc - 1e-12 ? 1 : 0;
   }
   const double mean = sum / null_sample_count;
-  score.spread = std::sqrt(std::max(0.0, squares / null_sample_count - mean * mean));
-  score.chance = static_cast<double>(as_good + 1) / (null_sample_count + 1);
-  return score;
+  const double null_deviation = std::sqrt(std::max(0.0, squares / null_sample_count - mean * mean));
+  const double p_value = static_cast<double>(at_least_as_good + 1) / (null_sample_count + 1);
+  return {score.auc, null_deviation, p_value};
 }
 
 // The smallest AUC that the test would detect with 50 % power.
-double auc_visible(const Judged& score, std::uint64_t attempts) {
+double smallest_detectable_auc(const ShiftTestResult& score, std::uint64_t attempts) {
   return 0.5 + upper_tail_z_score(bonferroni_level(attempts)) * score.spread;
 }
 
-Verdict verdict_of(const Judged& score, std::uint64_t attempts) {
+Verdict verdict_of(const ShiftTestResult& score, std::uint64_t attempts) {
   if (score.auc > 0.5 && score.chance <= bonferroni_level(attempts)) return Verdict::edge;
-  return score.spread == 0 || auc_visible(score, attempts) > auc_worth_finding ? Verdict::too_few_bars : Verdict::nothing_here;
+  return score.spread == 0 || smallest_detectable_auc(score, attempts) > auc_worth_finding ? Verdict::too_few_bars
+                                                                                           : Verdict::nothing_here;
 }
 
 }  // namespace tally::advice

@@ -25,12 +25,12 @@ struct Test {
 double auc_of(std::span<const float> predictions, std::span<const std::uint8_t> yes);
 
 // The result of the shift test.
-struct Judged {
+struct ShiftTestResult {
   double auc = 0.5;   // mean over all tests, weighted by row count
   double spread = 0;  // standard deviation of the AUC under random shifts
   double chance = 1;  // p-value of `auc`
 };
-Judged shift_test(std::span<const Test> tests, std::uint64_t seed);
+ShiftTestResult shift_test(std::span<const Test> tests, std::uint64_t seed);
 
 // The significance level for an edge. It is divided by the number of attempts (Bonferroni correction).
 inline constexpr double chance_max = 0.01;
@@ -38,7 +38,13 @@ inline constexpr double chance_max = 0.01;
 inline constexpr double auc_worth_finding = 0.53;
 
 // The smallest AUC that the test would detect with 50 % power.
-double auc_visible(const Judged& judged, std::uint64_t attempts);
-Verdict verdict_of(const Judged& judged, std::uint64_t attempts);
+double smallest_detectable_auc(const ShiftTestResult& score, std::uint64_t attempts);
+Verdict verdict_of(const ShiftTestResult& score, std::uint64_t attempts);
+
+// Names of earlier releases.
+using Judged = ShiftTestResult;
+inline double auc_visible(const ShiftTestResult& score, std::uint64_t attempts) {
+  return smallest_detectable_auc(score, attempts);
+}
 
 }  // namespace tally::advice

@@ -1,5 +1,5 @@
-// Parses training labels and computes triple-barrier outcomes. An outcome (Answer) is positive if the price touches the upper
-// barrier first. If a bar touches both barriers, or the horizon expires, the close decides.
+// Parses training labels and computes triple-barrier outcomes. An outcome is positive if the price touches the upper barrier
+// first. If a bar touches both barriers, or the horizon expires, the close decides.
 #include "strategy/advice/label.hpp"
 
 #include <algorithm>
@@ -41,20 +41,21 @@ std::int64_t horizon_of(std::string_view text) {
 }
 
 Label Label::parse(std::string_view text) {
-  std::string bare(text);
-  std::erase(bare, ' ');
-  if (bare == "trade") return {Kind::trade, 0, 0};
+  std::string without_spaces(text);
+  std::erase(without_spaces, ' ');
+  if (without_spaces == "trade") return {Kind::trade, 0, 0};
   constexpr std::string_view head = "barrier(";
-  const std::size_t comma = bare.find(',');
-  if (!bare.starts_with(head) || !bare.ends_with(')') || comma == std::string::npos) throw_invalid_label(text);
+  const std::size_t comma = without_spaces.find(',');
+  if (!without_spaces.starts_with(head) || !without_spaces.ends_with(')') || comma == std::string::npos)
+    throw_invalid_label(text);
   Label label;
   try {
-    label.horizon_ns = horizon_of(bare.substr(head.size(), comma - head.size()));
+    label.horizon_ns = horizon_of(without_spaces.substr(head.size(), comma - head.size()));
   } catch (const std::invalid_argument&) {
     throw_invalid_label(text);
   }
-  const char* const end = bare.data() + bare.size() - 1;
-  const auto [read_to, code] = std::from_chars(bare.data() + comma + 1, end, label.width, std::chars_format::fixed);
+  const char* const end = without_spaces.data() + without_spaces.size() - 1;
+  const auto [read_to, code] = std::from_chars(without_spaces.data() + comma + 1, end, label.width, std::chars_format::fixed);
   if (code != std::errc() || read_to != end || !(label.width >= 0.01 && label.width <= 100)) throw_invalid_label(text);
   return label;
 }
@@ -64,29 +65,29 @@ std::string Label::text() const {
   return "barrier(" + length_text(horizon_ns) + ',' + indicators::number_text(width) + ')';
 }
 
-void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& outcomes) {
+void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<LabelOutcome>& outcomes) {
   std::erase_if(pending_, [&](const PendingSample& sample) {
-    const bool above = bar.high >= sample.above, below = bar.low <= sample.below;
-    if (!above && !below && closed_at - sample.at < label_.horizon_ns) return false;
-    const bool by_close = above == below;
-    outcomes.push_back(
-        {sample.at, closed_at, by_close ? bar.close > sample.close : above, by_close && bar.close == sample.close});
+    const bool touches_upper = bar.high >= sample.above, touches_lower = bar.low <= sample.below;
+    if (!touches_upper && !touches_lower && closed_at - sample.at < label_.horizon_ns) return false;
+    const bool close_decides = touches_upper == touches_lower;
+    outcomes.push_back({sample.at, closed_at, close_decides ? bar.close > sample.close : touches_upper,
+                        close_decides && bar.close == sample.close});
     return true;
   });
-  range_.update(bar);
+  atr_.update(bar);
   close_ = bar.close;
   closed_at_ = closed_at;
 }
 
 // Starts a sample at the last bar. Returns false if the average true range is still warming up or is zero.
-bool BarrierWatch::ask() {
-  const double width = range_.ready() ? label_.width * range_.value() : 0;
+bool BarrierWatch::start_sample() {
+  const double width = atr_.ready() ? label_.width * atr_.value() : 0;
   if (!(width > 0)) return false;
   pending_.push_back({closed_at_, close_, close_ + width, close_ - width});
   return true;
 }
 
-std::size_t BarrierWatch::bounded(std::uint64_t count) {
+std::size_t BarrierWatch::checked_sample_count(std::uint64_t count) {
   if (count > pending_samples_max) throw indicators::StateError("the saved state has too many pending samples");
   return static_cast<std::size_t>(count);
 }

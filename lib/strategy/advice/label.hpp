@@ -35,7 +35,7 @@ struct Label {
 std::int64_t horizon_of(std::string_view text);
 
 // The outcome of one labelled bar.
-struct Answer {
+struct LabelOutcome {
   std::int64_t asked_at = 0;     // close time of the labelled bar
   std::int64_t answered_at = 0;  // close time of the bar that decided the outcome
   bool yes = false;              // the label is positive
@@ -49,32 +49,38 @@ class BarrierWatch {
   explicit BarrierWatch(const Label& label) : label_(label) {}
 
   // Appends the outcomes that this bar decides to `outcomes`, oldest sample first.
-  void take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& outcomes);
+  void take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<LabelOutcome>& outcomes);
   // Starts a sample at the last bar. Returns false if the ATR is still warming up or is zero.
-  bool ask();
+  bool start_sample();
 
   // Visits the checkpoint state with indicators::StateWriter or StateReader.
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
-    visit(self.range_, self.close_, self.closed_at_);
+    visit(self.atr_, self.close_, self.closed_at_);
     std::uint64_t count = self.pending_.size();
     visit(count);
-    if constexpr (Visitor::reads) self.pending_.resize(bounded(count));
+    if constexpr (Visitor::reads) self.pending_.resize(checked_sample_count(count));
     for (auto& sample : self.pending_) visit(sample.at, sample.close, sample.above, sample.below);
   }
+
+  // Names of earlier releases.
+  bool ask() { return start_sample(); }
 
  private:
   struct PendingSample {
     std::int64_t at;
     double close, above, below;
   };
-  static std::size_t bounded(std::uint64_t count);  // throws indicators::StateError
+  static std::size_t checked_sample_count(std::uint64_t count);  // throws indicators::StateError
 
   Label label_;
-  indicators::Atr range_{14};
+  indicators::Atr atr_{14};
   double close_ = 0;
   std::int64_t closed_at_ = INT64_MIN;
   std::deque<PendingSample> pending_;
 };
+
+// Names of earlier releases.
+using Answer = LabelOutcome;
 
 }  // namespace tally::advice

@@ -44,7 +44,7 @@ void LiveScore::take(std::int64_t closed_at, const indicators::Bar& bar, std::op
   }
   if (has_pending_ || !predicted) return;
   pending_.predicted = *predicted;
-  has_pending_ = watch_.ask();
+  has_pending_ = watch_.start_sample();
 }
 
 double LiveScore::loss_of(std::optional<Ratio> constant) const {

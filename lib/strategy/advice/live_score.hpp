@@ -61,7 +61,7 @@ class LiveScore {
   bool has_pending_ = false;
   Sample pending_;  // the prediction that awaits its outcome
   std::deque<Sample> samples_;
-  std::vector<Answer> resolved_;  // scratch
+  std::vector<LabelOutcome> resolved_;  // scratch
 };
 
 }  // namespace tally::advice

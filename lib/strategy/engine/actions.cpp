@@ -1,5 +1,5 @@
-// The part of Strategy that applies corporate actions. An action takes effect between two time steps, for all roles (product
-// placeholders) at once. `run_` is set if an external program, rather than rules, makes the signals.
+// The part of Strategy that applies corporate actions. An action takes effect between two time steps, for all of the strategy's
+// products at once.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -36,8 +36,9 @@ bool Strategy::unschedule(const strategy::CorporateAction& action) {
   if (existing != same_time.end()) actions_.erase(existing);
   seek_actions();
   const bool uses_product = std::ranges::any_of(roles_, [&](const Role& role) { return role.product == action.product; });
-  return !uses_product || action.ends_product() || !(action.is_split() || action.spin_off || run_) ||
-         last_step() <= due_after(action);
+  const bool runs_external_program = static_cast<bool>(run_);  // a program also receives dividends
+  const bool affects_signals = action.is_split() || action.spin_off || runs_external_program;
+  return !uses_product || action.ends_product() || !affects_signals || last_step() <= due_after(action);
 }
 
 void Strategy::seek_actions() {
@@ -48,7 +49,8 @@ void Strategy::seek_actions() {
   apply_actions(INT64_MIN);
 }
 
-// Rules ignore dividends, so dividends do not interrupt batched (columnar) evaluation.
+// Applies the actions that are due before the bar closing at `closed_at`, and notes when the next one is due. An external program
+// (`run_`) receives them as input. Rules ignore dividends, so dividends do not interrupt their batched evaluation.
 void Strategy::apply_actions(std::int64_t closed_at) {
   next_action_due_ = INT64_MAX;
   for (; next_action_ < actions_.size(); ++next_action_) {

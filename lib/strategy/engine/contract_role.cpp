@@ -1,6 +1,4 @@
-// State machine that selects and rolls the futures or option contract for a role (a strategy's placeholder for a product). In
-// ContractRole, `wish` is the strategy's latest intent on the underlying, `told` is the direction last signalled on `contract`,
-// and `next` is the newly selected contract. A SayDirection step emits a signal.
+// State machine that selects and rolls the futures or option contract for a role (a strategy's placeholder for a product).
 #include "strategy/engine/contract_role.hpp"
 
 #include <algorithm>
@@ -12,13 +10,19 @@ namespace {
 
 constexpr const char* roll_rule = "roll";
 
-int role_target_direction(const ContractRole& role) { return role.wish ? role.wish->direction.value : 0; }
+// The strategy's latest intent on the underlying. There must be one.
+const StrategyIntent& underlying_intent(const ContractRole& role) { return *role.wish; }
+
+// The direction of the latest signal on the current contract.
+Direction signalled_direction_of(const ContractRole& role) { return role.told; }
+
+int role_target_direction(const ContractRole& role) { return role.wish ? underlying_intent(role).direction.value : 0; }
 
 // Whether the strategy's latest intent, rather than a roll, triggered the choice of contract.
-bool is_caused_by_strategy(const ContractRole& role) { return role.chosen_at == role.wish->anchor_closed_at; }
+bool is_caused_by_strategy(const ContractRole& role) { return role.chosen_at == underlying_intent(role).anchor_closed_at; }
 
-StrategyIntent to_contract(const ContractRole& role, ProductId contract, Direction direction) {
-  StrategyIntent intent = *role.wish;
+StrategyIntent intent_on_contract(const ContractRole& role, ProductId contract, Direction direction) {
+  StrategyIntent intent = underlying_intent(role);
   intent.product = contract;
   intent.direction = direction;
   if (role_target_direction(role) == 0) return intent;
@@ -30,19 +34,22 @@ StrategyIntent to_contract(const ContractRole& role, ProductId contract, Directi
 }
 
 StrategyIntent contract_exit_intent(const ContractRole& role) {
-  StrategyIntent intent = to_contract(role, role.contract, {});
+  StrategyIntent intent = intent_on_contract(role, role.contract, {});
   intent.stop_loss_ratio.reset();
   intent.size_hint.reset();
   return intent;
 }
 
-StrategyIntent contract_entry_intent(const ContractRole& role) { return to_contract(role, role.next, role.wish->direction); }
+StrategyIntent contract_entry_intent(const ContractRole& role) {
+  return intent_on_contract(role, role.next, underlying_intent(role).direction);
+}
 
 bool must_exit_contract(const ContractRole& role, const ContractOutlook& outlook) {
-  if (role.told.value == 0) return false;
+  if (signalled_direction_of(role).value == 0) return false;
   if (role_target_direction(role) == 0) return true;
   if (role.choice == ContractChoice::found) return role.next != role.contract;
-  return role.choice == ContractChoice::rejected && (outlook.ends || role.told != role.wish->direction);
+  return role.choice == ContractChoice::rejected &&
+         (outlook.ends || signalled_direction_of(role) != underlying_intent(role).direction);
 }
 
 }  // namespace
@@ -85,7 +92,7 @@ void evolve(ContractRole& role, const ChangeSubscription& moved) {
 
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook) {
   if (role.choice == ContractChoice::wanted) return ChooseContract{role.chosen_at};
-  if (must_exit_contract(role, outlook)) return SayDirection{contract_exit_intent(role)};
+  if (must_exit_contract(role, outlook)) return EmitContractSignal{contract_exit_intent(role)};
   if (role.choice != ContractChoice::found) return {};
   if (!role.defined) return DefineContract{role.next};
 
@@ -96,12 +103,13 @@ ContractStep next_step(const ContractRole& role, std::span<const Subscriber> sub
     return {};
   if (!outlook.priced) return {};
   StrategyIntent intent = contract_entry_intent(role);
-  if (const auto mover = std::ranges::find_if(subscribers, needs_move); mover != subscribers.end()) {
-    ChangeSubscription move{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
+  if (const auto to_move = std::ranges::find_if(subscribers, needs_move); to_move != subscribers.end()) {
+    ChangeSubscription move{signal_key_of(intent), to_move->subscription, to_move->investor,
+                            to_move->terms,        to_move->entry,        role.next};
     move.only.emplace();  // change only the product, because the terms may have changed since they were read
     return move;
   }
-  return SayDirection{std::move(intent)};
+  return EmitContractSignal{std::move(intent)};
 }
 
 SendSignal signal_of_step(const StrategyIntent& intent) {
@@ -110,6 +118,7 @@ SendSignal signal_of_step(const StrategyIntent& intent) {
   return signal;
 }
 
+// Whether a contract is selected, but its entry still waits for flat subscribers or for a price.
 bool waits(const ContractRole& role) { return role.choice == ContractChoice::found; }
 
 bool is_contract_of(ProductId underlying, ProductId product) {

@@ -75,15 +75,16 @@ struct ChooseContract {  // query the contract resolver and record its response
 struct DefineContract {  // record the contract as a product of the account
   ProductId contract;
 };
-struct SayDirection {  // record the intent and its signal
+struct EmitContractSignal {  // record the intent and its signal
   StrategyIntent intent;
 };
-using ContractStep = std::variant<std::monostate, ChooseContract, DefineContract, ChangeSubscription, SayDirection>;
+using ContractStep = std::variant<std::monostate, ChooseContract, DefineContract, ChangeSubscription, EmitContractSignal>;
 
 // Returns monostate if there is nothing to do until another event or a price arrives.
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook);
 
-// The signal for a SayDirection step. A roll's signal is flagged, so that it reopens only the positions that the roll closed.
+// The signal for an EmitContractSignal step. A roll's signal is flagged, so that it reopens only the positions that the roll
+// closed.
 SendSignal signal_of_step(const StrategyIntent& intent);
 
 // Whether the next step waits for subscribers or for a price.
@@ -91,5 +92,8 @@ bool waits(const ContractRole& role);
 
 // For example, "ES-2013-12-20" is a contract of ES and "TWX-2014-06-21-C-72.5" of TWX. "ES" and "ES-USD" are not contracts.
 bool is_contract_of(ProductId underlying, ProductId product);
+
+// Names of earlier releases.
+using SayDirection = EmitContractSignal;
 
 }  // namespace tally::strategy

@@ -34,29 +34,31 @@ void Damping::record(const StrategyIntent& intent) {
 bool Damping::lets(StrategyIntent& intent, std::int64_t complete_until) {
   Role& role = roles_[intent.role];
   const std::int64_t closed_at = intent.anchor_closed_at.ns;
-  const std::int8_t wanted = intent.direction.value;
+  const std::int8_t target_direction = intent.direction.value;
   if (std::exchange(role.entry_missed, false)) missed_.push_back({intent.role, intent.product, 0, closed_at, false, {}});
-  const Advised* advised = wanted != 0 && damper_ && advice_ ? advice_->at(damper_->model, intent.product, closed_at) : nullptr;
-  const std::optional<Ratio> confidence = advised ? advised->confidence_in(wanted) : std::nullopt;
+  const Advised* prediction =
+      target_direction != 0 && damper_ && advice_ ? advice_->at(damper_->model, intent.product, closed_at) : nullptr;
+  const std::optional<Ratio> confidence = prediction ? prediction->confidence_in(target_direction) : std::nullopt;
   if (confidence && *confidence < damper_->least) {
     role.entry_missed = true;
-    ++(advised->live ? counts_.withheld : counts_.would_withhold);
-    missed_.push_back({intent.role, intent.product, wanted, closed_at, advised->live, advised->by});
-    if (advised->live) make_flat(intent);
+    ++(prediction->live ? counts_.withheld : counts_.would_withhold);
+    missed_.push_back({intent.role, intent.product, target_direction, closed_at, prediction->live, prediction->by});
+    if (prediction->live) make_flat(intent);
   }
   if (closed_at <= role.emitted_at || closed_at <= complete_until || intent.direction.value == role.emitted_direction)
     return false;
-  if (confidence && advised->live)
-    intent.evidence.push_back({"advice of " + damper_->model + " (" + std::string(advised->by.text()) + ")", confidence->text()});
+  if (confidence && prediction->live)
+    intent.evidence.push_back(
+        {"advice of " + damper_->model + " (" + std::string(prediction->by.text()) + ")", confidence->text()});
   role.emitted_direction = intent.direction.value;
   role.emitted_at = closed_at;
   return true;
 }
 
-// Whether the emitted direction is neither flat nor the rules' target.
-bool Damping::astray(const std::string& name, int wanted, std::int64_t closed_at) const {
+// Whether the last emitted direction has diverged from the rules: it is neither flat nor their target.
+bool Damping::astray(const std::string& name, int target_direction, std::int64_t closed_at) const {
   const Role role = this->role(name);
-  return role.emitted_direction != 0 && role.emitted_direction != wanted && closed_at > role.emitted_at;
+  return role.emitted_direction != 0 && role.emitted_direction != target_direction && closed_at > role.emitted_at;
 }
 
 ProgramPtr with_damper(ProgramPtr program, const std::optional<StrategyDamper>& damper) {

@@ -53,6 +53,7 @@ std::optional<std::uint32_t> Memory::common_guard() const {
   return std::ranges::any_of(program_->derived, needs_every_rank) ? std::nullopt : guard;
 }
 
+// Ends the time step. If the calendar condition `guard` is false, no rule can fire, so it skips the ranking and returns true.
 bool Memory::skips_step(std::uint32_t guard) {
   if (!step_is_open_) return false;
   end_step(false);
@@ -66,15 +67,17 @@ bool Memory::skips_step(std::uint32_t guard) {
   return skips;
 }
 
-// `bars_back` shifts the slots of the stream's own timeframe into the past. Other slots keep their newest value.
+// Evaluates the input expression of a derived series as it was `bars_back` bars ago. Only inputs in the stream's own timeframe
+// are shifted. The others keep their newest value.
 double Memory::input_of(const Routine& routine, std::uint32_t stream, std::uint32_t bars_back) const {
-  const auto earlier = [&](Instruction from) {
+  const auto read_shifted = [&](Instruction from) {
     if (bars_back > 0 && from.code == Code::slot &&
         program_->streams[rings_[from.index].stream].timeframe == program_->streams[stream].timeframe)
       from.back += bars_back;
     return read(from);
   };
-  const Evaluated value = strategy::evaluate(routine, earlier, [](const Instruction&, double, double, bool&) { return false; });
+  const Evaluated value =
+      strategy::evaluate(routine, read_shifted, [](const Instruction&, double, double, bool&) { return false; });
   return value.known ? value.value : unknown;
 }
 
@@ -137,16 +140,17 @@ void Memory::rescale(std::uint32_t stream, indicators::Scale prices) {
     work.coarsener->convert([&](double price) { return prices.of(price); },
                             [&](double size) { return prices.inverse().of(size); });
   for (const FieldCells& to : work.fields) rescale_ring(to.base, to.mask, scale_of(to.field));
-  for (const IndicatorWork& one : work.indicators) {
-    const indicators::Scale scale = scale_of(one.input);
-    one.indicator->rescale(scale);
-    for (const OutputCells& to : one.outputs)
-      if (const int degree = degree_of(program_->computed[one.computed].spec.kind().name, to.output); degree != 0)
+  for (const IndicatorWork& indicator_work : work.indicators) {
+    const indicators::Scale scale = scale_of(indicator_work.input);
+    indicator_work.indicator->rescale(scale);
+    for (const OutputCells& to : indicator_work.outputs)
+      if (const int degree = degree_of(program_->computed[indicator_work.computed].spec.kind().name, to.output); degree != 0)
         rescale_ring(to.base, to.mask, degree > 0 ? scale : scale.inverse());
   }
 }
 
-// No factor converts an arbitrary expression, so its recent values are evaluated again from the converted inputs.
+// An arbitrary expression cannot be adjusted for a split by one factor, so its recent values are evaluated again from the
+// adjusted inputs.
 void Memory::recompute(const Derived& derived) {
   for (IndicatorWork& work : streams_[derived.stream].indicators) {
     indicators_[work.computed] = program_->computed[work.computed].spec.make();

@@ -1,5 +1,4 @@
-// Compiles expressions of the strategy language into stack machine code, and checks their types. A role is a placeholder for one
-// product, a slot is the ring buffer of one series, and advice is a model's prediction.
+// Compiles expressions of the strategy language into stack machine code, and checks their types.
 #include "strategy/engine/emitter.hpp"
 
 namespace tally::strategy {
@@ -9,29 +8,29 @@ static_assert(2 * (depth_max + 1) < stack_max, "each level of nesting holds at m
 Emitter::Emitter(Program& program, const NamedSeries& named)
     : program_(program), named_(named), names_(program.definition), layout_(program) {}
 
-Routine Emitter::compile(const std::string& text, ValueType wanted, std::uint32_t role, std::set<std::uint32_t>& roles,
-                         std::string_view why_no_position) {
+Routine Emitter::compile(const std::string& text, ValueType expected_type, std::uint32_t role, std::set<std::uint32_t>& roles,
+                         std::string_view position_error) {
   Routine routine;
-  context_ = {&routine, &roles, role, why_no_position};
+  context_ = {&routine, &roles, role, position_error};
   names_.read(text);
-  emit_whole(parse_expression(text), wanted);
+  emit_expecting(parse_expression(text), expected_type);
   context_ = {};
   return routine;
 }
 
-void Emitter::emit_whole(const Expression& expression, ValueType wanted) {
-  if (emit(expression) == wanted) return;
-  throw ExpressionError(expression.at, wanted == ValueType::condition
-                                           ? "expected a condition, but " + quoted(written(expression)) + " is a number"
-                                           : "expected a number, but " + quoted(written(expression)) + " is a condition");
+void Emitter::emit_expecting(const Expression& expression, ValueType expected_type) {
+  if (emit(expression) == expected_type) return;
+  throw ExpressionError(expression.at, expected_type == ValueType::condition
+                                           ? "expected a condition, but " + quoted(source_text(expression)) + " is a number"
+                                           : "expected a number, but " + quoted(source_text(expression)) + " is a condition");
 }
 
 // Emits a load and registers it, so that its value appears in an intent's evidence.
 void Emitter::load(const Expression& expression, Instruction from) {
   push(from);
   std::vector<Read>& reads = context_.routine->reads;
-  if (std::ranges::find(reads, written(expression), &Read::name) == reads.end())
-    reads.push_back({std::string(written(expression)), from});
+  if (std::ranges::find(reads, source_text(expression), &Read::name) == reads.end())
+    reads.push_back({std::string(source_text(expression)), from});
 }
 
 // Bounds the memory and the time of a compilation, because "*" and rank() multiply an expression by the number of roles.
@@ -57,7 +56,7 @@ ValueType Emitter::emit(const Expression& expression) {
     case Expression::Kind::unary: {
       const bool negates = expression.op == Operator::negate;
       const ValueType type = negates ? ValueType::number : ValueType::condition;
-      emit_as(expression.operands[0], type, negates ? "-" : "not");
+      emit_operand(expression.operands[0], type, negates ? "-" : "not");
       return push({negates ? Code::negate : Code::not_}), type;
     }
     case Expression::Kind::binary:
@@ -68,25 +67,27 @@ ValueType Emitter::emit(const Expression& expression) {
   __builtin_unreachable();
 }
 
-void Emitter::emit_as(const Expression& expression, ValueType wanted, std::string_view operation) {
-  require_type(expression, emit(expression), wanted, operation);
+void Emitter::emit_operand(const Expression& expression, ValueType expected_type, std::string_view operation) {
+  require_type(expression, emit(expression), expected_type, operation);
 }
 
-void Emitter::require_type(const Expression& expression, ValueType found, ValueType wanted, std::string_view operation) const {
-  if (found == wanted) return;
-  const bool of_numbers = wanted == ValueType::number;
-  throw ExpressionError(expression.at, quoted(operation) + (of_numbers ? " takes numbers, but " : " takes conditions, but ") +
-                                           quoted(written(expression)) + (of_numbers ? " is a condition" : " is a number"));
+void Emitter::require_type(const Expression& expression, ValueType found, ValueType expected_type,
+                           std::string_view operation) const {
+  if (found == expected_type) return;
+  const bool expects_numbers = expected_type == ValueType::number;
+  throw ExpressionError(expression.at,
+                        quoted(operation) + (expects_numbers ? " takes numbers, but " : " takes conditions, but ") +
+                            quoted(source_text(expression)) + (expects_numbers ? " is a condition" : " is a number"));
 }
 
 ValueType Emitter::emit_binary(const Expression& expression) {
-  struct Row {
+  struct OperatorRule {
     Operator op;
     std::string_view written;
-    ValueType takes, gives;
+    ValueType operand_type, result_type;
     Code code;
   };
-  static constexpr Row rows[] = {
+  static constexpr OperatorRule rows[] = {
       {Operator::add, "+", ValueType::number, ValueType::number, Code::add},
       {Operator::subtract, "-", ValueType::number, ValueType::number, Code::subtract},
       {Operator::multiply, "*", ValueType::number, ValueType::number, Code::multiply},
@@ -103,11 +104,11 @@ ValueType Emitter::emit_binary(const Expression& expression) {
   const std::vector<const Expression*> chain = chain_of(expression);
   ValueType type = emit(chain.front()->operands[0]);
   for (const Expression* link : chain) {
-    const Row& row = *std::ranges::find(rows, link->op, &Row::op);
-    require_type(link->operands[0], type, row.takes, row.written);
-    emit_as(link->operands[1], row.takes, row.written);
+    const OperatorRule& row = *std::ranges::find(rows, link->op, &OperatorRule::op);
+    require_type(link->operands[0], type, row.operand_type, row.written);
+    emit_operand(link->operands[1], row.operand_type, row.written);
     push({row.code == Code::divide && context_.in_branch ? Code::divide_in_branch : row.code});
-    type = row.gives;
+    type = row.result_type;
   }
   return type;
 }
@@ -124,7 +125,7 @@ ValueType Emitter::emit_reference(const Expression& expression) {
     return ValueType::number;
   }
   const auto named_role = expression.names.size() > 1 ? names_.role_named(expression.names[0]) : std::nullopt;
-  return emit_word(expression, named_role ? 1 : 0, named_role.value_or(context_.role), bars_back);
+  return emit_name(expression, named_role ? 1 : 0, named_role.value_or(context_.role), bars_back);
 }
 
 ValueType Emitter::emit_function(const Expression& expression) {
@@ -150,8 +151,8 @@ ValueType Emitter::emit_function(const Expression& expression) {
                                              (function.arguments == 1 ? " argument, not " : " arguments, not ") +
                                              std::to_string(expression.operands.size()));
   if (name == "rank") return emit_rank(expression);
-  if (name == "if") return emit_choice(expression);
-  for (const Expression& operand : expression.operands) emit_as(operand, ValueType::number, name);
+  if (name == "if") return emit_if(expression);
+  for (const Expression& operand : expression.operands) emit_operand(operand, ValueType::number, name);
   if (!name.starts_with("crosses_")) return push({function.code}), ValueType::number;
   if (context_.in_series)
     throw ExpressionError(expression.at,
@@ -159,17 +160,17 @@ ValueType Emitter::emit_function(const Expression& expression) {
   const std::uint32_t crossing = layout_.crossing();
   push({function.code, 0, crossing});
   context_.routine->crossings.push_back(
-      {std::string(written(expression.operands[0])), std::string(written(expression.operands[1])), crossing});
+      {std::string(source_text(expression.operands[0])), std::string(source_text(expression.operands[1])), crossing});
   return ValueType::condition;
 }
 
 // Both branches have the type of the first one.
-ValueType Emitter::emit_choice(const Expression& expression) {
-  emit_whole(expression.operands[0], ValueType::condition);
-  const bool outer = std::exchange(context_.in_branch, true);
+ValueType Emitter::emit_if(const Expression& expression) {
+  emit_expecting(expression.operands[0], ValueType::condition);
+  const bool was_in_branch = std::exchange(context_.in_branch, true);
   const ValueType type = emit(expression.operands[1]);
-  emit_whole(expression.operands[2], type);
-  context_.in_branch = outer;
+  emit_expecting(expression.operands[2], type);
+  context_.in_branch = was_in_branch;
   push({Code::choose});
   program_.stepwise = true;
   return type;

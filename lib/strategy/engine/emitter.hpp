@@ -30,9 +30,9 @@ class Emitter {
   Emitter(Program& program, const NamedSeries& named);
 
   // compile() and check() throw ExpressionError and ReportedAlready. `roles` receives the roles (product placeholders) whose bars
-  // the routine reads. `why_no_position` is the error text for position variables, or empty if they are allowed.
-  Routine compile(const std::string& text, ValueType wanted, std::uint32_t role, std::set<std::uint32_t>& roles,
-                  std::string_view why_no_position = {});
+  // the routine reads. `position_error` is the error text for position variables, or empty if they are allowed.
+  Routine compile(const std::string& text, ValueType expected_type, std::uint32_t role, std::set<std::uint32_t>& roles,
+                  std::string_view position_error = {});
   void check(const std::string& name, const NamedSeries::Definition& definition);
 
   void finish() { layout_.finish(); }
@@ -43,7 +43,7 @@ class Emitter {
     Routine* routine = nullptr;
     std::set<std::uint32_t>* roles = nullptr;
     std::uint32_t role = 0;  // default role for unqualified names
-    std::string_view why_no_position;
+    std::string_view position_error;
     bool in_series = false;
     bool in_branch = false;
     std::size_t depth = 0;  // nesting depth of derived series
@@ -55,29 +55,30 @@ class Emitter {
 
   void push(Instruction instruction) const { context_.routine->code.push_back(instruction); }
   void load(const Expression& node, Instruction from);
-  std::string_view written(const Expression& node) const { return names_.written(node); }
-  void emit_whole(const Expression& node, ValueType wanted);
+  std::string_view source_text(const Expression& node) const { return names_.written(node); }
+  void emit_expecting(const Expression& node, ValueType expected_type);
   ValueType emit(const Expression& node);
-  void emit_as(const Expression& node, ValueType wanted, std::string_view operation);
-  void require_type(const Expression& node, ValueType found, ValueType wanted, std::string_view operation) const;
+  void emit_operand(const Expression& node, ValueType expected_type, std::string_view operation);
+  void require_type(const Expression& node, ValueType found, ValueType expected_type, std::string_view operation) const;
   void count_term();
   ValueType emit_binary(const Expression& node);
   ValueType emit_reference(const Expression& node);
   ValueType emit_function(const Expression& node);
-  ValueType emit_choice(const Expression& node);
+  ValueType emit_if(const Expression& node);
   ValueType emit_advice(const Expression& node);
 
   // Name resolution, defined in series.cpp. A stream is a sequence of bars or derived values, a slot is the ring buffer of one
   // series, and Meant is a resolved indicator call.
-  ValueType emit_word(const Expression& node, std::size_t next, std::uint32_t role, std::uint32_t bars_back);
+  ValueType emit_name(const Expression& node, std::size_t next, std::uint32_t role, std::uint32_t bars_back);
   ValueType emit_variable(const Expression& node, const Word& word, std::uint32_t role, std::uint32_t bars_back);
   ValueType emit_rank(const Expression& node);
   std::uint32_t slot_of_named(const NamedSeries::Definition& named, const Expression& node, std::size_t next, std::uint32_t role,
                               std::uint32_t bars_back);
   std::uint32_t stream_of(const Meant& meant);
   std::uint32_t slot_of(const Meant& meant, std::uint32_t stream, std::uint32_t bars_back, const Expression& node);
-  std::uint32_t series_of(const Expression& node, std::uint32_t role, const std::string& timeframe);
-  Routine input_of(const Expression& node, std::uint32_t role, const std::string& timeframe, std::set<std::uint32_t>& roles);
+  std::uint32_t expression_stream(const Expression& node, std::uint32_t role, const std::string& timeframe);
+  Routine compile_series_input(const Expression& node, std::uint32_t role, const std::string& timeframe,
+                               std::set<std::uint32_t>& roles);
 
   Program& program_;
   const NamedSeries& named_;

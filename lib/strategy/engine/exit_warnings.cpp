@@ -82,7 +82,7 @@ Warning withheld_reversal_warning(const std::string& role, std::int64_t at) {
               "a fraction above 0 and at most 1"};
 }
 
-bool OverruledExit::take_true_exit(const RoleProgram& rules, int true_rules, int direction) {
+bool OverruledExit::on_exit_rule_true(const RoleProgram& rules, int true_rules, int direction) {
   const State before = std::exchange(state_, State::idle);
   if ((true_rules & ~exit_holds) != (direction > 0 ? long_holds : short_holds)) return false;
   if (before == State::armed) state_ = State::overruled;
@@ -100,8 +100,8 @@ Warning overruled_exit_warning(const std::string& role, int direction, std::int6
 }
 
 bool LateExit::SessionEnd::operator==(const SessionEnd& other) const {
-  return std::tie(hours.open, hours.close, last_in_time, end, is_closed) ==
-         std::tie(other.hours.open, other.hours.close, other.last_in_time, other.end, other.is_closed);
+  return std::tie(hours.open, hours.close, last_tradable_close, end, is_closed) ==
+         std::tie(other.hours.open, other.hours.close, other.last_tradable_close, other.end, other.is_closed);
 }
 
 std::optional<LateExit> LateExit::of(const ProgramPtr& program) {
@@ -138,9 +138,10 @@ double LateExit::minute_of(std::int64_t at, std::int64_t day) const {
 std::optional<Warning> LateExit::check_step(std::int64_t at) {
   const std::int64_t day = zone_.day_number(at - 1), anchor_ns = program_->anchor_ns;
   constexpr std::int64_t night_ns = 3'600 * ns_per_s;  // shortest gap that counts as a night or a daily break
-  if (before_last_ != INT64_MIN && last_ - before_last_ <= anchor_ns && at - last_ >= anchor_ns + night_ns) {
-    const std::int64_t ended = zone_.day_number(last_ - 1);
-    if (auto warning = check({calendar_.hours_of(ended), minute_of(before_last_, ended), minute_of(last_, ended), true}))
+  if (step_before_last_ != INT64_MIN && last_step_ - step_before_last_ <= anchor_ns && at - last_step_ >= anchor_ns + night_ns) {
+    const std::int64_t ended = zone_.day_number(last_step_ - 1);
+    if (auto warning =
+            check({calendar_.hours_of(ended), minute_of(step_before_last_, ended), minute_of(last_step_, ended), true}))
       return warning;
   }
   if (at <= next_check_) return std::nullopt;
@@ -160,22 +161,22 @@ std::optional<Warning> LateExit::check(const SessionEnd& session) {
   if (std::ranges::find(checked_, session) != checked_.end()) return std::nullopt;
   if (checked_.size() == checked_max) checked_.erase(checked_.begin());
   checked_.push_back(session);
-  const std::vector<int> in_time = exits_at(session.hours, session.last_in_time);
-  for (auto minute = static_cast<int>(session.last_in_time) + 1; minute <= session.end; ++minute) {
-    const std::vector<int> late = exits_at(session.hours, minute);
+  const std::vector<int> in_time = exit_chances_at(session.hours, session.last_tradable_close);
+  for (auto minute = static_cast<int>(session.last_tradable_close) + 1; minute <= session.end; ++minute) {
+    const std::vector<int> late = exit_chances_at(session.hours, minute);
     for (std::size_t i = 0; i < roles_.size(); ++i)
       if (late[i] > in_time[i] && (minute < session.end || (session.is_closed && late[i] == certain_exit)))
         return Warning{tally::Code::EXIT_AFTER_CLOSE,
                        "cannot exit '" + program_->definition.roles[roles_[i]] + "' before the close at " +
                            clock_text(session.end) + ", so it may hold the position overnight. Its rule applies from " +
                            clock_text(minute) + ", but the last bar whose signal can trade in the session closes at " +
-                           clock_text(session.last_in_time) + ". Make the rule true by then, or use shorter bars"};
+                           clock_text(session.last_tradable_close) + ". Make the rule true by then, or use shorter bars"};
   }
   return std::nullopt;
 }
 
 // An ExitChance for each of roles_.
-std::vector<int> LateExit::exits_at(const TradingCalendar::Hours& hours, double minute) const {
+std::vector<int> LateExit::exit_chances_at(const TradingCalendar::Hours& hours, double minute) const {
   std::map<std::uint32_t, double> stream_values;
   for (const std::uint32_t index : derived_) {
     const Derived& derived = program_->derived[index];

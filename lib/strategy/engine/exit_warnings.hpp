@@ -25,7 +25,7 @@ class OverruledExit {
  public:
   // Call it after each bar's decision. `true_rules` is the bit mask of the rules that are true. Returns whether to warn.
   bool take(const RoleProgram& rules, int true_rules, int direction) {
-    if (direction != 0 && (true_rules & exit_holds) != 0) return take_true_exit(rules, true_rules, direction);
+    if (direction != 0 && (true_rules & exit_holds) != 0) return on_exit_rule_true(rules, true_rules, direction);
     state_ = direction == 0 ? State::idle : State::armed;
     return false;
   }
@@ -36,7 +36,7 @@ class OverruledExit {
  private:
   enum class State : std::uint8_t { idle, armed, overruled };
 
-  bool take_true_exit(const RoleProgram& rules, int true_rules, int direction);
+  bool on_exit_rule_true(const RoleProgram& rules, int true_rules, int direction);
 
   State state_ = State::idle;
 };
@@ -51,17 +51,17 @@ class LateExit {
 
   // Call it for each time step.
   std::optional<Warning> take(std::int64_t at) {
-    const bool is_routine = at <= next_check_ && at <= last_ + program_->anchor_ns;
-    auto warning = is_routine ? std::nullopt : check_step(at);
-    before_last_ = std::exchange(last_, at);
+    const bool needs_no_check = at <= next_check_ && at <= last_step_ + program_->anchor_ns;
+    auto warning = needs_no_check ? std::nullopt : check_step(at);
+    step_before_last_ = std::exchange(last_step_, at);
     return warning;
   }
 
  private:
   struct SessionEnd {
     TradingCalendar::Hours hours;
-    double last_in_time = 0, end = 0;  // the last tradable bar close and the session's end, in minutes after midnight
-    bool is_closed = false;            // the market is known to have closed at `end`
+    double last_tradable_close = 0, end = 0;  // the last tradable bar close and the session's end, in minutes after midnight
+    bool is_closed = false;                   // the market is known to have closed at `end`
     bool operator==(const SessionEnd& other) const;
   };
 
@@ -70,7 +70,7 @@ class LateExit {
   std::optional<Warning> check_step(std::int64_t at);
   std::optional<Warning> check(const SessionEnd& session);
   double minute_of(std::int64_t at, std::int64_t day) const;
-  std::vector<int> exits_at(const TradingCalendar::Hours& hours, double minute) const;
+  std::vector<int> exit_chances_at(const TradingCalendar::Hours& hours, double minute) const;
 
   ProgramPtr program_;
   Zone zone_;
@@ -78,7 +78,7 @@ class LateExit {
   std::vector<std::uint32_t> roles_;    // roles whose exit rules read the time of day
   std::vector<std::uint32_t> derived_;  // series that depend on the time of day
   std::vector<SessionEnd> checked_;     // recently checked sessions, to avoid repeating the work
-  std::int64_t last_ = INT64_MIN, before_last_ = INT64_MIN, next_check_ = INT64_MIN;
+  std::int64_t last_step_ = INT64_MIN, step_before_last_ = INT64_MIN, next_check_ = INT64_MIN;
 };
 
 }  // namespace tally::strategy

@@ -1,7 +1,5 @@
-// The part of Strategy that tracks positions: exits, position variables, and their recovery from the journal.
-//
-// A role is a placeholder for one product, and `moment_` is the current time step. say() emits an intent, and `said_at` is the
-// time of a role's last one. holding_of() returns the bit mask of true rules, and wish_of() the direction change they call for.
+// The part of Strategy that tracks positions: stop-loss and other exits, position variables, and their recovery from the journal.
+// A strategy has one position for each role (product placeholder).
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -10,13 +8,13 @@ namespace tally {
 
 // Carries positions over to a new strategy version. A position that the previous version did not track is rebuilt during warm-up,
 // in the same way as a journaled position. The new version recomputes the exit levels, and the old levels apply until it can.
-void Strategy::carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after) {
-  std::vector<strategy::Position> positions(next.tracks_positions ? roles.size() : 0);
+void Strategy::carry_positions(const strategy::Program& new_program, const std::vector<Role>& roles, Time after) {
+  std::vector<strategy::Position> positions(new_program.tracks_positions ? roles.size() : 0);
   for (std::size_t i = 0; i < positions.size(); ++i) {
-    const auto before = role_for(next.definition.roles[i], roles[i].product);
-    if (!before || roles_[*before].product != roles[i].product) continue;
+    const auto old_index = role_for(new_program.definition.roles[i], roles[i].product);
+    if (!old_index || roles_[*old_index].product != roles[i].product) continue;
     if (!positions_.empty() && !run_)
-      positions[i] = std::move(positions_[*before]);
+      positions[i] = std::move(positions_[*old_index]);
     else if (roles[i].direction != 0 && roles[i].said_at <= after.ns)
       positions[i].recorded.push_back({roles[i].said_at, roles[i].direction, false});
     positions[i].has_levels = false;
@@ -24,7 +22,7 @@ void Strategy::carry_positions(const strategy::Program& next, const std::vector<
   positions_ = std::move(positions);
 }
 
-// Evaluates all roles. Rules read the positions as they were before any intent of this time step.
+// Evaluates all roles at the current time step (`moment_`). Rules read the positions as they were before any intent of this step.
 void Strategy::judge_with_positions() {
   if (program_->reads_positions)
     for (std::uint32_t role = 0; role < positions_.size(); ++role) memory_->show_position(role, positions_[role]);
@@ -32,32 +30,36 @@ void Strategy::judge_with_positions() {
     if (rules.judged && (roles_[rules.role].last_bar == moment_ || bridges_missing_bars(rules))) judge_with_position(rules);
 }
 
-// The exits need only the role's own bar, so they work while its rules cannot be evaluated.
+// Evaluates one role's exits and rules. The exits need only the role's own bar, so they are checked even if the rules lack a bar.
 void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
   strategy::Position& position = positions_[rules.role];
-  const bool evaluated = has_bars_for(rules) || bridges_missing_bars(rules);
-  const std::optional<int> true_rules = evaluated ? holding_of(rules) : std::nullopt;
+  const bool can_evaluate = has_bars_for(rules) || bridges_missing_bars(rules);
+  const std::optional<int> true_rules = can_evaluate ? holding_of(rules) : std::nullopt;
   const bool is_new_bar = position.seen_at <= moment_;  // false during the warm-up of a new version
   if (is_new_bar)
-    while (const auto recorded = position.take_recorded(moment_)) position.change(*recorded);
+    while (const auto recorded = position.pop_recorded_change(moment_)) position.change(*recorded);
   if (position.direction != 0 && !position.has_levels && moment_ >= position.changed_at)
     if (const auto levels = exit_levels(rules, std::nullopt)) position.levels = *levels, position.has_levels = true;
   if (!is_new_bar) return;
   decide(rules, true_rules, std::nullopt);
-  if (evaluated) position.unblock_unless(true_rules.value_or(0));
+  if (can_evaluate) position.unblock_unless(true_rules.value_or(0));
   if (true_rules && watches_exits_) watch_exit(rules, *true_rules, moment_);
 }
 
+// Emits the role's intent for this time step, if any. A triggered exit takes precedence over the rules. `true_rules` is the bit
+// mask of the rules that are true, and `column` locates the step in a batch.
 void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> true_rules, Place column) {
   const Role& role = roles_[rules.role];
   const strategy::Position* const position = positions_.empty() ? nullptr : &positions_[rules.role];
-  const auto exit = position && moment_ > role.said_at && moment_ > quiet_until_ ? position->exit() : std::nullopt;
+  const bool is_after_last_intent = moment_ > role.said_at, is_warmed_up = moment_ > quiet_until_;
+  const auto exit = position && is_after_last_intent && is_warmed_up ? position->exit() : std::nullopt;
   if (exit) return say(rules, {0, strategy::exit_names[static_cast<std::size_t>(*exit)], nullptr}, column);
   if (!true_rules) return;
   if (const auto decision = wish_of(rules, *true_rules)) {
     if (!position || decision->direction == 0 || decision->direction != position->blocked) say(rules, *decision, column);
-  } else if (damping_ && !column && moment_ > quiet_until_ &&
+  } else if (damping_ && !column && is_warmed_up &&
              damping_->astray(program_->definition.roles[rules.role], role.direction, moment_)) {
+    // The last emitted direction contradicts the rules, so close the position.
     say(rules, {0, "flat", &rules.flat_when});
   }
 }
@@ -94,7 +96,8 @@ std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* clos
   }
   const std::size_t decision = from < step_count ? columns_->next_wish(role, from, roles_[role].direction) : step_count;
   const std::size_t until = std::min(decision + 1, step_count);
-  if (position.direction != 0) return std::min(decision, from + position.see_until_exit({closes + from, closes + until}));
+  if (position.direction != 0)
+    return std::min(decision, from + position.apply_closes_until_exit({closes + from, closes + until}));
   position.see(closes[until - 1]);
   return decision;
 }

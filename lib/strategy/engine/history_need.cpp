@@ -1,5 +1,5 @@
-// Calculates the warm-up bars for each of a strategy's bar streams. `needed` bars give every rule a value, and `wanted` bars also
-// let recursive indicators, such as an EMA, converge.
+// Calculates how many warm-up bars a strategy needs for each product and timeframe. The minimum (`needed`) gives every rule a
+// value. The recommended number (`wanted`) also lets recursive indicators, such as an EMA, converge.
 #include "strategy/engine/history_need.hpp"
 
 #include <algorithm>
@@ -38,7 +38,7 @@ class NeedCollector {
     add_rule(rules.confidence, rules.role);
   }
 
-  // Call it after all readers of the series were added.
+  // Passes a derived series' need on to its inputs. Call it after everything that reads the series has been added.
   void add_inputs(const Derived& derived) {
     for (std::uint32_t i = 0; i < derived.inputs.size(); ++i) {
       const HistoryNeed output_need = needs_[derived.stream + i];
@@ -49,15 +49,15 @@ class NeedCollector {
     // Session sums and conditions such as first_of_month depend on the last day.
     const HistoryNeed output_need = needs_[derived.stream];
     const auto day = static_cast<std::uint64_t>(ns_per_day / program_.anchor_ns);
-    raise({program_.streams[derived.stream].role, output_need.needed, output_need.wanted + day + 1});
+    require_at_least({program_.streams[derived.stream].role, output_need.needed, output_need.wanted + day + 1});
   }
 
-  void raise(const HistoryNeed& to) {
+  void require_at_least(const HistoryNeed& to) {
     HistoryNeed& need = needs_[to.stream];
     need = {to.stream, std::max(need.needed, to.needed), std::max(need.wanted, to.wanted)};
   }
 
-  std::vector<HistoryNeed> take() {
+  std::vector<HistoryNeed> finish() {
     std::erase_if(needs_, [&](const HistoryNeed& need) { return need.wanted == 0 || program_.streams[need.stream].derived; });
     return std::move(needs_);
   }
@@ -73,10 +73,10 @@ class NeedCollector {
     for (const Instruction& from : routine.code) {
       if (from.code != Code::slot) continue;
       const Slot& slot = program_.slots[from.index];
-      const HistoryNeed first = slot.computed ? need_of(program_.computed[*slot.computed].spec) : HistoryNeed{0, 1, 1};
+      const HistoryNeed first_value_need = slot.computed ? need_of(program_.computed[*slot.computed].spec) : HistoryNeed{0, 1, 1};
       const bool same_timeframe = program_.streams[slot.stream].timeframe == program_.streams[reader.stream].timeframe;
-      raise({slot.stream, first.needed + from.back + (same_timeframe ? reader.needed - 1 : 0),
-             first.wanted + from.back + reader.wanted - 1});
+      require_at_least({slot.stream, first_value_need.needed + from.back + (same_timeframe ? reader.needed - 1 : 0),
+                        first_value_need.wanted + from.back + reader.wanted - 1});
     }
   }
 
@@ -97,10 +97,10 @@ std::vector<HistoryNeed> history_needs(const Program& program) {
   NeedCollector collector(program);
   if (const auto& external = program.extensions.program)
     for (std::uint32_t role = 0; role < program.roles.size(); ++role)
-      collector.raise({role, external->lookback, external->lookback + bars_for_unbounded_memory});
+      collector.require_at_least({role, external->lookback, external->lookback + bars_for_unbounded_memory});
   for (const RoleProgram& rules : program.roles) collector.add_rules(rules);
   for (std::size_t i = program.derived.size(); i-- > 0;) collector.add_inputs(program.derived[i]);
-  return collector.take();
+  return collector.finish();
 }
 
 }  // namespace tally::strategy

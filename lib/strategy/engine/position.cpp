@@ -15,7 +15,7 @@ namespace {
 constexpr std::int64_t exit_level_scale = 1'000'000'000;
 
 // Whether `distance` is at least `ratio` (in units of 1e-9) times |from|. A ratio of 0 means that the exit is not set.
-bool moved_by(Int128 distance, std::int64_t from, std::int64_t ratio) {
+bool moved_by_at_least(Int128 distance, std::int64_t from, std::int64_t ratio) {
   return ratio != 0 && distance * exit_level_scale >= Int128{from < 0 ? -from : from} * ratio;
 }
 
@@ -38,9 +38,9 @@ std::optional<Exit> Position::exit_at(std::int64_t price, std::int64_t high, std
   const auto [stop, take, trail, bars_max] = levels;
   const std::int64_t best = direction > 0 ? high : low;
   const auto loss_from = [&](std::int64_t from) { return direction > 0 ? Int128{from} - price : Int128{price} - from; };
-  if (moved_by(loss_from(entry), entry, stop)) return Exit::stop;
-  if (moved_by(-loss_from(entry), entry, take)) return Exit::take;
-  if (moved_by(loss_from(best), best, trail)) return Exit::trail;
+  if (moved_by_at_least(loss_from(entry), entry, stop)) return Exit::stop;
+  if (moved_by_at_least(-loss_from(entry), entry, take)) return Exit::take;
+  if (moved_by_at_least(loss_from(best), best, trail)) return Exit::trail;
   return bars_max != 0 && bars >= bars_max ? std::optional(Exit::bars) : std::nullopt;
 }
 
@@ -54,15 +54,15 @@ void Position::see(std::int64_t units) {
 }
 
 // Works in blocks. A block's highest and lowest close usually prove that it triggers no exit, so it can be applied at once.
-std::size_t Position::see_until_exit(std::span<const std::int64_t> closes) {
+std::size_t Position::apply_closes_until_exit(std::span<const std::int64_t> closes) {
   constexpr std::size_t block_length = 32;
   for (std::size_t from = 0; from < closes.size(); from += block_length) {
     const auto block = closes.subspan(from, std::min(block_length, closes.size() - from));
-    std::int64_t least = block[0], most = block[0];
-    for (const std::int64_t units : block) least = std::min(least, units), most = std::max(most, units);
-    const std::int64_t high = std::max(highest, most), low = std::min(lowest, least);
+    std::int64_t block_low = block[0], block_high = block[0];
+    for (const std::int64_t units : block) block_low = std::min(block_low, units), block_high = std::max(block_high, units);
+    const std::int64_t high = std::max(highest, block_high), low = std::min(lowest, block_low);
     const std::int64_t bars = bars_held + static_cast<std::int64_t>(block.size());
-    if (!exit_at(least, high, low, bars) && !exit_at(most, high, low, bars)) {
+    if (!exit_at(block_low, high, low, bars) && !exit_at(block_high, high, low, bars)) {
       close = block.back(), highest = high, lowest = low, bars_held = bars;
       continue;
     }
@@ -91,7 +91,7 @@ bool Position::expect(const RecordedChange& change) {
   return true;
 }
 
-std::optional<RecordedChange> Position::take_recorded(std::int64_t at) {
+std::optional<RecordedChange> Position::pop_recorded_change(std::int64_t at) {
   if (replayed >= recorded.size() || recorded[replayed].at > at) return std::nullopt;
   const RecordedChange next = recorded[replayed++];
   if (replayed == recorded.size()) recorded.clear(), replayed = 0;
@@ -124,7 +124,7 @@ void Position::save(StrategyPosition& saved) const {
 void Position::restore(const StrategyPosition& saved, Time through) {
   const bool has_prices = saved.levels.size() == levels.size();
   if (saved.direction.value != 0 && !has_prices) return;  // its entry bar was missing, so the next bar takes its place
-  while (const auto missed = take_recorded(through.ns)) change(*missed);
+  while (const auto missed = pop_recorded_change(through.ns)) change(*missed);
   if (direction != saved.direction.value) change({through.ns, saved.direction.value, false});
   blocked = saved.blocked.value;
   if (!has_prices) return;
@@ -150,7 +150,7 @@ void Position::write_evidence(std::vector<StrategyReading>& evidence, Exit exit)
   evidence.resize(3);
   auto next = evidence.begin();
   const auto write = [&](std::string_view name, double value) {
-    make_say(next->name, name);
+    assign_if_different(next->name, name);
     indicators::write_number(value, next++->value);
   };
   const PositionField best = direction > 0 ? PositionField::highest : PositionField::lowest;

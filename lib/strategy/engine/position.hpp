@@ -44,7 +44,7 @@ struct Position {
   // Updates the position with the next close.
   void see(std::int64_t units);
   // Applies closes until one triggers an exit. Returns its index, or closes.size() if none does.
-  std::size_t see_until_exit(std::span<const std::int64_t> closes);
+  std::size_t apply_closes_until_exit(std::span<const std::int64_t> closes);
   // The exit that the last close triggers.
   std::optional<Exit> exit() const { return direction == 0 ? std::nullopt : exit_at(close, highest, lowest, bars_held); }
   // Enters, reverses or exits at the last close.
@@ -56,7 +56,7 @@ struct Position {
   // Queues a journaled change for replay. Returns false if it is already known.
   bool expect(const RecordedChange& change);
   // Removes and returns the next recorded change, if it is not later than `at`.
-  std::optional<RecordedChange> take_recorded(std::int64_t at);
+  std::optional<RecordedChange> pop_recorded_change(std::int64_t at);
   void split(const CorporateAction& action);
   // Convert to and from the journaled form. The caller of save() fills in the role, the direction and the time of the last
   // change.

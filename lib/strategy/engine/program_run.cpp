@@ -60,7 +60,7 @@ void visit_step(Step& step, Visitor& visit, const Program& program) {
 ProgramRun::ProgramRun(ProgramPtr program, EvaluatorFactory factory)
     : program_(std::move(program)),
       factory_(std::move(factory)),
-      batch_(std::clamp<std::size_t>(65'536 / program_->roles.size(), 1, Evaluator::batch_max)) {
+      batch_size_(std::clamp<std::size_t>(65'536 / program_->roles.size(), 1, Evaluator::batch_max)) {
   current_step_.bars.resize(program_->roles.size());
 }
 
@@ -73,7 +73,7 @@ void ProgramRun::end_step(std::int64_t at) {
   steps_.erase(oldest, oldest + static_cast<std::ptrdiff_t>(waiting() / 2));
 }
 
-bool ProgramRun::succeeds(EvaluatorFailure failure) {
+bool ProgramRun::record_outcome(EvaluatorFailure failure) {
   if (failure) evaluator_.reset();
   failure_ = std::move(failure);
   return !failure_;
@@ -81,31 +81,31 @@ bool ProgramRun::succeeds(EvaluatorFailure failure) {
 
 bool ProgramRun::run_batch(std::size_t from, std::size_t until, std::vector<EvaluatedStep>& evaluated) {
   std::vector<ProgramSignal> signals;
-  if (!succeeds(evaluator_->evaluate(std::span(steps_).subspan(from, until - from), signals))) return false;
+  if (!record_outcome(evaluator_->evaluate(std::span(steps_).subspan(from, until - from), signals))) return false;
   const std::size_t before = evaluated.size();
   for (std::size_t i = from; i < until; ++i) evaluated.push_back({steps_[i].at, {}});
-  if (succeeds(sort_signals(std::move(signals), program_->roles.size(), std::span(evaluated).subspan(before)))) return true;
+  if (record_outcome(sort_signals(std::move(signals), program_->roles.size(), std::span(evaluated).subspan(before)))) return true;
   evaluated.resize(before);
   return false;
 }
 
 bool ProgramRun::start() {
   evaluator_ = factory_(*program_);
-  if (!evaluator_ || !succeeds(evaluator_->start(saved_))) return false;
+  if (!evaluator_ || !record_outcome(evaluator_->start(saved_state_))) return false;
   std::vector<EvaluatedStep> replayed;
-  for (std::size_t from = 0; from < digests_.size(); from += batch_)
-    if (!run_batch(from, std::min(from + batch_, digests_.size()), replayed)) return false;
+  for (std::size_t from = 0; from < digests_.size(); from += batch_size_)
+    if (!run_batch(from, std::min(from + batch_size_, digests_.size()), replayed)) return false;
   for (std::size_t i = 0; i < replayed.size(); ++i) {
     const std::uint64_t digest = digest_of(replayed[i]);
-    if (std::exchange(digests_[i], digest) != digest && !difference_) difference_ = replayed[i].at;
+    if (std::exchange(digests_[i], digest) != digest && !diverged_at_) diverged_at_ = replayed[i].at;
   }
   return true;
 }
 
 bool ProgramRun::save() {
   std::string state;
-  if (!succeeds(evaluator_->save(state))) return false;
-  saved_ = std::move(state);
+  if (!record_outcome(evaluator_->save(state))) return false;
+  saved_state_ = std::move(state);
   steps_.erase(steps_.begin(), steps_.begin() + static_cast<std::ptrdiff_t>(digests_.size()));
   digests_.clear();
   return true;
@@ -124,14 +124,14 @@ std::vector<EvaluatedStep> ProgramRun::evaluate() {
   while (waiting() > 0) {
     if ((digests_.size() >= save_every || evaluator_->is_slow_to_replay()) && !save()) break;
     const std::size_t before = evaluated.size();
-    if (!run_batch(digests_.size(), digests_.size() + std::min(batch_, waiting()), evaluated)) break;
+    if (!run_batch(digests_.size(), digests_.size() + std::min(batch_size_, waiting()), evaluated)) break;
     for (std::size_t i = before; i < evaluated.size(); ++i) digests_.push_back(digest_of(evaluated[i]));
   }
   return evaluated;
 }
 
 void ProgramRun::write_state(indicators::StateWriter& out) const {
-  out(saved_);
+  out(saved_state_);
   indicators::visit_list(steps_, out, [&](const TimeStep& step) { visit_step(step, out, *program_); });
   indicators::visit_list(digests_, out, [&](std::uint64_t digest) { out(digest); });
   visit_step(current_step_, out, *program_);
@@ -139,7 +139,7 @@ void ProgramRun::write_state(indicators::StateWriter& out) const {
 
 void ProgramRun::read_state(indicators::StateReader& in) {
   evaluator_.reset();
-  in(saved_);
+  in(saved_state_);
   indicators::visit_list(steps_, in, [&](TimeStep& step) { visit_step(step, in, *program_); });
   indicators::visit_list(digests_, in, [&](std::uint64_t& digest) { in(digest); });
   visit_step(current_step_, in, *program_);

@@ -28,8 +28,8 @@ class ProgramRun {
 
   std::size_t waiting() const { return steps_.size() - digests_.size(); }
   // The total number of time steps, or nullopt once the program has saved its state.
-  std::optional<std::size_t> steps() const { return saved_.empty() ? std::optional(steps_.size()) : std::nullopt; }
-  bool has_full_batch() const { return waiting() >= batch_; }
+  std::optional<std::size_t> steps() const { return saved_state_.empty() ? std::optional(steps_.size()) : std::nullopt; }
+  bool has_full_batch() const { return waiting() >= batch_size_; }
   // Evaluates the waiting steps, unless there is a failure. Starts the program if necessary.
   std::vector<EvaluatedStep> evaluate();
   void clear_failure() { failure_.reset(); }
@@ -38,7 +38,7 @@ class ProgramRun {
   bool is_running() const { return evaluator_ != nullptr; }
   std::string runtime() const { return evaluator_ ? evaluator_->runtime() : std::string(); }
   // Returns and clears the time of the first step whose replay produced different signals.
-  std::optional<std::int64_t> take_difference() { return std::exchange(difference_, std::nullopt); }
+  std::optional<std::int64_t> take_difference() { return std::exchange(diverged_at_, std::nullopt); }
 
   void write_state(indicators::StateWriter& out) const;
   void read_state(indicators::StateReader& in);
@@ -46,19 +46,19 @@ class ProgramRun {
  private:
   bool start();
   bool save();
-  bool succeeds(EvaluatorFailure failure);
+  bool record_outcome(EvaluatorFailure failure);
   bool run_batch(std::size_t from, std::size_t until, std::vector<EvaluatedStep>& evaluated);
 
   ProgramPtr program_;
   EvaluatorFactory factory_;
-  std::size_t batch_;
+  std::size_t batch_size_;
   std::unique_ptr<Evaluator> evaluator_;
-  std::string saved_;
+  std::string saved_state_;
   std::vector<TimeStep> steps_;         // since the saved state
   std::vector<std::uint64_t> digests_;  // a hash of the signals of each evaluated step in steps_
   TimeStep current_step_;
   EvaluatorFailure failure_;
-  std::optional<std::int64_t> difference_;
+  std::optional<std::int64_t> diverged_at_;
 };
 
 }  // namespace tally::strategy

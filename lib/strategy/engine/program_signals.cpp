@@ -1,6 +1,5 @@
 // The part of Strategy that turns the signals of an external strategy program into intents, and compares a replay with the
-// journal. A role is a placeholder for one product, `moment_` is the current time step, and `said_at` is the time of a role's
-// last intent.
+// journal. Each signal applies to one role (product placeholder).
 #include "strategy/engine/intent.hpp"
 #include "strategy/engine/strategy.hpp"
 
@@ -37,15 +36,17 @@ void Strategy::throw_if_failed() const {
                                 "' failed: " + run_->failure().value_or("its files changed during the run. Start the run again"));
 }
 
+// Runs the program on the queued time steps, and emits the intents for its signals.
 void Strategy::take_signals() {
   const std::vector<strategy::EvaluatedStep> steps = run_->evaluate();
   if (const auto difference = run_->take_difference(); difference && !diverged_at()) diverged_at_ = *difference;
-  const std::int64_t newest = moment_;
+  const std::int64_t current_step = moment_;
   for (const strategy::EvaluatedStep& step : steps) take_signals(step);
-  moment_ = newest;
+  moment_ = current_step;
 }
 
-// The journal is complete for all steps before the last recorded step. A crash may have lost some intents of that last step.
+// Emits one step's intents, exits before entries. A step that the journal already covers is only compared with it. The last
+// journaled step is both compared and emitted, because a crash may have lost some of its intents.
 void Strategy::take_signals(const strategy::EvaluatedStep& step) {
   moment_ = step.at;
   if (step.at <= quiet_until_) return;
@@ -55,10 +56,10 @@ void Strategy::take_signals(const strategy::EvaluatedStep& step) {
       compare_with_record(role, step.at, signal != step.signals.end() && signal->role == role ? &*signal++ : nullptr);
     if (step.at < recorded_until_) return;
   }
-  for (const bool entries : {false, true})
+  for (const bool is_entry_pass : {false, true})
     for (const strategy::ProgramSignal& signal : step.signals) {
       const Role& role = roles_[signal.role];
-      if ((signal.direction != 0) == entries && signal.direction != role.direction && step.at > role.said_at) say(signal);
+      if ((signal.direction != 0) == is_entry_pass && signal.direction != role.direction && step.at > role.said_at) say(signal);
     }
 }
 
@@ -66,15 +67,15 @@ void Strategy::take_signals(const strategy::EvaluatedStep& step) {
 // limiter has already counted later entries, so it cannot show whether it suppressed this one.
 void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const strategy::ProgramSignal* signal) {
   strategy::Position& position = positions_[role];
-  while (const auto earlier = position.take_recorded(at - 1)) position.change(*earlier);
-  const auto before = position.direction;
-  const auto recorded = position.take_recorded(at);
+  while (const auto earlier = position.pop_recorded_change(at - 1)) position.change(*earlier);
+  const auto previous_direction = position.direction;
+  const auto recorded = position.pop_recorded_change(at);
   if (recorded) position.change(*recorded);
   if (!run_->is_running() || has_other_bars_ || diverged_at() || (!recorded && at == recorded_until_)) return;
-  const int wanted = signal ? signal->direction : before;
-  const bool withheld = signal && wanted != before && position.direction == 0 &&
-                        (!running_ || !has_valid_stop(*signal) || program_->definition.rate_limit.openings > 0);
-  if (wanted != position.direction && !withheld) diverged_at_ = at;
+  const int replayed_direction = signal ? signal->direction : previous_direction;
+  const bool may_be_suppressed = signal && replayed_direction != previous_direction && position.direction == 0 &&
+                                 (!running_ || !has_valid_stop(*signal) || program_->definition.rate_limit.openings > 0);
+  if (replayed_direction != position.direction && !may_be_suppressed) diverged_at_ = at;
 }
 
 // Emits the intent for a signal. If its entry is not permitted, it only closes the open position.

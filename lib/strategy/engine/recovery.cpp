@@ -1,7 +1,5 @@
-// The part of Strategy that a live node needs if bars are lost, late or supplied afterwards.
-//
-// A role is a placeholder for one product, a moment is a time step, and `said_at` is the time of a role's last intent. `run_` is
-// set if an external program makes the signals. No intents are emitted up to `quiet_until_`.
+// The part of Strategy that a live node needs if bars are lost, late or supplied afterwards. It saves and restores the position
+// of each role (product placeholder), repeats the warm-up, and evaluates late bars.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -19,11 +17,12 @@ std::vector<StrategyPosition> Strategy::positions() const {
   return all;
 }
 
+// Restores the positions that were saved at `through`. Bars up to that time emit no intents.
 void Strategy::restore_positions(std::span<const StrategyPosition> saved, Time through) {
   if (moment_ <= through.ns) end_moment();
   if (moment_ < through.ns) quiet_until_ = std::max(quiet_until_, through.ns);
   if (!run_ || run_->waiting() == 0) complete_until_ = INT64_MIN;
-  if (run_) return;  // the recorded intents are all that a program's position consists of
+  if (run_) return;  // an external program's positions follow from its recorded intents alone
   for (std::size_t i = 0; i < roles_.size(); ++i) {
     const auto found = std::ranges::find(saved, program_->definition.roles[i], &StrategyPosition::role);
     const StrategyPosition position = found == saved.end() ? StrategyPosition{.changed_at = {roles_[i].said_at}} : *found;
@@ -35,6 +34,7 @@ void Strategy::restore_positions(std::span<const StrategyPosition> saved, Time t
   }
 }
 
+// Rebuilds the indicators from `bars` by adopting the current version again. The positions are kept.
 void Strategy::warm_up_again(StrategyVersionAdopted version, std::span<const AnchorBar> bars) {
   std::vector<strategy::Position> positions = positions_;
   const std::int64_t diverged_at = diverged_at_;
@@ -54,16 +54,17 @@ bool Strategy::take_late(const AnchorBar& bar) {
   forget_words();  // clears the intents of the previous call
   ++counts_.late_bars;
   Role& role = roles_[bar.role];
-  const auto precedes = [&](const strategy::CorporateAction& action) {
+  const auto is_split_after_bar = [&](const strategy::CorporateAction& action) {
     return action.product == role.product && action.is_split() && bar.closed_at <= due_after(action);
   };
-  if (run_ || bar.closed_at <= quiet_until_ || std::ranges::any_of(std::span(actions_).first(next_action_), precedes))
+  if (run_ || bar.closed_at <= quiet_until_ || std::ranges::any_of(std::span(actions_).first(next_action_), is_split_after_bar))
     return false;
   const strategy::RoleProgram& rules = program_->roles[bar.role];
-  const bool is_independent = bar.closed_at > role.last_bar && program_->derived.empty() &&
-                              std::ranges::all_of(program_->roles, [](const auto& other) { return other.others_read.empty(); });
-  const std::int64_t newest = std::exchange(moment_, bar.closed_at);
-  if (is_independent) {
+  const bool can_evaluate_alone =
+      bar.closed_at > role.last_bar && program_->derived.empty() &&
+      std::ranges::all_of(program_->roles, [](const auto& other) { return other.others_read.empty(); });
+  const std::int64_t current_step = std::exchange(moment_, bar.closed_at);
+  if (can_evaluate_alone) {
     remember(bar);
     if (program_->reads_positions) memory_->show_position(bar.role, positions_[bar.role]);
     if (rules.judged && positions_.empty()) decide(rules, holding_of(rules), std::nullopt);
@@ -71,12 +72,13 @@ bool Strategy::take_late(const AnchorBar& bar) {
   } else if (!positions_.empty() && bar.closed_at > role.said_at) {
     check_exits_late(rules, strategy::price_units_of(bar.bar.close));
   }
-  moment_ = newest;
+  moment_ = current_step;
   drop_spare_words();  // trims the intent buffer to those just emitted
-  return is_independent;
+  return can_evaluate_alone;
 }
 
-// If the position has seen later closes, only the exits that are measured from its entry apply.
+// Checks the exits against a late close. If newer closes were already applied, only the stop-loss and the take-profit are
+// checked, because they depend on the entry price alone.
 void Strategy::check_exits_late(const strategy::RoleProgram& rules, std::int64_t close) {
   strategy::Position& position = positions_[rules.role];
   if (moment_ > position.seen_at) {
@@ -84,11 +86,11 @@ void Strategy::check_exits_late(const strategy::RoleProgram& rules, std::int64_t
     position.see(close);
     return decide(rules, std::nullopt, std::nullopt);
   }
-  const std::int64_t newest = std::exchange(position.close, close);
+  const std::int64_t latest_close = std::exchange(position.close, close);
   if (const auto exit = position.exit();
       moment_ < position.seen_at && (exit == strategy::Exit::stop || exit == strategy::Exit::take))
     decide(rules, std::nullopt, std::nullopt);
-  position.close = newest;
+  position.close = latest_close;
 }
 
 }  // namespace tally

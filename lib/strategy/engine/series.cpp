@@ -1,6 +1,5 @@
-// The part of Emitter (the expression compiler) that resolves names to series: fields of a bar, indicators, expressions with a
-// history, ranks and the clock. A role is a placeholder for one product, a stream is a sequence of bars or derived values, and a
-// slot is the ring buffer of one series. Meant is a resolved indicator call.
+// The part of Emitter (the expression compiler) that resolves names to series: bar fields, indicators, expressions, ranks and the
+// clock. Each name compiles to a load from a slot, the ring buffer that holds that series for one role (product).
 #include "strategy/engine/emitter.hpp"
 
 namespace tally::strategy {
@@ -11,9 +10,12 @@ bool is_indicator_call(const Expression& node) {
          node.names.back().text != session_vwap_name;
 }
 
-void require_single_series(const Expression& node, std::size_t next) {
-  const Word* const output = next + 1 < node.names.size() ? &node.names[next + 1] : node.output ? &*node.output : nullptr;
-  if (output) throw ExpressionError(output->at, quoted(node.names[next].text) + " is a single series and has no named outputs");
+void require_single_series(const Expression& node, std::size_t name_index) {
+  const Word* const output = name_index + 1 < node.names.size() ? &node.names[name_index + 1]
+                             : node.output                      ? &*node.output
+                                                                : nullptr;
+  if (output)
+    throw ExpressionError(output->at, quoted(node.names[name_index].text) + " is a single series and has no named outputs");
 }
 
 }  // namespace
@@ -23,25 +25,25 @@ void Emitter::check(const std::string& name, const NamedSeries::Definition& defi
   std::set<std::uint32_t> roles;
   context_ = {nullptr, &roles, 0, {}};
   names_.read(definition.text);
-  if (!is_indicator_call(expression)) return static_cast<void>(series_of(expression, 0, program_.definition.anchor));
+  if (!is_indicator_call(expression)) return static_cast<void>(expression_stream(expression, 0, program_.definition.anchor));
   if (!expression.bars_back.empty())
     throw ExpressionError(expression.bars_back.front().at,
                           "an indicator definition cannot have a lookback. Add it where you use the indicator: " + name + "[1]");
   stream_of(names_.meant_by_call(expression, 0));
 }
 
-// `next` is the index in `node.names` of the first name after any role prefix.
-ValueType Emitter::emit_word(const Expression& node, std::size_t next, std::uint32_t role, std::uint32_t bars_back) {
-  const Word& head = node.names[next];
+// `name_index` points to the first element of `node.names` after any role prefix.
+ValueType Emitter::emit_name(const Expression& node, std::size_t name_index, std::uint32_t role, std::uint32_t bars_back) {
+  const Word& head = node.names[name_index];
   if (const auto field = field_of(head.text)) {
-    require_single_series(node, next);
+    require_single_series(node, name_index);
     context_.roles->insert(role);
     load(node, {Code::slot, bars_back, layout_.field(layout_.stream(role, names_.timeframe_of(node)), *field, bars_back)});
     return ValueType::number;
   }
   if (named_.invalid.contains(head.text)) throw ReportedAlready{};
   if (const auto named = named_.valid.find(head.text); named != named_.valid.end() && !node.called) {
-    load(node, {Code::slot, bars_back, slot_of_named(named->second, node, next, role, bars_back)});
+    load(node, {Code::slot, bars_back, slot_of_named(named->second, node, name_index, role, bars_back)});
     return ValueType::number;
   }
   const auto& indicators = program_.definition.indicators;
@@ -49,16 +51,16 @@ ValueType Emitter::emit_word(const Expression& node, std::size_t next, std::uint
     throw ExpressionError(head.at, quoted(head.text) + " must be defined above the indicator that uses it");
   const bool is_variable =
       is_among(position_names, head.text) || is_among(clock_names, head.text) || head.text == session_vwap_name;
-  if (!is_variable || (!node.called && names_.role_named(head))) names_.unknown(head, next == 0);
-  require_single_series(node, next);
+  if (!is_variable || (!node.called && names_.role_named(head))) names_.unknown(head, name_index == 0);
+  require_single_series(node, name_index);
   if (node.timeframe) throw ExpressionError(node.timeframe->at, quoted(head.text) + " cannot have a timeframe");
   return emit_variable(node, head, role, bars_back);
 }
 
 ValueType Emitter::emit_variable(const Expression& node, const Word& word, std::uint32_t role, std::uint32_t bars_back) {
   if (const auto field = word_among<std::uint32_t>(position_names, word.text)) {
-    if (!context_.why_no_position.empty())
-      throw ExpressionError(word.at, quoted(word.text) + " cannot be used " + std::string(context_.why_no_position));
+    if (!context_.position_error.empty())
+      throw ExpressionError(word.at, quoted(word.text) + " cannot be used " + std::string(context_.position_error));
     if (!node.bars_back.empty()) throw ExpressionError(node.bars_back[0].at, quoted(word.text) + " cannot have a lookback");
     program_.reads_positions = program_.tracks_positions = program_.stepwise = true;
     load(node, {Code::position, 0, role * static_cast<std::uint32_t>(position_names.size()) + *field});
@@ -78,25 +80,26 @@ ValueType Emitter::emit_variable(const Expression& node, const Word& word, std::
   return ValueType::condition;
 }
 
-std::uint32_t Emitter::slot_of_named(const NamedSeries::Definition& named, const Expression& node, std::size_t next,
+std::uint32_t Emitter::slot_of_named(const NamedSeries::Definition& named, const Expression& node, std::size_t name_index,
                                      std::uint32_t role, std::uint32_t bars_back) {
-  const std::size_t names_remaining = node.names.size() - next - 1;
+  const std::size_t names_remaining = node.names.size() - name_index - 1;
   if (node.timeframe)
-    throw ExpressionError(node.timeframe->at, quoted(node.names[next].text) +
+    throw ExpressionError(node.timeframe->at, quoted(node.names[name_index].text) +
                                                   " cannot take a timeframe here. Set it in the definition, under indicators");
-  if (names_remaining > 1) throw ExpressionError(node.names[next + 2].at, "unexpected name after the indicator's output");
+  if (names_remaining > 1) throw ExpressionError(node.names[name_index + 2].at, "unexpected name after the indicator's output");
   const Names::Reading outer = names_.read(named.text);
   std::optional<Meant> resolved;
   if (is_indicator_call(named.expression)) resolved = names_.meant_by_call(named.expression, role);
-  const std::uint32_t stream = resolved ? stream_of(*resolved) : series_of(named.expression, role, program_.definition.anchor);
+  const std::uint32_t stream =
+      resolved ? stream_of(*resolved) : expression_stream(named.expression, role, program_.definition.anchor);
   names_.return_to(outer);
-  if (!resolved) return require_single_series(node, next), layout_.field(stream, Field::close, bars_back);
-  if (names_remaining == 1) names_.choose_output(*resolved, node.names[next + 1]);
+  if (!resolved) return require_single_series(node, name_index), layout_.field(stream, Field::close, bars_back);
+  if (names_remaining == 1) names_.choose_output(*resolved, node.names[name_index + 1]);
   return slot_of(*resolved, stream, bars_back, node);
 }
 
 std::uint32_t Emitter::stream_of(const Meant& resolved) {
-  if (resolved.argument) return series_of(*resolved.argument, resolved.role, resolved.timeframe);
+  if (resolved.argument) return expression_stream(*resolved.argument, resolved.role, resolved.timeframe);
   context_.roles->insert(resolved.role);
   return layout_.stream(resolved.role, resolved.timeframe);
 }
@@ -106,14 +109,14 @@ std::uint32_t Emitter::slot_of(const Meant& resolved, std::uint32_t stream, std:
   if (!outputs.empty() && !resolved.output_chosen) {
     std::string names;
     for (const std::string_view output : outputs) names += (names.empty() ? "" : ", ") + std::string(output);
-    throw ExpressionError(node.at, quoted(written(node)) + " has several outputs. Choose one of: " + names,
-                          std::string(written(node)) + '.' + std::string(outputs[0]));
+    throw ExpressionError(node.at, quoted(source_text(node)) + " has several outputs. Choose one of: " + names,
+                          std::string(source_text(node)) + '.' + std::string(outputs[0]));
   }
   return layout_.output(layout_.computed(stream, resolved.spec, resolved.input), resolved.output, bars_back);
 }
 
-Routine Emitter::input_of(const Expression& node, std::uint32_t role, const std::string& timeframe,
-                          std::set<std::uint32_t>& roles) {
+Routine Emitter::compile_series_input(const Expression& node, std::uint32_t role, const std::string& timeframe,
+                                      std::set<std::uint32_t>& roles) {
   if (context_.depth >= depth_max)
     throw ExpressionError(node.at, "indicators are nested more than " + std::to_string(depth_max) + " levels deep");
   Routine input;
@@ -121,19 +124,19 @@ Routine Emitter::input_of(const Expression& node, std::uint32_t role, const std:
       std::exchange(context_, {&input, &roles, role, "in an indicator or a rank, because those do not depend on positions", true,
                                false, context_.depth + 1});
   const Names::Reading reading = names_.default_to(timeframe);
-  emit_whole(node, ValueType::number);
+  emit_expecting(node, ValueType::number);
   names_.return_to(reading);
   context_ = outer;
   return input;
 }
 
 // The stream of an expression's values: one for each bar of the timeframe.
-std::uint32_t Emitter::series_of(const Expression& node, std::uint32_t role, const std::string& timeframe) {
-  const std::tuple key(std::string(written(node)), role, timeframe);
+std::uint32_t Emitter::expression_stream(const Expression& node, std::uint32_t role, const std::string& timeframe) {
+  const std::tuple key(std::string(source_text(node)), role, timeframe);
   auto cached = series_.find(key);
   if (cached == series_.end()) {
     Series series;
-    Routine input = input_of(node, role, timeframe, series.roles);
+    Routine input = compile_series_input(node, role, timeframe, series.roles);
     series.stream = layout_.expression(std::move(input), {series.roles.begin(), series.roles.end()}, role, timeframe);
     cached = series_.emplace(key, std::move(series)).first;
   }
@@ -144,12 +147,12 @@ std::uint32_t Emitter::series_of(const Expression& node, std::uint32_t role, con
 // A role without a bar in this time step is ranked by its latest bar, so the rule does not wait for the other roles.
 ValueType Emitter::emit_rank(const Expression& node) {
   const std::string timeframe = names_.timeframe_of(node);
-  const std::pair key(std::string(written(node.operands[0])), timeframe);
+  const std::pair key(std::string(source_text(node.operands[0])), timeframe);
   if (!ranks_.contains(key)) {
     std::vector<Routine> inputs;
     std::set<std::uint32_t> ignored;
     for (std::uint32_t role = 0; role < program_.definition.roles.size(); ++role)
-      inputs.push_back(input_of(node.operands[0], role, timeframe, ignored));
+      inputs.push_back(compile_series_input(node.operands[0], role, timeframe, ignored));
     ranks_[key] = layout_.rank(std::move(inputs));
   }
   const std::uint32_t bars_back = names_.bars_back(node);

@@ -22,7 +22,7 @@ StepClock::StepClock(const Program& program)
       calendar_(program.extensions.calendar),
       is_intraday_(program.anchor_ns < ns_per_day) {}
 
-void StepClock::find_day(std::int64_t day) {
+void StepClock::set_day(std::int64_t day) {
   require_clock_range(day >= -clock_day_max && day <= clock_day_max);
   day_ = day;
   day_start_ = zone_.start_of(day);
@@ -37,7 +37,7 @@ void StepClock::move_to(std::int64_t closed_at) {
   const std::int64_t within = closed_at - (is_intraday_ ? 1 : ns_per_day / 2);
   if (within >= day_end_) {
     if (hours_.trades()) day_before_ = day_;
-    find_day(zone_.day_number(within));
+    set_day(zone_.day_number(within));
   }
   require_clock_range(day_ - closed_at / ns_per_day < clock_day_max);
   const bool clocks_change = day_end_ - day_start_ != ns_per_day;

@@ -25,11 +25,11 @@ class StepClock {
   static void fields(Self& self, Visitor& visit) {
     visit(self.closed_at_, self.day_, self.day_before_);
     if constexpr (Visitor::reads)
-      if (self.closed_at_ != INT64_MIN) self.find_day(self.day_), self.move_to(self.closed_at_);
+      if (self.closed_at_ != INT64_MIN) self.set_day(self.day_), self.move_to(self.closed_at_);
   }
 
  private:
-  void find_day(std::int64_t day);
+  void set_day(std::int64_t day);
   bool is_first_since(std::int64_t first_day) const;
 
   Zone zone_;
