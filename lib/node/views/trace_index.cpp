@@ -17,22 +17,22 @@ struct BlockFoldState {
 };
 BOOST_DESCRIBE_STRUCT(BlockFoldState, (), (block, newest_orders))
 
-class BlockFold {
+class TraceBlockBuilder {
  public:
-  explicit BlockFold(Offset entries_per_block) : entries_per_block_(entries_per_block) {}
+  explicit TraceBlockBuilder(Offset entries_per_block) : entries_per_block_(entries_per_block) {}
 
-  // tell_history restores the state from its cache with know(), and reads it with known().
+  // Restore and read the state. The history cache (tell_history) requires these two names.
   void know(BlockFoldState state) { state_ = std::move(state); }
   const BlockFoldState& known() const { return state_; }
 
-  void fold(const Entry& entry, std::vector<TraceBlock>& complete) {
+  void fold(const Entry& entry, std::vector<TraceBlock>& finished_blocks) {
     for (const Event& event : entry.events) visit_message([&](const auto& body) { index_event(body); }, event.body);
     add_traced_deposits(entry, state_.block.deposits);
     state_.block.last = entry.offset;
     if (entry.offset % entries_per_block_ != 0) return;
-    complete.push_back(std::exchange(state_.block, {}));
+    finished_blocks.push_back(std::exchange(state_.block, {}));
     state_.block.first = entry.offset + 1;
-    state_.block.venue = complete.back().venue;
+    state_.block.venue = finished_blocks.back().venue;
   }
 
  private:
@@ -105,11 +105,11 @@ class BlockFold {
 
 void TraceIndex::for_each_block(const Journal& journal, Symbol account,
                                 const std::function<void(const TraceBlock&)>& visit) const {
-  BlockFold fold(entries_per_block);
+  TraceBlockBuilder builder(entries_per_block);
   tell_history<BlockFoldState, TraceBlock>(journal, journal_directory, account,
-                                           "trace_index/2/" + std::to_string(entries_per_block), fold, visit, {},
+                                           "trace_index/2/" + std::to_string(entries_per_block), builder, visit, {},
                                            blocks_per_chunk);
-  visit(fold.known().block);
+  visit(builder.known().block);
 }
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// Reconstructs round-trip trades (flat to flat) from ledger changes, for each investor and each signal source. A follower is a
-// subscription, and a source's trade is the sum of its followers' trades.
+// Reconstructs round-trip trades (flat to flat) from ledger changes, for each investor and each signal source. A source's trade
+// is the sum of the trades of the subscriptions that follow it.
 #include "node/views/trade_log.hpp"
 
 #include <algorithm>
@@ -49,7 +49,7 @@ std::optional<statistics::TradeTotals> ClosedTrades::totals(Offset through) cons
   return sum;
 }
 
-void TradeLog::begin(const Message& event, const AccountBooks& books) {
+void TradeLog::begin_event(const Message& event, const AccountBooks& books) {
   const auto* fill = std::get_if<FillSplit>(&event);
   is_stop_fill_ = fill && fill->batch.kind == BatchKind::stop;
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
@@ -91,63 +91,65 @@ Symbol TradeLog::exit_reason(const LedgerChange& change) const {
   return followers_.at(change.subscription).exit_reason;
 }
 
-void TradeLog::take(const LedgerChange& change, const AccountBooks& books) {
+void TradeLog::apply_change(const LedgerChange& change, const AccountBooks& books) {
   const auto product = books.products.find(change.product);
   if (product == books.products.end() || !followers_.contains(change.subscription) || !change.base_currency.empty()) return;
   if (change.row && is_fee(change.kind)) return;
-  LedgerChange rest = change;
-  rest.multiplier = multiplier_of(product->second);
+  LedgerChange remaining = change;
+  remaining.multiplier = multiplier_of(product->second);
   // Delivered shares leave one trade and enter another at their market value.
   if (const ConvertedRow* row = change.converted; row && !row->receiver.empty()) {
     const Money value = notional(delivery_price_, row->delivered, delivery_multiplier_);
-    rest.cash = change.delivery ? -value : row->cash + row->residual + value;
+    remaining.cash = change.delivery ? -value : row->cash + row->residual + value;
   }
   if (!change.moves_position())
-    return add_profit(change, in_account_currency(rest.cash + rest.unpaid, books.rate_of(std::string(change.currency))));
+    return add_profit(change,
+                      in_account_currency(remaining.cash + remaining.unpaid, books.rate_of(std::string(change.currency))));
 
   Holding& holding = holdings_[{change.subscription, change.product}];
   holding.position += change.quantity;
   const Quantity before = holding.open.position;
   const Quantity after = abs(holding.position) < product->second.lot ? Quantity{} : holding.position;
-  rest.quantity = after - before;
-  rest.cash -= notional(rest.price, rest.quantity - change.quantity, rest.multiplier);
-  if (const auto reversed = exit_of_reversal(before, rest.quantity, change.fee)) {
-    LedgerChange exit = rest;
+  remaining.quantity = after - before;
+  remaining.cash -= notional(remaining.price, remaining.quantity - change.quantity, remaining.multiplier);
+  if (const auto reversed = exit_of_reversal(before, remaining.quantity, change.fee)) {
+    LedgerChange exit = remaining;
     exit.quantity = reversed->quantity;
-    exit.cash = notional(rest.price, before, rest.multiplier) - reversed->fee;
-    trade(holding.open, exit, books);
-    rest.quantity = after;
-    rest.cash -= exit.cash;
+    exit.cash = notional(remaining.price, before, remaining.multiplier) - reversed->fee;
+    apply_leg(holding.open, exit, books);
+    remaining.quantity = after;
+    remaining.cash -= exit.cash;
   }
-  if (rest.quantity != Quantity{}) trade(holding.open, rest, books);
+  if (remaining.quantity != Quantity{}) apply_leg(holding.open, remaining, books);
   if (holding.position == Quantity{}) holdings_.erase({change.subscription, change.product});
 }
 
-// Applies `part` to the open trades of the follower and of its source. It must not take the position through zero.
-void TradeLog::trade(Open& follower_trade, const LedgerChange& part, const AccountBooks& books) {
-  const SignalSourceId source = followers_.at(part.subscription).source;
-  const bool buys = part.quantity > Quantity{},
+// Applies one leg of a position change to the open trades of the subscription and of its source. The caller splits a reversal
+// into two legs, so a leg never takes the position through zero.
+void TradeLog::apply_leg(Open& follower_trade, const LedgerChange& leg, const AccountBooks& books) {
+  const SignalSourceId source = followers_.at(leg.subscription).source;
+  const bool buys = leg.quantity > Quantity{},
              is_long = follower_trade.position == Quantity{} ? buys : follower_trade.trade.is_long;
-  const bool is_split = part.converted && part.kind == FactKind::split;
-  const Price rate = books.rate_of(std::string(part.currency));
+  const bool is_split = leg.converted && leg.kind == FactKind::split;
+  const Price rate = books.rate_of(std::string(leg.currency));
   const auto apply_and_close_if_flat = [&](Open& open, SubscriptionId subscription) {
     LoggedTrade& logged = open.trade;
-    if (open.position == Quantity{}) open = {{subscription, source, part.product, is_long, part.at}};
-    open.position += part.quantity;
-    open.cash += part.cash;
-    if (!is_split) (buys == is_long ? logged.entry : logged.exit).add(part.quantity, part.price);
+    if (open.position == Quantity{}) open = {{subscription, source, leg.product, is_long, leg.at}};
+    open.position += leg.quantity;
+    open.cash += leg.cash;
+    if (!is_split) (buys == is_long ? logged.entry : logged.exit).add(leg.quantity, leg.price);
     if (!is_split && buys == is_long)
-      logged.invested += in_account_currency(abs(notional(part.price, part.quantity, part.multiplier)), rate);
+      logged.invested += in_account_currency(abs(notional(leg.price, leg.quantity, leg.multiplier)), rate);
     if (open.position != Quantity{}) return false;
-    logged.closed_at = std::max(part.at, logged.opened_at);
+    logged.closed_at = std::max(leg.at, logged.opened_at);
     logged.closed_in = books.offset;
     logged.profit += in_account_currency(open.cash, rate);
-    logged.exit_reason = exit_reason(part);
+    logged.exit_reason = exit_reason(leg);
     return true;
   };
-  if (apply_and_close_if_flat(follower_trade, part.subscription))
-    keep_closed_trade(by_investor_[part.investor], follower_trade.trade, per_investor_max);
-  const auto source_trade = open_by_source_.try_emplace({{source, part.product}, is_long}).first;
+  if (apply_and_close_if_flat(follower_trade, leg.subscription))
+    keep_closed_trade(by_investor_[leg.investor], follower_trade.trade, per_investor_max);
+  const auto source_trade = open_by_source_.try_emplace({{source, leg.product}, is_long}).first;
   if (!apply_and_close_if_flat(source_trade->second, {})) return;
   keep_closed_trade(by_source_[source], source_trade->second.trade, per_source_max);
   open_by_source_.erase(source_trade);
@@ -157,7 +159,7 @@ void TradeLog::trade(Open& follower_trade, const LedgerChange& part, const Accou
 void TradeLog::add_profit(const LedgerChange& change, Money amount) {
   if (amount == Money{}) return;
   const Time at = change.effective_at == Time{} ? change.at : change.effective_at;
-  const auto newest = [&](Open* open, ClosedTrades& closed, const auto& matches) -> LoggedTrade* {
+  const auto find_owning_trade = [&](Open* open, ClosedTrades& closed, const auto& matches) -> LoggedTrade* {
     if (open && open->position != Quantity{} && open->trade.opened_at <= at) return &open->trade;
     const auto found = std::find_if(closed.newest.rbegin(), closed.newest.rend(), [&](const LoggedTrade& one) {
       return one.product == change.product && one.opened_at <= at && matches(one);
@@ -166,14 +168,14 @@ void TradeLog::add_profit(const LedgerChange& change, Money amount) {
   };
   const auto holding = holdings_.find({change.subscription, change.product});
   LoggedTrade* follower_trade =
-      newest(holding == holdings_.end() ? nullptr : &holding->second.open, by_investor_[change.investor],
-             [&](const LoggedTrade& one) { return one.subscription == change.subscription; });
+      find_owning_trade(holding == holdings_.end() ? nullptr : &holding->second.open, by_investor_[change.investor],
+                        [&](const LoggedTrade& one) { return one.subscription == change.subscription; });
   if (!follower_trade) return;
   follower_trade->profit += amount;
   const auto open = open_by_source_.find({{follower_trade->source, follower_trade->product}, follower_trade->is_long});
   if (LoggedTrade* source_trade =
-          newest(open == open_by_source_.end() ? nullptr : &open->second, by_source_[follower_trade->source],
-                 [&](const LoggedTrade& one) { return one.is_long == follower_trade->is_long; }))
+          find_owning_trade(open == open_by_source_.end() ? nullptr : &open->second, by_source_[follower_trade->source],
+                            [&](const LoggedTrade& one) { return one.is_long == follower_trade->is_long; }))
     source_trade->profit += amount;
 }
 

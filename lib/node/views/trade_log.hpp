@@ -29,9 +29,9 @@ struct LoggedTrade {
   bool is_long = false;
   Time opened_at{};
   Time closed_at{};
-  AverageFill entry{};  // this and the next are adjusted for splits during the trade
+  AverageFill entry{};  // adjusted for stock splits during the trade, as is `exit`
   AverageFill exit{};
-  Money invested{};  // the value of the entries. This and the next are in the account's currency
+  Money invested{};  // the value of the entry fills. Like `profit`, it is in the account's currency
   Money profit{};
   Symbol exit_reason{};
   Offset closed_in = 0;  // the journal entry that closed the trade
@@ -54,9 +54,9 @@ class TradeLog {
  public:
   static constexpr std::size_t per_source_max = 1'000, per_investor_max = 100;
 
-  // Call begin() for each event, and then take() for each of its ledger changes. `books` already include the event.
-  void begin(const Message& event, const AccountBooks& books);
-  void take(const LedgerChange& change, const AccountBooks& books);
+  // Call begin_event() for each event, and then apply_change() for each of its ledger changes. `books` already include the event.
+  void begin_event(const Message& event, const AccountBooks& books);
+  void apply_change(const LedgerChange& change, const AccountBooks& books);
 
   const std::map<SignalSourceId, ClosedTrades>& by_source() const { return by_source_; }
   const std::map<InvestorId, ClosedTrades>& by_investor() const { return by_investor_; }
@@ -79,20 +79,22 @@ class TradeLog {
     IdempotencyKey exit_cause{};
     BOOST_DESCRIBE_CLASS(Follower, (), (source, exit_reason, exit_cause), (), ())
   };
-  using Market = std::pair<SignalSourceId, ProductId>;
+  using SourceProduct = std::pair<SignalSourceId, ProductId>;
 
   void record_exit_reason(const IntentCreated& intent);
   Symbol exit_reason(const LedgerChange& change) const;
-  void trade(Open& follower_trade, const LedgerChange& part, const AccountBooks& books);
+  void apply_leg(Open& follower_trade, const LedgerChange& part, const AccountBooks& books);
   void add_profit(const LedgerChange& change, Money amount);
 
   std::map<SubscriptionId, Follower> followers_;
   std::map<std::pair<SubscriptionId, ProductId>, Holding> holdings_;
-  std::map<std::pair<Market, bool>, Open> open_by_source_;  // the bool is true for long
-  std::map<Market, std::string> last_rules_;                // the rule behind each strategy's last intent
+  std::map<std::pair<SourceProduct, bool>, Open> open_by_source_;  // the bool is true for long
+  std::map<SourceProduct, std::string> last_rules_;                // the rule behind each strategy's last intent
   std::map<SignalSourceId, ClosedTrades> by_source_;
   std::map<InvestorId, ClosedTrades> by_investor_;
-  bool is_stop_fill_ = false;  // this and the next two describe the current event
+
+  // Details of the current event.
+  bool is_stop_fill_ = false;
   Price delivery_price_;
   Multiplier delivery_multiplier_ = 1;
 

@@ -40,11 +40,13 @@ BOOST_DESCRIBE_STRUCT(BarsPlace, (), (next, last, mark))
 BarsPlace place_in(BarTape& tape, Offset next, Offset last);
 bool is_in(BarTape& tape, const BarsPlace& place);
 
-// The first read of a table of bars, through the cache. It visits the cached rows of type R and then every change of `advance`.
+// Reads a table that is computed from bars, using the cache. It visits the cached rows of type R, and then the changes that newer
+// bars produce. If R is NoHistory, only the computation's state is cached.
 //
-// `name` is the fold's name and version, and `settings` are those that its result depends on. `State` has a BarsPlace `bars`.
-// `resume(State)` continues from the cache, `advance(visit)` returns the number of entries that it has read, and `state()`
-// returns the state to cache. If R is NoHistory, only the state is cached.
+// - `name` (with a version) and `settings` form the cache key.
+// - `State` is the computation's state. It must have a BarsPlace member named `bars`.
+// - `resume(State)` restores a cached state, and `state()` returns the state to cache.
+// - `advance(visit)` processes the newer bars, and returns the number of journal entries that it read.
 struct NoHistory {};
 BOOST_DESCRIBE_STRUCT(NoHistory, (), ())
 
