@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// An announced deposit is not in the books yet. A deposit and a payout are.
+// Deposits and payouts are already in the books while they are pending. An announced deposit is not.
 enum class PendingKind : std::uint8_t { deposit, announcement, payout };
 BOOST_DESCRIBE_ENUM(PendingKind, deposit, announcement, payout)
 

@@ -106,8 +106,10 @@ struct FeesAssessed {
 };
 BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effective_at, deferred, rows, at))
 
-// How a change of terms affects the high-water mark. `first` sets it to the current equity. `changed` does too, but never lowers
-// it. With `leaves`, the terms are unchanged, and the outflow does not reduce a loss that is carried forward.
+// How an assessment affects the high-water mark:
+// - `first`: the fee's first terms set it to the current equity.
+// - `changed`: new terms raise it to the current equity, but never lower it.
+// - `leaves`: the terms are unchanged, and the outflow does not reduce a loss that is carried forward.
 enum class FeeTermsChange : std::uint8_t { none, first, changed, leaves };
 BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed, leaves)
 

@@ -52,7 +52,8 @@ struct QuoteApplied {
 };
 BOOST_DESCRIBE_STRUCT(QuoteApplied, (), (product, quote, tick, subscriptions, at))
 
-// An entry waits for another attempt. Without `signal` it is an exit, which shares the timer and never expires.
+// An entry order is postponed for another attempt. If `signal` is empty, the order is an exit, which uses the same retry timer
+// but never expires.
 struct EntryDeferred {
   static constexpr About about{360, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 7};
   SubscriptionId subscription;
@@ -60,14 +61,14 @@ struct EntryDeferred {
   ProductId product;
   IdempotencyKey signal;
   RuleId obstacle;
-  Quantity target;  // the position that the failed attempt would have left; zero: it was not sized
+  Quantity target;  // the position that the failed attempt aimed for, or zero if it failed before sizing
   Time retry_at;    // the retry is earlier if the obstacle goes away
   Time expires_at;
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(EntryDeferred, (), (subscription, number, product, signal, obstacle, target, retry_at, expires_at, at))
 
-// An obstacle to the product's pending entries may have gone.
+// The cause that blocked the product's pending entries may have ended.
 struct EntriesUnblocked {
   static constexpr About about{361, 1, Layer::risk, "strategy.intent", "product number", all_fields, Speaker::shard, 7};
   ProductId product;
@@ -99,7 +100,7 @@ struct EntriesCancelled {
 };
 BOOST_DESCRIBE_STRUCT(EntriesCancelled, (), (key, rule, subscriptions))
 
-// A halt, a flatten, a withdrawal or the like has ended an entry that was waiting.
+// A pending entry was cancelled, for example by a halt, a flatten or a withdrawal.
 struct PendingEntryCancelled {
   static constexpr About about{390, 1, Layer::intent, "strategy.intent", "subscription signal", all_fields, Speaker::shard, 7};
   SubscriptionId subscription;
@@ -132,7 +133,7 @@ struct EnterLate {
 };
 BOOST_DESCRIBE_STRUCT(EnterLate, (), (key, by, subscription, wait_ms, accept))
 
-// An operator has accepted that the subscription stays without its entry, or without the rest of it.
+// An operator has accepted a missed or partial entry. The subscription does not trade to catch up.
 struct MissedEntryAccepted {
   static constexpr About about{512, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 8};
   IdempotencyKey key;

@@ -11,7 +11,7 @@
 
 namespace tally {
 
-// One subscription, or one group if it has slots.
+// One part of a plan. It creates a single subscription or, if `slots` is set, a group that holds up to that many positions.
 struct PlanPart {
   static constexpr std::size_t required = 4;  // number of leading fields that JSON requires
   SignalSourceId source;
@@ -71,7 +71,7 @@ struct KeepCash {
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;
-  IdempotencyKey deposit{};  // its key in the ledger; empty: all deposits so far that are not invested yet
+  IdempotencyKey deposit{};  // the deposit's idempotency key, or empty for all deposits that are not invested yet
 };
 BOOST_DESCRIBE_STRUCT(KeepCash, (), (key, by, investor, deposit))
 
@@ -187,19 +187,19 @@ struct ResizeRequested {
 };
 BOOST_DESCRIBE_STRUCT(ResizeRequested, (), (number, key, by, step, investor, rows, minimum_unit, at))
 
-// The resize waits for the product's retry timer (messages/pending_entries.hpp).
+// A resize is postponed until the product's retry timer fires (messages/pending_entries.hpp).
 struct ResizeDeferred {
   static constexpr About about{619, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 9};
   SubscriptionId subscription;
   std::uint64_t number = 0;  // the n-th deferral of the subscription
   ProductId product;
-  RuleId obstacle;  // empty: it only needs the current price
+  RuleId obstacle;  // the reason for waiting, or empty if only a current price is missing
   Time retry_at;
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(ResizeDeferred, (), (subscription, number, product, obstacle, retry_at, at))
 
-// The source's last signal at the current price, for its subscriptions that wait to resize.
+// Repeats a source's last signal at the current price, so that its subscriptions can retry their postponed resizes.
 struct ResizeDue {
   static constexpr About about{620, 1, Layer::intent, "strategy.batch", "product source number", all_fields, Speaker::shard, 9};
   ProductId product;
@@ -217,7 +217,7 @@ struct ResizeEnded {
   std::uint64_t number = 0;  // number and key are copied from ResizeRequested
   IdempotencyKey key;
   ResizeKind kind = ResizeKind::grow;
-  RuleId refusal{};  // empty: it is complete, or there was nothing to trade
+  RuleId refusal{};  // why the resize was refused, or empty if it completed or had nothing to trade
 };
 BOOST_DESCRIBE_STRUCT(ResizeEnded, (), (subscription, number, key, kind, refusal))
 

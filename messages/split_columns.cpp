@@ -21,7 +21,8 @@ using Rows = std::vector<SplitRow>;
 template <class T>
 using Column = boost::container::small_vector<T, 16>;  // avoids heap allocation for the usual fill with few rows
 
-// The form byte is either in_full, or in_columns combined with any of the other flags.
+// The form byte selects the encoding. It is in_full (plain rows), or in_columns plus any of two flags. With in_units, quantities
+// count units of 1e-9 instead of lots. With fees_as_numbers, each fee difference is a varint instead of one bit.
 enum Form : std::uint8_t { in_full = 0, in_columns = 1, in_units = 2, fees_as_numbers = 4 };
 
 // ---- the owner column: subscription, intent number and investor ----
@@ -40,15 +41,15 @@ struct OwnerColumnCache {
   std::vector<std::uint8_t> bytes;
 };
 thread_local OwnerColumnCache owner_column_cache;
-constexpr std::size_t remembered_rows_min = 16;
-constexpr std::size_t remembered_bytes_max = std::size_t{1} << 20;
+constexpr std::size_t owner_cache_rows_min = 16;
+constexpr std::size_t owner_cache_bytes_max = std::size_t{1} << 20;
 
 AllocationOwner allocation_owner_of(const SplitRow& row) {
   return {row.intent.subscription.symbol(), row.investor.symbol(), row.intent.number};
 }
 
 void cache_owner_column(const Rows& rows, const std::uint8_t* bytes, std::size_t size) {
-  if (rows.size() < remembered_rows_min || size > remembered_bytes_max) return;
+  if (rows.size() < owner_cache_rows_min || size > owner_cache_bytes_max) return;
   owner_column_cache.bytes.assign(bytes, bytes + size);
   owner_column_cache.owners.clear();
   owner_column_cache.owners.reserve(rows.size());
@@ -112,33 +113,34 @@ void read_owner_column(StoreReader& in, Rows& rows) {
 
 // ---- quantity, fee, money ----
 // Converts quantities to whole steps (lots, or units of 1e-9), and derives a row's fee, cash and residual from them.
-class Arithmetic {
+class SplitRowArithmetic {
  public:
   // Whether the fill is a whole number of steps and the currency's minimum unit is positive.
   static bool is_applicable(const FillSplit& split, Quantity step) {
     if (step <= Quantity{} || wide(step.units()) >> 64 != 0 || split.minimum_unit <= Money{}) return false;
     std::uint64_t count = 0;
-    return ExactDivisor(wide(step.units())).of(size_of(split.quantity), count) && count > 0 && count >> 63 == 0;
+    return ExactDivisor(wide(step.units())).of(magnitude_of(split.quantity), count) && count > 0 && count >> 63 == 0;
   }
-  Arithmetic(const FillSplit& split, Quantity step)
+  SplitRowArithmetic(const FillSplit& split, Quantity step)
       : step_(step.units()),
-        steps_(wide(step.units())),
-        total_(static_cast<std::int64_t>(size_of(split.quantity) / wide(step.units()))),
-        value_(wide(split.price.units()) * underlying(split, step)),
-        fee_per_step_(wide(split.fee.units() / total_) - (split.fee.units() % total_ < 0 ? 1 : 0)),
-        fee_remainder_(static_cast<std::int64_t>(split.fee.units() % total_ + (split.fee.units() % total_ < 0 ? total_ : 0)),
-                       total_),
+        step_divisor_(wide(step.units())),
+        total_steps_(static_cast<std::int64_t>(magnitude_of(split.quantity) / wide(step.units()))),
+        step_notional_(wide(split.price.units()) * underlying(split, step)),
+        fee_per_step_(wide(split.fee.units() / total_steps_) - (split.fee.units() % total_steps_ < 0 ? 1 : 0)),
+        fee_remainder_(static_cast<std::int64_t>(split.fee.units() % total_steps_ +
+                                                 (split.fee.units() % total_steps_ < 0 ? total_steps_ : 0)),
+                       total_steps_),
         unit_(wide(split.minimum_unit.units())),
         exact_unit_(wide(split.minimum_unit.units())) {}
 
   // Converts `quantity` to `steps`. Returns false if it is not a whole number of steps or exceeds the fill.
   bool to_steps(Quantity quantity, std::int64_t& steps) const {
     std::uint64_t count = 0;
-    const bool whole = steps_.of(size_of(quantity), count);
+    const bool whole = step_divisor_.of(magnitude_of(quantity), count);
     steps = static_cast<std::int64_t>(quantity < Quantity{} ? -count : count);
-    return whole && count <= static_cast<std::uint64_t>(total_);
+    return whole && count <= static_cast<std::uint64_t>(total_steps_);
   }
-  bool is_possible(std::int64_t steps) const { return steps <= total_ && steps >= -total_; }
+  bool is_within_fill(std::int64_t steps) const { return steps <= total_steps_ && steps >= -total_steps_; }
 
   Quantity quantity(std::int64_t steps) const { return Quantity::from_units(step_ * steps); }
   // Pro rata, rounded down.
@@ -151,35 +153,36 @@ class Arithmetic {
     Money residual;
   };
   Settled settle(std::int64_t steps, Money fee) const {
-    const Wide change = change_of(steps, fee);
+    const Wide change = cash_change_of(steps, fee);
     const Int128 residual = floor_remainder(static_cast<Int128>(change), unit_);
     return {Money::from_units(static_cast<Int128>(change - wide(residual))), Money::from_units(residual)};
   }
   // Whether settle() reproduces the row's cash and residual. The usual positive case needs no division.
-  bool settles(std::int64_t steps, const SplitRow& row) const {
+  bool reproduces_cash(std::int64_t steps, const SplitRow& row) const {
     const Int128 residual = row.residual.units();
     Int128 sum = 0;
     std::uint64_t units = 0;
-    const bool adds_up = !__builtin_add_overflow(row.cash.units(), residual, &sum) && wide(sum) == change_of(steps, row.fee);
-    if (adds_up && residual >= 0 && wide(residual) < unit_.divisor() && exact_unit_.of(size_of(row.cash), units)) return true;
+    const bool adds_up = !__builtin_add_overflow(row.cash.units(), residual, &sum) && wide(sum) == cash_change_of(steps, row.fee);
+    if (adds_up && residual >= 0 && wide(residual) < unit_.divisor() && exact_unit_.of(magnitude_of(row.cash), units))
+      return true;
     const auto [cash, rest] = settle(steps, row.fee);
     return cash == row.cash && rest == row.residual;
   }
 
  private:
   static constexpr Wide wide(Int128 value) { return static_cast<Wide>(value); }
-  static constexpr Wide size_of(auto amount) { return amount.units() < 0 ? -wide(amount.units()) : wide(amount.units()); }
+  static constexpr Wide magnitude_of(auto amount) { return amount.units() < 0 ? -wide(amount.units()) : wide(amount.units()); }
   static Wide underlying(const FillSplit& split, Quantity step) {
     if (split.contract_size == Ratio{}) return wide(split.multiplier) * wide(step.units());
     return wide(split.contract_size.units()) * wide(step.units()) / wide(Multiplier::ratio_one);
   }
-  Wide change_of(std::int64_t steps, Money fee) const { return -(value_ * wide(steps)) - wide(fee.units()); }
+  Wide cash_change_of(std::int64_t steps, Money fee) const { return -(step_notional_ * wide(steps)) - wide(fee.units()); }
 
   Int128 step_;
-  ExactDivisor steps_;
-  std::int64_t total_;
-  Wide value_;         // notional of one step
-  Wide fee_per_step_;  // fee per step, rounded toward minus infinity
+  ExactDivisor step_divisor_;
+  std::int64_t total_steps_;
+  Wide step_notional_;  // notional of one step
+  Wide fee_per_step_;   // fee per step, rounded toward minus infinity
   ProRata fee_remainder_;
   FixedDivisor unit_;
   ExactDivisor exact_unit_;
@@ -199,9 +202,9 @@ Quantity step_of(const FillSplit& split, std::uint8_t form) { return form & in_u
 constexpr std::size_t block_size = 128;  // rows per block, so that repeated passes stay in the CPU cache
 
 // Fills `columns`. Returns false if they would not reproduce the rows exactly.
-bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
-  if (!Arithmetic::is_applicable(split, step_of(split, form))) return false;
-  const Arithmetic arithmetic(split, step_of(split, form));
+bool try_build_columns(const FillSplit& split, std::uint8_t form, Columns& columns) {
+  if (!SplitRowArithmetic::is_applicable(split, step_of(split, form))) return false;
+  const SplitRowArithmetic arithmetic(split, step_of(split, form));
   const SplitRow* const rows = split.rows.data();
   const std::size_t count = split.rows.size();
   columns.steps.resize(count, boost::container::default_init);
@@ -215,7 +218,7 @@ bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
     bool reproducible = true;
     for (std::size_t i = begin; i < end; ++i) reproducible &= arithmetic.to_steps(rows[i].quantity, steps[i]);
     if (!reproducible) return false;
-    for (std::size_t i = begin; i < end; ++i) reproducible &= arithmetic.settles(steps[i], rows[i]);
+    for (std::size_t i = begin; i < end; ++i) reproducible &= arithmetic.reproduces_cash(steps[i], rows[i]);
     if (!reproducible) return false;
     for (std::size_t i = begin; i < end; ++i) {
       const Wide fee_excess = static_cast<Wide>(rows[i].fee.units()) - arithmetic.fee(steps[i]);
@@ -234,7 +237,9 @@ bool fit(const FillSplit& split, std::uint8_t form, Columns& columns) {
 
 Columns columns_of(const FillSplit& split) {
   Columns columns;
-  if (split.rows.empty() || fit(split, in_columns, columns) || fit(split, in_columns | in_units, columns)) return columns;
+  if (split.rows.empty() || try_build_columns(split, in_columns, columns) ||
+      try_build_columns(split, in_columns | in_units, columns))
+    return columns;
   columns.form = in_full;
   return columns;
 }
@@ -257,7 +262,7 @@ void store_columns(const Columns& columns, const Rows& rows, StoreWriter& out) {
   }
 }
 
-void read_fee_bits(StoreReader& in, const Arithmetic& arithmetic, const Column<std::int64_t>& steps, Rows& rows) {
+void read_fee_bits(StoreReader& in, const SplitRowArithmetic& arithmetic, const Column<std::int64_t>& steps, Rows& rows) {
   const std::span<const std::byte> bits = in.take_bytes((rows.size() + 7) / 8);
   if (rows.size() % 8 != 0 && std::to_integer<int>(bits.back()) >> rows.size() % 8 != 0) in.refuse("bits beyond the last row");
   for (std::size_t i = 0; i < rows.size(); ++i) {
@@ -267,8 +272,8 @@ void read_fee_bits(StoreReader& in, const Arithmetic& arithmetic, const Column<s
 }
 
 void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
-  if (!Arithmetic::is_applicable(split, step_of(split, form))) in.refuse("columns for a fill that cannot be allocated");
-  const Arithmetic arithmetic(split, step_of(split, form));
+  if (!SplitRowArithmetic::is_applicable(split, step_of(split, form))) in.refuse("columns for a fill that cannot be allocated");
+  const SplitRowArithmetic arithmetic(split, step_of(split, form));
   Rows& rows = split.rows;
   rows.resize(in.take_count(owner_size_min + 1));
   if (rows.empty()) in.refuse("columns without rows");
@@ -276,7 +281,7 @@ void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
   Column<std::int64_t> steps(rows.size(), boost::container::default_init);
   for (std::int64_t& count : steps) {
     count = unzigzag(in.take_varint());
-    if (!arithmetic.is_possible(count)) in.refuse("a row that is larger than its fill");
+    if (!arithmetic.is_within_fill(count)) in.refuse("a row that is larger than its fill");
   }
   if (form & fees_as_numbers)
     for (std::size_t i = 0; i < rows.size(); ++i)
@@ -292,9 +297,10 @@ void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
   }
 }
 
-// The second argument of `visit` is whether the field is among the first `fields`, which the stored version has.
+// Calls `visit(member, is_stored)` for each field of FillSplit except its rows. A stored version has only the first `fields`
+// fields.
 template <class Visit>
-void for_each_but_rows(std::size_t fields, Visit visit) {
+void for_each_field_except_rows(std::size_t fields, Visit visit) {
   std::size_t at = 0;
   shape::for_each_member<FillSplit>([&](auto member) {
     if constexpr (!std::same_as<shape::member_type<FillSplit, decltype(member)>, Rows>) visit(member.pointer, at < fields);
@@ -305,7 +311,7 @@ void for_each_but_rows(std::size_t fields, Visit visit) {
 }  // namespace
 
 void StoredForm<FillSplit>::store(const FillSplit& split, StoreWriter& out, std::size_t fields) {
-  for_each_but_rows(fields, [&](auto field, bool present) {
+  for_each_field_except_rows(fields, [&](auto field, bool present) {
     if (present) stored::store(split.*field, out);
   });
   const Columns columns = columns_of(split);
@@ -318,7 +324,7 @@ void StoredForm<FillSplit>::store(const FillSplit& split, StoreWriter& out, std:
 }
 
 void StoredForm<FillSplit>::read(StoreReader& in, FillSplit& split, std::size_t fields) {
-  for_each_but_rows(fields, [&](auto field, bool present) {
+  for_each_field_except_rows(fields, [&](auto field, bool present) {
     if (present)
       stored::read(in, split.*field);
     else

@@ -14,19 +14,19 @@ struct StopTerms {
   Direction direction{};
   std::optional<Ratio> ratio{};  // the signal's stop ratio
   Ratio multiple{};
-  OperatorId by{};  // who recorded the instruction
+  OperatorId by{};  // the operator who enabled protective stops for the source
   // Unrounded stop price. Empty if the signal has no ratio or price, or the result is not a valid price.
   std::optional<Price> level{};
   Time priced_at{};   // time of the mark from which the level was computed
-  Time decided_at{};  // when the source decided
+  Time decided_at{};  // when the signal source decided to enter
   Time opened_at{};   // like decided_at, but unchanged by a contract roll
   Price spun_off{};   // the level's adjustment for the last spin-off, kept in case that is reversed
   bool operator==(const StopTerms&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(StopTerms, (), (direction, ratio, multiple, by, level, priced_at, decided_at, opened_at, spun_off))
 
-// The close on which a strategy decided the entry signal in the same journal entry. The stop's level follows from it, and not
-// from the mark, which is a later quote if the signal is late. The price is not adjusted for corporate actions since `at`.
+// The closing price on which a strategy based the entry signal in the same journal entry. The stop price is computed from this
+// close, because the current mark is a later quote if the signal is late. It is not adjusted for corporate actions since `at`.
 struct SignalPriced {
   static constexpr About about{556, 1, Layer::intent, "strategy.intent", "source key", all_fields, Speaker::shard, 9};
   IdempotencyKey key{};
@@ -44,7 +44,7 @@ struct StopLevelSet {
   ProductId product{};
   std::uint64_t number = 0;
   SignalSourceId source{};
-  std::optional<StopTerms> terms{};  // none: the instruction has ended
+  std::optional<StopTerms> terms{};  // empty if the source's protective stops were turned off
   bool for_signal = false;           // true: applies to the signal that follows. False: applies to the open positions
   std::vector<SubscriptionId> subscriptions{};
 };
@@ -61,7 +61,7 @@ struct PositionProtected {
   ProductId product{};
   Quantity position{};
   bool is_dust = false;
-  std::optional<StopTerms> terms{};  // none: the instruction has ended
+  std::optional<StopTerms> terms{};  // empty if the source's protective stops were turned off
 };
 BOOST_DESCRIBE_STRUCT(PositionProtected, (), (subscription, number, investor, source, product, position, is_dust, terms))
 
@@ -78,7 +78,7 @@ struct StopOrderPlanned {
 };
 BOOST_DESCRIBE_STRUCT(StopOrderPlanned, (), (batch, source, level, by, rows, at))
 
-// A price has reached a level, and no resting order has closed the position. The risk authority checks the price.
+// The market has reached a stop price, but no order at the broker has closed the position. The risk authority verifies the price.
 struct StopLevelCrossed {
   static constexpr About about{553, 1, Layer::execution, "strategy.batch", "product at", all_fields, Speaker::shard, 8};
   ProductId product{};
@@ -87,8 +87,8 @@ struct StopLevelCrossed {
 };
 BOOST_DESCRIBE_STRUCT(StopLevelCrossed, (), (product, price, at))
 
-// Confirms that the price in StopLevelCrossed is not a suspicious, unconfirmed jump. If it is, there is no response, and the
-// netting book retries.
+// Confirms that the price in StopLevelCrossed is plausible. A suspicious, unconfirmed jump gets no response, and the netting book
+// retries.
 struct StopCrossingConfirmed {
   static constexpr About about{554, 1, Layer::risk, "risk.approved", "product at", all_fields, Speaker::shard, 8};
   ProductId product{};
@@ -100,7 +100,7 @@ BOOST_DESCRIBE_STRUCT(StopCrossingConfirmed, (), (product, price, at))
 // The source's subscriptions exit any remainder at market, and stay flat until an entry signal that is later than `at`.
 struct StopTriggered {
   static constexpr About about{555, 1, Layer::intent, "strategy.flat", "product key", all_fields, Speaker::shard, 8};
-  IdempotencyKey key{};  // the `signal` of those exits' intents
+  IdempotencyKey key{};  // becomes IntentCreated::signal of the resulting exits
   ProductId product{};
   SignalSourceId source{};
   Direction direction{};  // direction of the stopped position

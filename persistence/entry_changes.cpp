@@ -5,16 +5,16 @@
 namespace tally {
 
 void EntryChanges::drop(Offset from, Offset to, RowBatch& batch) {
-  if (!values_.empty() && from > first_) return values_.resize(std::min(values_.size(), from - first_));
+  if (!values_.empty() && from > first_offset_) return values_.resize(std::min(values_.size(), from - first_offset_));
   values_.clear();
   // Erase before any put, because a row added later in this batch may reuse one of these keys.
   for (Offset offset = from; offset <= to; ++offset)
     batch.erase(Family::entries, log_format::view(log_format::entry_key(shard_, offset)));
-  keep_before(from);
+  retain_entries_before(from);
 }
 
 // The row that contains `offset` is being erased. Saves its entries before `offset`, so that put() writes them again.
-void EntryChanges::keep_before(Offset offset) {
+void EntryChanges::retain_entries_before(Offset offset) {
   const log_format::Key begin = log_format::entry_key(shard_, offset);
   const log_format::Key end_key = log_format::entry_key(shard_ + 1, 0);
   log_.scan(Family::entries, log_format::view(begin), log_format::view(end_key), 0,
@@ -23,15 +23,15 @@ void EntryChanges::keep_before(Offset offset) {
               RowValues stored(parsed ? parsed->offset : 0, row);
               if (!stored.fits()) throw RowsUnreadable("cannot truncate the log: a row is corrupt. Restore a backup");
               if (stored.next() >= offset) return false;
-              first_ = stored.next();
+              first_offset_ = stored.next();
               std::vector<std::size_t> sizes;
-              kept_.clear();
+              retained_bytes_.clear();
               while (stored.next() < offset) {
                 const std::string_view value = stored.take();
-                kept_ += value;
+                retained_bytes_ += value;
                 sizes.push_back(value.size());
               }
-              const char* at = kept_.data();
+              const char* at = retained_bytes_.data();
               for (const std::size_t size : sizes) at += values_.emplace_back(at, size).size();
               return false;
             });
@@ -39,8 +39,8 @@ void EntryChanges::keep_before(Offset offset) {
 
 void EntryChanges::add(const ValueBlock& block) {
   if (block.empty()) return;
-  if (values_.empty() || block.first < first_) first_ = block.first;
-  values_.resize(block.first - first_);
+  if (values_.empty() || block.first < first_offset_) first_offset_ = block.first;
+  values_.resize(block.first - first_offset_);
   const char* at = reinterpret_cast<const char*>(block.bytes.data());
   for (const std::uint32_t size : block.sizes) at += values_.emplace_back(at, size).size();
 }
@@ -54,7 +54,7 @@ bool EntryChanges::put(RowBatch& batch, bool allow_packing) const {
       bytes += values_[at + count].size();
       if (bytes > packed_row_bytes_max) break;
     }
-    put_row(batch, shard_, first_ + at, std::span(values_).subspan(at, count));
+    put_row(batch, shard_, first_offset_ + at, std::span(values_).subspan(at, count));
     packed |= count > 1;
   }
   return packed;

@@ -23,13 +23,13 @@ class EntryChanges {
   bool put(RowBatch& batch, bool allow_packing) const;
 
  private:
-  void keep_before(Offset offset);
+  void retain_entries_before(Offset offset);
 
   const LogRows& log_;
   const log_format::ShardNumber shard_;
-  Offset first_ = 0;  // offset of values_.front()
+  Offset first_offset_ = 0;  // offset of values_.front()
   std::vector<std::string_view> values_;
-  std::string kept_;  // the remaining entries of a partly dropped row
+  std::string retained_bytes_;  // the remaining entries of a partly dropped row
 };
 
 }  // namespace tally

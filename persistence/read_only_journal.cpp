@@ -22,21 +22,21 @@ namespace fs = std::filesystem;
 constexpr std::size_t read_only_buffer_bytes = std::size_t{64} << 20;
 constexpr std::size_t read_only_read_bytes_max = std::size_t{8} << 20;  // limit per read() call
 
-const fs::path& journal_directory(const fs::path& directory) {
+const fs::path& validated_journal_directory(const fs::path& directory) {
   check_marker(directory);
   replication::require_identity(directory);
   return directory;
 }
 
 // Returns the shard's watermark, or 0 if it has none.
-std::uint64_t mark_of_shard(const std::vector<std::uint64_t>& marks, log_format::ShardNumber number) {
+std::uint64_t watermark_of_shard(const std::vector<std::uint64_t>& marks, log_format::ShardNumber number) {
   return number < marks.size() ? marks[number] : 0;
 }
 
 }  // namespace
 
 ReadOnlyJournal::ReadOnlyJournal(const fs::path& directory)
-    : directory_(journal_directory(directory)),
+    : directory_(validated_journal_directory(directory)),
       lock_(directory),
       log_(directory, LogDatabase::Mode::read, read_only_buffer_bytes),
       cache_(directory) {
@@ -45,14 +45,15 @@ ReadOnlyJournal::ReadOnlyJournal(const fs::path& directory)
   const auto names = read_directory(log_);
   check_directory(log_, names);
   for (const auto& [number, name] : names)
-    open(number, name, {mark_of_shard(acknowledged, number), mark_of_shard(promised, number)});
+    open(number, name, {watermark_of_shard(acknowledged, number), watermark_of_shard(promised, number)});
 }
 
-void ReadOnlyJournal::open(log_format::ShardNumber number, Symbol name, const replication::SecondRecords& records) {
-  const Offset checked = checked_part::end(cache_, log_, number, name);
-  const replication::OpenedShard opened = replication::open_shard(log_, number, name, records, checked);
+void ReadOnlyJournal::open(log_format::ShardNumber number, Symbol name, const replication::SecondRecords& watermarks) {
+  const Offset verified_offset = checked_part::end(cache_, log_, number, name);
+  const replication::OpenedShard opened = replication::open_shard(log_, number, name, watermarks, verified_offset);
   if (!opened.loss.empty()) throw JournalDamaged(name, opened.end + 1, opened.loss);
-  if (checked_part::is_worth_keeping(checked, opened.link.last, opened.read_bytes)) checked_part::put(cache_, name, opened.link);
+  if (checked_part::is_worth_keeping(verified_offset, opened.link.last, opened.read_bytes))
+    checked_part::put(cache_, name, opened.link);
   // As in RocksDbJournal: if this node is the only member, every stored entry is committed.
   const auto members = replication::newest_members(opened.stored.stored);
   const auto self = replication::stored_identity(directory_);

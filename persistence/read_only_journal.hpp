@@ -52,7 +52,7 @@ class ReadOnlyJournal final : public Journal {
   const std::filesystem::path directory_;
   const ReadersLock lock_;
   const LogDatabase log_;
-  mutable VisitedCache cache_;  // saves its rows before the lock is released
+  mutable ReadOnlyJournalCache cache_;  // saves its rows before the lock is released
   std::map<Symbol, Shard> shards_;
 };
 using JournalAtRest = ReadOnlyJournal;  // alias kept for compatibility with earlier releases

@@ -11,10 +11,10 @@
 
 namespace tally {
 
-VisitedCache::VisitedCache(const std::filesystem::path& journal_directory)
+ReadOnlyJournalCache::ReadOnlyJournalCache(const std::filesystem::path& journal_directory)
     : journal_(journal_directory), stored_(std::make_unique<RocksDbCache>(journal_directory / "cache")) {}
 
-VisitedCache::~VisitedCache() {
+ReadOnlyJournalCache::~ReadOnlyJournalCache() {
   if (pending_.empty()) return;
   stored_.reset();
   try {
@@ -26,7 +26,7 @@ VisitedCache::~VisitedCache() {
 
 // Writes the pending changes under an exclusive lock, because a second process that found the cache in use would treat it as
 // corrupt.
-void VisitedCache::save_pending() const {
+void ReadOnlyJournalCache::save_pending() const {
   const AsOwnerOf owner(journal_);
   if (!has_room_to_open(journal_)) return;
   const std::filesystem::path directory = journal_ / "cache";
@@ -45,13 +45,13 @@ void VisitedCache::save_pending() const {
   RocksDbCache(directory, journal_ / "log").write(puts, removals);
 }
 
-void VisitedCache::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {
+void ReadOnlyJournalCache::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {
   std::lock_guard lock(mutex_);
   for (const CacheRow& row : puts) pending_.insert_or_assign(row.key, row.value);
   for (const std::string& key : removals) pending_.insert_or_assign(key, std::nullopt);
 }
 
-std::optional<std::string> VisitedCache::read(std::string_view key) const {
+std::optional<std::string> ReadOnlyJournalCache::read(std::string_view key) const {
   {
     std::lock_guard lock(mutex_);
     if (const auto it = pending_.find(key); it != pending_.end()) return it->second;
@@ -59,7 +59,7 @@ std::optional<std::string> VisitedCache::read(std::string_view key) const {
   return stored_->read(key);
 }
 
-std::vector<CacheRow> VisitedCache::read_prefix(std::string_view prefix) const {
+std::vector<CacheRow> ReadOnlyJournalCache::read_prefix(std::string_view prefix) const {
   std::map<std::string, std::string> rows;
   for (CacheRow& row : stored_->read_prefix(prefix)) rows.emplace(std::move(row.key), std::move(row.value));
   {

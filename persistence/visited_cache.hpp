@@ -10,11 +10,11 @@
 
 namespace tally {
 
-class VisitedCache final : public Cache {
+class ReadOnlyJournalCache final : public Cache {
  public:
   // The journal must not be opened for writing during its lifetime.
-  explicit VisitedCache(const std::filesystem::path& journal_directory);
-  ~VisitedCache() override;
+  explicit ReadOnlyJournalCache(const std::filesystem::path& journal_directory);
+  ~ReadOnlyJournalCache() override;
 
   void write(std::span<const CacheRow> puts, std::span<const std::string> removals) override;
   std::optional<std::string> read(std::string_view key) const override;
@@ -28,5 +28,8 @@ class VisitedCache final : public Cache {
   mutable std::mutex mutex_;
   std::map<std::string, std::optional<std::string>, std::less<>> pending_;  // nullopt marks a removed row
 };
+
+// Names of earlier releases.
+using VisitedCache = ReadOnlyJournalCache;
 
 }  // namespace tally

@@ -41,10 +41,10 @@ class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
   }
 
   IOStatus Append(const Slice& data, const IOOptions& options, Debug* debug) override {
-    return appended(data.size(), FSWritableFileOwnerWrapper::Append(data, options, debug));
+    return after_append(data.size(), FSWritableFileOwnerWrapper::Append(data, options, debug));
   }
   IOStatus Append(const Slice& data, const IOOptions& options, const rocksdb::DataVerificationInfo& sums, Debug* debug) override {
-    return appended(data.size(), FSWritableFileOwnerWrapper::Append(data, options, sums, debug));
+    return after_append(data.size(), FSWritableFileOwnerWrapper::Append(data, options, sums, debug));
   }
   IOStatus Close(const IOOptions& options, Debug* debug) override {
     if (zeros_end_ > size_ && ::ftruncate(descriptor_.number(), static_cast<off_t>(size_)) == 0) zeros_end_ = size_;
@@ -54,7 +54,7 @@ class WalFiles::WalWriter : public rocksdb::FSWritableFileOwnerWrapper {
   std::uint64_t size() const { return size_; }
 
  private:
-  IOStatus appended(std::size_t bytes, IOStatus status) {
+  IOStatus after_append(std::size_t bytes, IOStatus status) {
     if (!status.ok()) return status;
     const std::uint64_t from = size_;
     size_ += bytes;
