@@ -17,7 +17,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from ..rehearsal.plan import Json
-from ..rehearsal.processes import ending_with_us
+from ..rehearsal.processes import killed_with_parent
 from ..rehearsal.record import EXIT_DIFFERS
 from .exchange import LATE_ORDERS
 from .faults import KINDS, available_faults, can_combine, draw_faults
@@ -41,7 +41,7 @@ def faults_of(options: argparse.Namespace, seed: int) -> list[str]:
 
 
 def play_in_child(run: Run) -> Json:
-    command = ending_with_us([sys.executable, "-Bm", "tallystick.drills.run", json.dumps(asdict(run))])
+    command = killed_with_parent([sys.executable, "-Bm", "tallystick.drills.run", json.dumps(asdict(run))])
     with subprocess.Popen(isolated(*command) if run.namespaces else command, start_new_session=True,
                           env={**os.environ, "DRILL_OUTER_NETWORK": os.readlink("/proc/self/ns/net")}) as child:
         while child.poll() is None and not interrupted.wait(0.2):

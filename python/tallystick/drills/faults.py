@@ -25,7 +25,7 @@ FILLER_ENTRIES = 1000  # sized to fill the link for about ten seconds
 
 
 @dataclass
-class Scene:
+class FaultContext:
     """The context of one injected fault. `figures` collects its measurements."""
 
     cluster: Cluster
@@ -47,98 +47,98 @@ class Scene:
         self.cluster.watch(10, self.laptop.health)
 
 
-def slow_join(scene: Scene, megabits: int) -> Iterator[str]:
-    cluster, member, old = scene.cluster, scene.other(), scene.laptop
+def slow_join(context: FaultContext, megabits: int) -> Iterator[str]:
+    cluster, member, old = context.cluster, context.other(), context.laptop
     with closing(cluster.leader().control()) as control:
         for _ in range(FILLER_ENTRIES):
             control.request("drill", drill="filler", what="begun", text=secrets.token_urlsafe(450 * megabits))
     old.destroy()
     member.tally("cluster", "remove", old.name)
-    new = scene.laptop = cluster.invite(member, prepare=lambda laptop: laptop.link.limit_download(megabits))
+    new = context.laptop = cluster.invite(member, prepare=lambda laptop: laptop.link.limit_download(megabits))
     yield f"joins in place of {old.name}, at {megabits} Mbit/s"
     cluster.wait("the new node to catch up", lambda: new.health() and cluster.all_vote(member), 0.5, seconds=180)
-    scene.figures["join_bytes_ratio"] = new.link.downloaded_bytes() / new.journal_bytes()
+    context.figures["join_bytes_ratio"] = new.link.downloaded_bytes() / new.journal_bytes()
 
 
-def slow_network(scene: Scene) -> Iterator[str]:
-    laptops = scene.cluster.running()
+def slow_network(context: FaultContext) -> Iterator[str]:
+    laptops = context.cluster.running()
     for laptop in laptops:
         laptop.link.delay(ROUND_TRIP_SECONDS / 4)
-    scene.cluster.watch(scene.random.choice([0, 8]))
+    context.cluster.watch(context.random.choice([0, 8]))
     yield f"and the others have a round trip of {ROUND_TRIP_SECONDS * 1000:.0f} ms"
     for laptop in laptops:
         laptop.link.delay(0)
 
 
-def missing_package(scene: Scene) -> Iterator[str]:
-    laptop = scene.laptop
+def missing_package(context: FaultContext) -> Iterator[str]:
+    laptop = context.laptop
     laptop.python.package.unlink()
     if programs := laptop.service.children_with("stop_loss.py"):
         send_signal(programs, signal.SIGKILL)
     else:
-        scene.reboot()
-        scene.offer_leadership()
+        context.reboot()
+        context.offer_leadership()
     yield "lacks the strategy's Python package"
     laptop.python.package.touch()
 
 
-def wrong_date(scene: Scene) -> Iterator[str]:
-    amount, sign = scene.random.choice(list(CLOCK_ERRORS)), scene.random.choice([1, 1, -1])
-    duration = scene.random.choice(["for six seconds", "from now on", "after a reboot"])
-    scene.laptop.clock.set_error(sign * CLOCK_ERRORS[amount])
+def wrong_date(context: FaultContext) -> Iterator[str]:
+    amount, sign = context.random.choice(list(CLOCK_ERRORS)), context.random.choice([1, 1, -1])
+    duration = context.random.choice(["for six seconds", "from now on", "after a reboot"])
+    context.laptop.clock.set_error(sign * CLOCK_ERRORS[amount])
     if duration == "after a reboot":
-        scene.reboot()
-        scene.offer_leadership()
+        context.reboot()
+        context.offer_leadership()
     elif duration == "for six seconds":
-        scene.cluster.watch(6)
-        scene.laptop.clock.set_error(0)
+        context.cluster.watch(6)
+        context.laptop.clock.set_error(0)
     yield f"has its clock {amount} {'ahead' if sign > 0 else 'behind'} {duration}"
-    scene.laptop.clock.set_error(0)
+    context.laptop.clock.set_error(0)
 
 
-def new_address(scene: Scene) -> Iterator[str]:
-    moment = scene.random.choice(["while it runs", "at a reboot", "after booting without a network"])
-    scene.laptop.link.disconnect()
+def new_address(context: FaultContext) -> Iterator[str]:
+    moment = context.random.choice(["while it runs", "at a reboot", "after booting without a network"])
+    context.laptop.link.disconnect()
     if moment == "after booting without a network":
-        scene.reboot()
-    scene.laptop.link.connect(new_lease=True)
+        context.reboot()
+    context.laptop.link.connect(new_lease=True)
     if moment == "at a reboot":
-        scene.reboot()
+        context.reboot()
     yield f"gets a new address {moment}"
 
 
-def full_disk(scene: Scene) -> Iterator[str]:
-    megabytes = scene.random.choice([200, 200, 0])
-    set_free_space(scene.laptop.disk, megabytes)
-    scene.cluster.watch(scene.random.choice([0, 5]))
+def full_disk(context: FaultContext) -> Iterator[str]:
+    megabytes = context.random.choice([200, 200, 0])
+    set_free_space(context.laptop.disk, megabytes)
+    context.cluster.watch(context.random.choice([0, 5]))
     yield f"has {megabytes} MB of disk space left"
-    set_free_space(scene.laptop.disk, DISK_MEGABYTES)
+    set_free_space(context.laptop.disk, DISK_MEGABYTES)
 
 
-def no_broker(scene: Scene) -> Iterator[str]:
-    scene.laptop.link.drop_packets_to(BROKER)
+def no_broker(context: FaultContext) -> Iterator[str]:
+    context.laptop.link.drop_packets_to(BROKER)
     yield "reaches everything but the broker"
-    scene.laptop.link.drop_packets_to()
+    context.laptop.link.drop_packets_to()
 
 
-def no_internet(scene: Scene) -> Iterator[str]:
-    scene.laptop.link.drop_packets_to(BROKER, PHONE)
+def no_internet(context: FaultContext) -> Iterator[str]:
+    context.laptop.link.drop_packets_to(BROKER, PHONE)
     yield "reaches only the other laptops"
-    scene.laptop.link.drop_packets_to()
+    context.laptop.link.drop_packets_to()
 
 
-def power_off(scene: Scene) -> Iterator[str]:
-    if scene.cluster.network:
-        scene.laptop.link.disconnect()
-    scene.laptop.service.kill()
+def power_off(context: FaultContext) -> Iterator[str]:
+    if context.cluster.network:
+        context.laptop.link.disconnect()
+    context.laptop.service.kill()
     yield "loses its power"
-    if scene.cluster.network:
-        scene.laptop.link.connect()
-    scene.laptop.service.start()
+    if context.cluster.network:
+        context.laptop.link.connect()
+    context.laptop.service.start()
 
 
 class Kind(NamedTuple):
-    inject: Callable[[Scene], Iterator[str]]
+    inject: Callable[[FaultContext], Iterator[str]]
     needs_network: bool = True
     alerts: bool = False  # the operator must get an alert even if the stop-loss fires
 

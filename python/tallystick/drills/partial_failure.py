@@ -12,7 +12,7 @@ from typing import Callable, Iterator
 
 from ..rehearsal.clock import SECOND
 from .exchange import ENTRY_PRICE, STOP_PRICE, STRATEGIES, Exchange
-from .faults import KINDS, Scene
+from .faults import KINDS, FaultContext
 from .laptops import Cluster, DrillFailure
 from .phone import SILENCE_SECONDS, Phone
 
@@ -54,7 +54,7 @@ class PartialFailure:
         self.exchange.move(ENTRY_PRICE, *STRATEGIES)
         self.cluster.wait("the entries", lambda: all(self.exchange.positions.values()))
         self.cluster.settle()
-        self._await_switch()
+        self._await_dead_mans_ping()
         self.phone.notifications.clear()
         repairs = self._inject()
         self._await_stop_losses()
@@ -68,26 +68,26 @@ class PartialFailure:
         self.cluster.wait("the recovery after the repair", lambda: self._is_flat() and not self.cluster.problems(), 1,
                           RECOVERY_SECONDS)
         self.cluster.wait_for_voters()
-        self._await_switch()
+        self._await_dead_mans_ping()
         self.report("  After the repair, the status shows no problem.")
 
-    def _await_switch(self) -> None:
+    def _await_dead_mans_ping(self) -> None:
         """Waits for a ping to the dead man's switch. Missing pings prove nothing unless a healthy account sends them."""
         since = time.monotonic()
         self.cluster.wait("a request to the dead man's switch", lambda: self.phone.switch_requested_at > since)
 
     def _inject(self) -> list[Iterator[str]]:
         names, leader = sorted(self.outcome.faults, key=list(KINDS).index), self.cluster.leader()
-        scenes: dict[str, Scene] = {}  # by the laptop's original name, because slow-join replaces the laptop
+        contexts: dict[str, FaultContext] = {}  # by the laptop's original name, because slow-join replaces the laptop
         laptops, repairs, faulty = self.cluster.running(), [], set[str]()
         for name in names:
-            candidates = [one for one in laptops if len(set(names)) == len(names) or one.name not in scenes]
+            candidates = [one for one in laptops if len(set(names)) == len(names) or one.name not in contexts]
             strikes_leader = self.random.random() < 0.5 or names in (["no-broker"], ["no-internet"])
             laptop = leader if strikes_leader and leader in candidates else self.random.choice(candidates)
-            scene = scenes.setdefault(laptop.name, Scene(self.cluster, self.random, laptop, self.outcome.figures))
-            repairs.append(KINDS[name].inject(scene))
+            context = contexts.setdefault(laptop.name, FaultContext(self.cluster, self.random, laptop, self.outcome.figures))
+            repairs.append(KINDS[name].inject(context))
             event = next(repairs[-1])
-            self.outcome.events.append(f"{scene.laptop.name}{', the leader,' * (scene.laptop is leader)} {event}")
+            self.outcome.events.append(f"{context.laptop.name}{', the leader,' * (context.laptop is leader)} {event}")
             self.report(self.outcome.events[-1] + ".")
             if name != "slow-network":
                 faulty.add(laptop.name)

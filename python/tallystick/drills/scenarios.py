@@ -22,8 +22,8 @@ from .partial_failure import Outcome, PartialFailure
 from .phone import Phone
 
 # The possible outcomes of the order in flight.
-FATES = {"unsent": "has not left the machine", "lost": "never reaches the broker", "late": "reaches the broker late",
-         "unanswered": "is filled, but the response is lost"}
+ORDER_OUTCOMES = {"unsent": "has not left the machine", "lost": "never reaches the broker", "late": "reaches the broker late",
+                  "unanswered": "is filled, but the response is lost"}
 
 
 @dataclass
@@ -112,7 +112,7 @@ class Drill:
         began = time.time_ns()
         fault()
         self.exchange.move(STOP_PRICE, product, other)
-        self.report(f"{laptop.name}, the leader, {event}. Its {failover.order} order in {product} {FATES[fate]}.")
+        self.report(f"{laptop.name}, the leader, {event}. Its {failover.order} order in {product} {ORDER_OUTCOMES[fate]}.")
         self.cluster.wait(f"the stop-loss of {other}", lambda: self.exchange.positions[other] <= 0)
         failover.exit_seconds = (max(order.time for order in self.exchange.orders if order.product == other) - began) / SECOND
         self.report(f"  {self.cluster.leader().name} leads. The stop-loss of {other} reached the broker "

@@ -80,7 +80,7 @@ class MockBroker:
         self._held_order_delay = self._held_order_lag = 0
 
         self._timers: list[tuple[int, Callable[[], object]]] = []
-        self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
+        self._actions_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
         self._payments_due: list[tuple[int, Decimal]] = []
         self._rate_second = self._rate_minute = self._limited_until = 0
         self._rate_counts: Counter[str] = Counter()
@@ -113,7 +113,7 @@ class MockBroker:
         """Places a market or stop order. A fault may block this call, which then releases the lock."""
         if product in self.rules.day_only and not for_day:
             raise BrokerError("day_only", "only day orders are allowed in this product")
-        was_held = self._pass_network("request", OrderName(client_id, product))
+        was_held = self._wait_if_held("request", OrderName(client_id, product))
         now = self.clock.now()
         if self.rules.late_orders == "deadline" and deadline is not None and now + self.rules.clock_offset > deadline:
             raise BrokerError("expired", "the order arrived after its deadline")
@@ -122,7 +122,7 @@ class MockBroker:
             self._timers.append((now + self._held_order_delay, accept))
             raise BrokerError("lost", "504 Gateway Timeout")
         order = self._accept(client_id, product, quantity, stop=stop)
-        self._pass_network("response", OrderName(client_id, product))
+        self._wait_if_held("response", OrderName(client_id, product))
         return order
 
     def trade_by_hand(self, product: str, quantity: Decimal) -> None:
@@ -263,9 +263,9 @@ class MockBroker:
                 with suppress(BrokerError):  # the request has timed out, so the error has no recipient
                     timer[1]()
             self.clock.jump_to(moment)
-            for fact in [fact for fact in self._facts_due if self.posting_time(fact) <= moment]:
-                self._facts_due.remove(fact)
-                self._post(fact)
+            for fact in [fact for fact in self._actions_due if self.posting_time(fact) <= moment]:
+                self._actions_due.remove(fact)
+                self._apply_corporate_action(fact)
             self.complete_transfers(moment)
             self.cash += sum(amount for due, amount in self._payments_due if due <= moment)
             self._payments_due = [(due, amount) for due, amount in self._payments_due if due > moment]
@@ -290,7 +290,7 @@ class MockBroker:
             self._held_order_delay, self._held_order_lag = delay, lag
             self.lock.notify_all()
 
-    def _pass_network(self, message: str, order: OrderName) -> bool:
+    def _wait_if_held(self, message: str, order: OrderName) -> bool:
         """Returns whether the message was held up."""
         if self.hold_next_order != message:
             return False
@@ -344,8 +344,8 @@ class MockBroker:
         if (bar.open - order.stop) * order.quantity >= 0:
             return bar.open
         worst = bar.high if order.quantity > 0 else bar.low
-        was_there = order.time <= self.markets[order.product].time_of_extremes(bar) <= self.clock.now()
-        return order.stop if was_there and (worst - order.stop) * order.quantity >= 0 else None
+        was_resting = order.time <= self.markets[order.product].time_of_extremes(bar) <= self.clock.now()
+        return order.stop if was_resting and (worst - order.stop) * order.quantity >= 0 else None
 
     def _market_price(self, product: str, bar: Bar) -> Decimal:
         """Returns the bar's open, or a stop's trigger price for a minute after its fill, while the account may sell the rest."""
@@ -437,7 +437,7 @@ class MockBroker:
         else:
             self.end(order, "canceled")
 
-    def _post(self, fact: Json) -> None:
+    def _apply_corporate_action(self, fact: Json) -> None:
         product, time = fact["product"], self.posting_time(fact)
         held, tax = self.positions[product], Decimal(0)
         if fact["kind"] == "dividend":

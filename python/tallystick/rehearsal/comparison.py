@@ -1,6 +1,6 @@
 """The differences between a simulated live run (a rehearsal) and its backtest, each with its cause.
 
-A difference is excused if an injected fault explains it. `plan.life` lists the scheduled investor commands, such as deposits.
+A difference is excused if an injected fault explains it.
 """
 
 from __future__ import annotations
@@ -65,15 +65,16 @@ class Comparison:
             CENT for posting in broker.postings if posting.amount)
         # A backtest pays every fee in cash, so its positions are larger by the fee rate, and so are their profits.
         self._size_tolerance = 2 * Decimal(self.plan.backtest["venue"]["taker_fee"]) * broker.rules.has_coin_fees
-        self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
+        self._sliced_intents = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
         self._unexcused: set[str] = set()  # diverged investors with a difference that no fault caused
         self._changed_capital: set[str] = set()  # investors whose capital a fault has changed
         self._changed_position: set[str] = set()  # subscriptions whose current position a fault has changed
 
     def differences(self) -> list[Difference]:
-        return sorted([*self._signals(), *self._fills(), *self._equity()], key=lambda difference: difference.time)
+        return sorted([*self._signal_differences(), *self._fill_differences(), *self._equity_differences()],
+                      key=lambda difference: difference.time)
 
-    def _signals(self) -> Iterator[Difference]:
+    def _signal_differences(self) -> Iterator[Difference]:
         expected, actual = ({signal[:3]: signal for signal in record.signals} for record in (self.backtest, self.live))
         for key in sorted(expected.keys() | actual.keys()):
             time, source, product = key
@@ -83,9 +84,9 @@ class Comparison:
                 yield Difference(time, f"signal of {source} in {product}", signal_text(expected.get(key)),
                                  signal_text(actual.get(key)), cause, bool(fault))
 
-    def _fills(self) -> Iterator[Difference]:
+    def _fill_differences(self) -> Iterator[Difference]:
         expected, actual = self._trades_by_bar(self.backtest), self._trades_by_bar(self.live)
-        self._changed_capital.update(command["investor"] for at, command in self.plan.life
+        self._changed_capital.update(command["investor"] for at, command in self.plan.investor_commands
                                      if "investor" in command and self._fault_between(at, at + MINUTE))
         assigned = [(at, body) for at, body in self.live.events("DriftResolved") if body["resolution"] == "assigned"]
         for key in sorted(expected.keys() | actual.keys()):
@@ -98,7 +99,7 @@ class Comparison:
             investor, denial = self.plan.subscriptions[name].investor, self._limit_denial(name, time)
             excuse = "" if denial else self._fault_since_signal(name, time)
             if excuse:
-                self._changed_by_fault(name)
+                self._mark_changed_by_fault(name)
             elif not denial:
                 excuse = self._earlier_cause(name, reference, live)
             cause = denial or excuse or (
@@ -119,7 +120,7 @@ class Comparison:
         return expected.keys() == actual.keys() and all(self._sizes_agree(expected[key], actual[key]) for key in expected)
 
     def _profit_tolerance(self, investor: str) -> Decimal:
-        """The size tolerance, applied to each change in the value of the investor's positions in the backtest."""
+        """How far the investor's profit may differ because position sizes differ within the size tolerance."""
         changes = Decimal(0)
         for name in (name for name, row in self.plan.subscriptions.items() if row.investor == investor):
             held = price = Decimal(0)
@@ -137,7 +138,7 @@ class Comparison:
         if drift["kind"] == "position":
             self._changed_position.add(drift["subscription"])
 
-    def _changed_by_fault(self, name: str) -> None:
+    def _mark_changed_by_fault(self, name: str) -> None:
         self._changed_position.add(name)
         self._changed_capital.add(self.plan.subscriptions[name].investor)
 
@@ -171,7 +172,7 @@ class Comparison:
         if cause:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
-        if any(trade.intent in self._sliced for trade in live):
+        if any(trade.intent in self._sliced_intents for trade in live):
             # The remaining quantity is recalculated after each slice, and can only shrink.
             prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in live))]
             least *= min(prices) / max(prices)
@@ -180,7 +181,7 @@ class Comparison:
         rounding += most * self._size_tolerance
         if not causes or not least - rounding <= abs(live_entry) <= most + rounding:
             return ""
-        self._changed_by_fault(name)
+        self._mark_changed_by_fault(name)
         return "; ".join(causes)
 
     def _exit_cost(self, intent: Json, price: Decimal) -> Decimal:
@@ -203,27 +204,27 @@ class Comparison:
                    for row in body["rows"] if row["investor"] == investor]
         return "the timing of a fee" if 0 < change <= max(accrued, default=0) else ""
 
-    def _since_signal(self, name: str, time: int) -> tuple[int, int]:
+    def _trade_interval(self, name: str, time: int) -> tuple[int, int]:
         """Returns the interval from the signal or command that caused a trade in this bar to the end of the bar."""
         investor, source, product = self.plan.subscriptions[name]
         signal = self.backtest.latest_signal(source, product, time)
-        departures = [at for at, command in self.plan.life
+        departures = [at for at, command in self.plan.investor_commands
                       if at <= time and (command["message"], command.get("investor")) == ("CloseInvestor", investor)]
         return min(departures, default=signal.time if signal else self.plan.start), time + self.plan.bar_length
 
     def _fault_since_signal(self, name: str, time: int) -> str:
-        return self._fault_between(*self._since_signal(name, time))
+        return self._fault_between(*self._trade_interval(name, time))
 
     def _limit_denial(self, name: str, time: int) -> str:
         """Describes a size limit that denied the trade only in the live run, or returns "". No fault excuses such a denial."""
-        since, until = self._since_signal(name, time)
+        since, until = self._trade_interval(name, time)
         expected, actual = ({body["rule"]: body["reason"] for at, body in record.events("IntentReleased")
                              if since <= at < until and body["intent"].rpartition("#")[0] == name}
                             for record in (self.backtest, self.live))
         return next((f"{rule} live: {reason}" for rule, reason in actual.items()
                      if rule in SIZE_LIMITS and rule not in expected), "")
 
-    def _equity(self) -> Iterator[Difference]:
+    def _equity_differences(self) -> Iterator[Difference]:
         """A backtest does not round to cents, so the two may differ by what the broker has rounded."""
         rounding = self._rounding
         actual = self.live.equity()
@@ -270,7 +271,7 @@ class Comparison:
     def _timing_cause(self, name: str, time: int, traded_live: bool) -> str:
         _, source, product = self.plan.subscriptions[name]
         signal = self.backtest.latest_signal(source, product, time)
-        since, until = self._since_signal(name, time)
+        since, until = self._trade_interval(name, time)
         if signal != self.live.latest_signal(source, product, time):
             return "the signals differ"
         for record, side in [(self.backtest, "in the backtest")] * traded_live + [(self.live, "live")]:

@@ -1,7 +1,7 @@
 """Fault injection for rehearsals (simulated live runs).
 
-Each fault is a generator that breaks something, yields the duration, and then repairs it. The Stack is the system under test: the
-node, its broker process and the mock broker. A held order is one whose request or response the mock broker has paused.
+Each fault is a generator that breaks the node, its broker process or the mock broker, yields the duration, and then repairs it.
+Some faults begin while the mock broker holds back an order's request or response, so that the order is in flight.
 """
 
 from __future__ import annotations
@@ -22,37 +22,37 @@ Injection = Callable[[Stack, Random], Durations]
 HALT_RULES = {"OPENINGS_STOPPED", "TRADING_HALTED", "INVESTOR_HALTED"}
 
 
-def short_or_long(stack: Stack, random: Random) -> int:
+def random_duration(stack: Stack, random: Random) -> int:
     return random.choice([3 * SECOND, 20 * SECOND, 3 * MINUTE, stack.broker.plan.bar_length])
 
 
-def settle_held_order(stack: Stack, random: Random) -> None:
+def deliver_or_lose_order(stack: Stack, random: Random) -> None:
     stack.broker.release_order(lost=random.random() < 0.5)
 
 
 def kill_node(stack: Stack, random: Random) -> Durations:
     stack.node.kill()
-    settle_held_order(stack, random)
-    yield short_or_long(stack, random)
+    deliver_or_lose_order(stack, random)
+    yield random_duration(stack, random)
     stack.start()
 
 
 def kill_broker_process(stack: Stack, random: Random) -> Durations:
     stack.crash_broker_process()
-    settle_held_order(stack, random)
-    yield short_or_long(stack, random)
+    deliver_or_lose_order(stack, random)
+    yield random_duration(stack, random)
     stack.start()
 
 
 def kill_adapter_and_strategy_programs(stack: Stack, random: Random) -> Durations:
     stack.kill_adapter_and_strategy_programs()
-    settle_held_order(stack, random)
+    deliver_or_lose_order(stack, random)
     yield SECOND
 
 
 def stay_off(stack: Stack, random: Random, bars: int = 1) -> Durations:
     stack.kill()
-    settle_held_order(stack, random)
+    deliver_or_lose_order(stack, random)
     yield int((bars + random.uniform(-0.5, 0.5)) * stack.broker.plan.bar_length)
     stack.start()
 
@@ -78,15 +78,15 @@ def delete_broker_directory(stack: Stack, random: Random) -> Durations:
         stack.node.kill()
     stack.stop_broker_process()
     shutil.rmtree(stack.broker_directory)
-    settle_held_order(stack, random)
-    yield short_or_long(stack, random)
+    deliver_or_lose_order(stack, random)
+    yield random_duration(stack, random)
     stack.start()
 
 
 def restore_old_broker_directory(stack: Stack, random: Random) -> Durations:
     stack.stop_broker_process()
     copy = shutil.copytree(stack.broker_directory, stack.directory / "broker-copy")
-    settle_held_order(stack, random)
+    deliver_or_lose_order(stack, random)
     stack.start()
     yield int(random.uniform(0.5, 3) * stack.broker.plan.bar_length)
     stack.stop_broker_process()
@@ -115,8 +115,8 @@ def lose_message(stack: Stack, random: Random) -> Durations:
 
 def return_429(stack: Stack, random: Random, failure: str = "rate_limited") -> Durations:
     stack.broker.failure = failure
-    settle_held_order(stack, random)
-    yield short_or_long(stack, random)
+    deliver_or_lose_order(stack, random)
+    yield random_duration(stack, random)
     stack.broker.failure = ""
 
 
@@ -134,7 +134,7 @@ def halt(stack: Stack, random: Random) -> Durations:
     scope = {"scope": {"kind": "investor", "name": investor}} if random.random() < 0.5 else {}
     command(stack, "HaltTrading", reason="drill", **scope)
     stack.is_halted = True
-    settle_held_order(stack, random)
+    deliver_or_lose_order(stack, random)
     yield random.choice([20 * SECOND, stack.broker.plan.bar_length, 3 * stack.broker.plan.bar_length])
     for event in command(stack, "RequestRearm", reason="drill", **scope):
         if event["message"] == "RearmRequested":
@@ -219,11 +219,11 @@ class Fault(NamedTuple):
         return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
 
 
-AT_EXITS: list[Injection] = [process_order_late, list_order_late, halt_the_market, exit_by_hand]
+EXIT_FAULTS: list[Injection] = [process_order_late, list_order_late, halt_the_market, exit_by_hand]
 KINDS: list[Injection] = [
     kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off, stay_off_for_five_bars, sleep,
     delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
-    return_429, return_503, halt, halt_and_enter_late, leave_order_unknown, *AT_EXITS, *AT_EXITS]
+    return_429, return_503, halt, halt_and_enter_late, leave_order_unknown, *EXIT_FAULTS, *EXIT_FAULTS]
 OUTAGES: list[Injection] = [stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503]
 
 
@@ -232,7 +232,7 @@ def draw_faults(random: Random, count: int, closes: list[int], signals: list[int
     faults = []
     for _ in range(count if closes else 0):
         inject = random.choice(KINDS)
-        if inject in AT_EXITS:
+        if inject in EXIT_FAULTS:
             close = random.choice(exits if exits and random.random() < 0.8 else signals or closes)
             faults.append(Fault(inject, close - SECOND, "" if inject is exit_by_hand else "request"))
             continue

@@ -12,28 +12,29 @@ from .record import BacktestRecord
 from .stack import Stack
 
 TOLERATED_TIME = 6 * MINUTE  # the status must report a mismatch after five minutes
-# The smallest size, as a share of the backtest's. A fault may change an entry's price, or delay a deposit that doubles it.
+# The smallest acceptable position, as a fraction of the backtest's. It is lower after a fault, which may change an entry's price
+# or delay a deposit that doubles the position.
 SIZE_MIN, SIZE_MIN_AFTER_FAULT = Decimal("0.9"), Decimal("0.4")
 # Rule codes for which a flat position is intended, because of a user's choice, the strategy or the limits.
-INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT",
-            "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED", "CLOSED_OUT"}
+FLAT_ON_PURPOSE = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT",
+                   "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED", "CLOSED_OUT"}
 
 
 class PositionWatch:
     def __init__(self, stack: Stack, backtest: BacktestRecord, days: set[int]) -> None:
         self.stack, self.broker, self.backtest, self.days = stack, stack.broker, backtest, days
-        self._since: dict[tuple[str, int], int] = {}  # by subscription and signal
+        self._wrong_since: dict[tuple[str, int], int] = {}  # by subscription and signal
 
     def next_check(self, now: int) -> int | None:
-        return min((since + TOLERATED_TIME for since in self._since.values() if since + TOLERATED_TIME > now), default=None)
+        return min((since + TOLERATED_TIME for since in self._wrong_since.values() if since + TOLERATED_TIME > now), default=None)
 
     def check(self, seen: Observation, after_fault: bool) -> Iterator[Violation]:
         if seen.alarms:  # restart the timers, so that a late entry gets the full tolerated time
-            self._since = {}
+            self._wrong_since = {}
             return
         size_min = SIZE_MIN_AFTER_FAULT if after_fault else SIZE_MIN
-        self._since = {key: self._since.get(key, seen.time) for key in self._out_of_position(seen, size_min)}
-        for (name, _), since in self._since.items():
+        self._wrong_since = {key: self._wrong_since.get(key, seen.time) for key in self._out_of_position(seen, size_min)}
+        for (name, _), since in self._wrong_since.items():
             if seen.time - since >= TOLERATED_TIME:
                 self.days.add(seen.time // DAY)
                 yield Violation("green status", f"{name} is out of position in an open market",
@@ -44,14 +45,14 @@ class PositionWatch:
             signal = self.backtest.latest_signal(source, product, seen.time)
             if not signal or not self.broker.markets[product].trading_bar(seen.time):
                 continue
-            position, wanted = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
+            position, target = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
             rule = seen.mismatches.get(name, {}).get("rule")
             was_halted = rule in HALT_RULES and (self.stack.is_halted or signal.time < self.stack.resumed_at)
-            should_enter = wanted and rule not in INTENDED and not was_halted
+            should_enter = target and rule not in FLAT_ON_PURPOSE and not was_halted
             if self.broker.is_too_small(product, position):
-                if should_enter and self._is_due(name, wanted, seen.time):
+                if should_enter and self._backtest_has_entered(name, target, seen.time):
                     yield name, signal.time
-            elif position.compare(0) != wanted:
+            elif position.compare(0) != target:
                 yield name, signal.time
             elif should_enter and abs(position) + self.broker.plan.products[product].lot < size_min * self._size(name, seen.time):
                 yield name, signal.time
@@ -64,7 +65,7 @@ class PositionWatch:
         opened = self.broker.markets[product].hours_of(trades[0].time).opens if trades else now
         return self.broker.in_current_shares(product, entry, opened)
 
-    def _is_due(self, name: str, direction: int, now: int) -> bool:
+    def _backtest_has_entered(self, name: str, direction: int, now: int) -> bool:
         """Whether the backtest has entered by now. The backtest without limits counts too, so a limit cannot hide an entry."""
         records = [self.backtest, self.backtest.plain] if direction > 0 else [self.backtest]
         return any((time := record.entry_time(name, now)) is not None and time <= now for record in records)

@@ -201,7 +201,7 @@ def check_positions(seen: Observation, stack: Stack, backtest: AccountRecord) ->
 
 
 def check_halts(live: AccountRecord) -> Iterator[Violation]:
-    """A signal from before the resume causes no entry after the halt. An order that was already sent may still fill."""
+    """Checks that a signal from before trading resumed opens no position after a halt. An order already sent may still fill."""
     signalled = {body["key"]: at for at, body in live.events("SignalReceived", "LateEntryGranted")}
     for began, halt in live.events("TradingHalted"):
         ended = next((at for at, rearmed in live.events("TradingRearmed")

@@ -1,5 +1,5 @@
-"""Back-office activity during a rehearsal (a simulated live run): the scheduled investor commands (`plan.life`), such as deposits
-and withdrawals, and the resulting bank transfers. The Stack is the system under test.
+"""Back-office activity during a rehearsal (a simulated live run): scheduled investor commands, such as deposits and withdrawals,
+and the resulting bank transfers.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ INVESTMENTS = {"AddSubscription", "AddGroup", "AllotCapital", "ChangeGroup"}
 CASH_TASKS = {"CASH_MISSING", "CASH_UNASSIGNED", "MONEY_TO_SEND", "TRANSFER_OPEN"}
 
 
-def submit_with_money(stack: Stack, command: Json, delay: int = 0) -> None:
+def submit_and_fund(stack: Stack, command: Json, delay: int = 0) -> None:
     stack.submit(command)
     if command["message"] == "DepositFunds":
         stack.broker.transfer(Decimal(command["amount"]), delay)
@@ -30,20 +30,20 @@ def submit_with_money(stack: Stack, command: Json, delay: int = 0) -> None:
         stack.departed.add(command["investor"])
 
 
-class Life:
+class BackOffice:
     def __init__(self, stack: Stack) -> None:
         self.stack, plan = stack, stack.broker.plan
         self.due = [(close + COMMAND_DELAY + plan.late_bar_wait * (close in plan.incomplete_closes), command)
-                    for close, command in plan.life]
+                    for close, command in plan.investor_commands]
         self._sent: set[str] = set()  # numbers of the transfers already sent, which a lagging status may still list
 
-    def go_on(self, tasks: list[Json]) -> None:
+    def run_due_work(self, tasks: list[Json]) -> None:
         """Submits due commands and sends payouts. Call it only while the account is healthy, so commands wait out an outage."""
         while self.due and self.due[0][0] <= self.stack.broker.clock.now():
             command = self.due.pop(0)[1]
             if command["message"] in INVESTMENTS:  # the backtest trades the money from now on, so it must have arrived
                 self.stack.broker.complete_transfers(self.stack.broker.clock.now() + BANK_DELAY)
-            submit_with_money(self.stack, command, BANK_DELAY)
+            submit_and_fund(self.stack, command, BANK_DELAY)
         for task in tasks:
             if task["code"] == "RESERVE_HELD":  # the backtest keeps no reserve
                 key = f"leaver-{zlib.crc32(task['text'].encode())}"  # a stable key makes a repeat idempotent
@@ -53,7 +53,7 @@ class Life:
 
     def check(self, seen: Observation) -> Iterator[Violation]:
         """Reports transfer warnings as violations. Call it only if no recent fault can explain them."""
-        for task in seen.tasks if self.stack.broker.plan.life else []:
+        for task in seen.tasks if self.stack.broker.plan.investor_commands else []:
             if task["code"] == "LEAVER_TO_PAY" or (task["code"] in CASH_TASKS and task["severity"] != "info"):
                 yield Violation("transfer", f"the status shows {task['code']}", task["text"])
 

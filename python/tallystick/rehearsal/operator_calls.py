@@ -46,13 +46,14 @@ def printed_commands(alarm: Json, start: str) -> list[str]:
 class Operator:
     def __init__(self, stack: Stack, backtest: BacktestRecord, calls: list[Call]) -> None:
         self.stack, self.broker, self.backtest, self.calls = stack, stack.broker, backtest, calls
-        self._noticed: dict[str, int] = {}
+        self._first_seen: dict[str, int] = {}
         self._without_remedy: dict[str, tuple[int, str]] = {}  # tasks, with their time and cause
-        self._treated: dict[str, tuple[int, str]] = {}  # time and output of each remedy. Empty output: no follow-up is due
+        # The time and output of each remedy that was run. The output is empty if the remedy's effect needs no further check.
+        self._remedied: dict[str, tuple[int, str]] = {}
 
     @property
     def is_busy(self) -> bool:
-        return any(name not in self._treated or self._treated[name][1] for name in self._noticed)
+        return any(name not in self._remedied or self._remedied[name][1] for name in self._first_seen)
 
     @property
     def remedies(self) -> int:
@@ -60,26 +61,27 @@ class Operator:
 
     def forget(self) -> None:
         """Forgets all problems and remedies, because a new fault may undo a remedy."""
-        self._noticed, self._treated = {}, {}
+        self._first_seen, self._remedied = {}, {}
 
     def attend(self, seen: Observation, fault: str) -> Iterator[Violation]:
         """Responds to the observed problems. `fault` names the fault that may have caused them."""
         names = [name_of(alarm) for alarm in seen.alarms]
-        self._treated = {name: result for name, result in self._treated.items() if name in names}
+        self._remedied = {name: result for name, result in self._remedied.items() if name in names}
         if RECOVERING & {alarm["code"] for alarm in seen.alarms} or (seen.has_drawdown_halt and not self._is_at_a_close(seen)):
             names = []
-        self._noticed = {name: self._noticed.get(name, seen.time) for name in names}
-        for name, (time, result) in self._treated.items():
+        self._first_seen = {name: self._first_seen.get(name, seen.time) for name in names}
+        for name, (time, result) in self._remedied.items():
             if result and seen.time - time > REMEDY_TIME:
-                self._treated[name] = time, ""
+                self._remedied[name] = time, ""
                 yield Violation("remedy", f"{name} did not end", result)
         for name, (time, cause) in list(self._without_remedy.items()):
-            if name not in self._treated or seen.time - time > RECOVERY_TIME:
+            if name not in self._remedied or seen.time - time > RECOVERY_TIME:
                 del self._without_remedy[name]
-                if name in self._treated:
-                    self._note(name, cause)
+                if name in self._remedied:
+                    self._record_call(name, cause)
         self._resolve_orders_in_doubt(seen, fault)
-        due = [name for name, since in self._noticed.items() if seen.time - since >= RESPONSE_TIME and name not in self._treated]
+        due = [name for name, since in self._first_seen.items()
+               if seen.time - since >= RESPONSE_TIME and name not in self._remedied]
         if not due:
             return
         cause = DRAWDOWN if seen.has_drawdown_halt else fault
@@ -88,19 +90,19 @@ class Operator:
         printed = self._read_status()
         for name in sorted(due, key=lambda name: not name.startswith("TRADING_HALTED")):  # a halt would deny a late entry
             commands = self._commands_for(printed[name], seen) if name in printed else []
-            is_shared_miss = name.startswith("ENTRY_MISSED") and not self._backtest_has_entered(name.partition(" ")[2], seen)
-            reason = cause or (AS_IN_BACKTEST if is_shared_miss else "")
-            self._treated[name] = seen.time, self._run(name, commands, reason) if commands else ""
+            both_missed = name.startswith("ENTRY_MISSED") and not self._backtest_has_entered(name.partition(" ")[2], seen)
+            reason = cause or (AS_IN_BACKTEST if both_missed else "")
+            self._remedied[name] = seen.time, self._run_remedy(name, commands, reason) if commands else ""
             if not commands and name not in map(name_of, seen.problems):  # a lasting problem is a violation anyway
                 self._without_remedy[name] = seen.time, reason
             if commands:
-                self._noticed = dict.fromkeys(names, seen.time)  # one remedy may end several problems
+                self._first_seen = dict.fromkeys(names, seen.time)  # one remedy may end several problems
                 return
 
     def _read_status(self) -> dict[str, Json]:
         return {name_of(alarm): alarm for alarm in alarms_in(json.loads(self.stack.operate("status")))}
 
-    def _note(self, problem: str, cause: str) -> None:
+    def _record_call(self, problem: str, cause: str) -> None:
         now = self.broker.clock.now()
         if not self.calls or now - self.calls[-1].time > CALL_TIME:
             self.calls.append(Call(now, cause, [], []))
@@ -109,14 +111,14 @@ class Operator:
     def _resolve_orders_in_doubt(self, seen: Observation, fault: str) -> None:
         """Resolves orders of unknown status, after checking at the broker that they do not exist."""
         orders = {alarm["subject"] for alarm in seen.problems if alarm["code"] == "ORDER_IN_DOUBT" and (
-            self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME)}
+            self.broker.unknown_order or seen.time - self._first_seen.get(name_of(alarm), seen.time) > DOUBT_TIME)}
         orders -= {order.client_id for order in self.broker.orders}
         printed = self._read_status() if orders else {}
         problems = sorted(printed.keys() & {f"ORDER_IN_DOUBT {order}" for order in orders})
         if problems and not self.stack.as_service:
             self.stack.stop_broker_process()
         for problem in problems:
-            self._note(problem, fault)
+            self._record_call(problem, fault)
             for command in printed_commands(printed[problem], "tally broker resolve")[:1]:
                 self.calls[-1].commands.append(command)
                 self.stack.resolve_order(shlex.split(command))
@@ -124,8 +126,8 @@ class Operator:
         if problems:
             self.stack.start()
 
-    def _run(self, problem: str, alternatives: list[str], cause: str) -> str:
-        self._note(problem, cause)
+    def _run_remedy(self, problem: str, alternatives: list[str], cause: str) -> str:
+        self._record_call(problem, cause)
         for command in alternatives:
             self.calls[-1].commands.append(command)
             finished = self.stack.run_as_printed(shlex.split(command))
@@ -140,14 +142,14 @@ class Operator:
         if alarm["code"] == "ENTRY_MISSED" and not self._backtest_has_entered(alarm["subject"], seen):
             return [command for command in commands if "enter" not in shlex.split(command)[:3]]
         if alarm["code"] == "DRIFT_OPEN" and not commands and not any(row.get("commands") for row in seen.problems):
-            return self._assignment(alarm)
+            return self._drift_commands(alarm)
         return commands
 
     def _backtest_has_entered(self, subject: str, seen: Observation) -> bool:
         return any(self.backtest.entry_time(name, seen.time) is not None for name, row in self.stack.subscriptions.items()
                    if f"{row.source} {row.product}" == subject and (name in seen.mismatches or not seen.mismatches))
 
-    def _assignment(self, alarm: Json) -> list[str]:
+    def _drift_commands(self, alarm: Json) -> list[str]:
         """Fills in the placeholders of `tally drift resolve`. Only the operator knows whose position was traded manually."""
         product = alarm["subject"]
         owners = [name for name in self.stack.hand_trades if self.stack.subscriptions[name].product == product]

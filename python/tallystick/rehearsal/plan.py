@@ -73,7 +73,7 @@ class Plan:
         self.sizes = {product: SizeLimits(*map(Decimal, sizes)) for product, sizes in plan["sizes"].items()}
         self.settings: list[Json] = plan["settings"]  # commands that apply the account's settings
         self.has_stops = any(command.get("stops") for command in self.settings)
-        self.life: list[tuple[int, Json]] = plan["life"]  # investor commands, each with the bar close that it follows
+        self.investor_commands: list[tuple[int, Json]] = plan["life"]  # each with the bar close that it follows
         self.start: int = plan["start"]
         self.bar_length: int = plan["bar_length"]
         self.timeframe: str = self.backtest["timeframe"]
@@ -98,7 +98,7 @@ class Plan:
                                     Decimal(row["contract_size"]) or Decimal(row["multiplier"]))
             for row in self.product_terms}
         self.subscriptions: dict[str, Subscription] = {}
-        for command in [*self.commands, *(command for _, command in self.life)]:
+        for command in [*self.commands, *(command for _, command in self.investor_commands)]:
             self.subscriptions.update(subscriptions_of(command))
         self._refuse_unsupported()
 

@@ -41,7 +41,7 @@ def reserve_port() -> socket.socket:
     raise OSError("no free port between 20000 and 32000")
 
 
-def ending_with_us(command: list[str]) -> list[str]:
+def killed_with_parent(command: list[str]) -> list[str]:
     """Wraps the command so that it is killed when its parent dies."""
     return ["setpriv", "--pdeathsig", "KILL", *command] if shutil.which("setpriv") else command
 
@@ -105,7 +105,7 @@ class Program:
 
     def start(self) -> None:
         with self.log.open("a") as log:
-            self.process = subprocess.Popen(ending_with_us(self.command), cwd=self.log.parent, env=self.environment,
+            self.process = subprocess.Popen(killed_with_parent(self.command), cwd=self.log.parent, env=self.environment,
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
     def require_alive(self) -> None:

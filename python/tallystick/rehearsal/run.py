@@ -21,7 +21,7 @@ from .comparison import RECOVERY_TIME, Comparison, Outage
 from .faults import Durations, Fault, draw_faults, with_outage_across_split, with_outage_across_stop
 from .green_status import PositionWatch
 from .invariants import Observation, Violation, check_assignments, check_entry_costs, check_final_books, check_running_account
-from .life import Life, submit_with_money
+from .life import BackOffice, submit_and_fund
 from .operator_calls import Operator
 from .plan import RehearsalError, plain
 from .record import AccountRecord, BacktestRecord
@@ -72,8 +72,8 @@ def open_account(stack: Stack) -> None:
     stack.start()
     stack.settle()
     for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items()):
-        submit_with_money(stack, {"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor,
-                                  "amount": plain(amount)})
+        submit_and_fund(stack, {"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor,
+                                "amount": plain(amount)})
     for command in stack.broker.plan.commands + stack.broker.plan.settings:
         stack.submit(command)
 
@@ -85,12 +85,11 @@ class Run:
         # A heap of (time, sequence number, action). An item without an action only triggers a check at that time.
         self._agenda: list[tuple[int, int, Callable[[], None] | None]] = []
         self._sequence = itertools.count()
-        # Life issues the investors' scheduled commands, and Operator simulates a human who responds to alarms.
-        self._life, self._operator = Life(stack), Operator(stack, backtest, report.calls)
+        self._back_office, self._operator = BackOffice(stack), Operator(stack, backtest, report.calls)
         self._positions = PositionWatch(stack, backtest, report.days_out_of_position)
-        self._seen: Observation | None = None
+        self._last_observation: Observation | None = None
         self._schedule_market()
-        for moment in {moment for moment, _ in self._life.due}:
+        for moment in {moment for moment, _ in self._back_office.due}:
             self._schedule(moment)
         closes = [step + self.plan.bar_length for step in self.plan.steps[:-FAULT_FREE_STEPS]]
         self._faults_end = max(closes, default=0) + self.plan.bar_length // 2
@@ -102,12 +101,12 @@ class Run:
         stopped = [step for step in self.plan.steps[1:-FAULT_FREE_STEPS] for trade in backtest.trades
                    if "#stop-" in trade.intent and step < trade.time < step + self.plan.bar_length]
         self._faults = with_outage_across_stop(self._faults, Random(f"stop {report.seed}"), stopped, self.plan.bar_length)
-        self._armed: Fault | None = None
+        self._pending_fault: Fault | None = None
         self._recovered_by: int | None = 0  # None while a fault lasts
         self._schedule_next_fault()
 
     def play(self) -> None:
-        self._watch()
+        self._run_until_idle()
         while self._agenda:
             moment = self._agenda[0][0]
             self.broker.advance_to(moment)
@@ -116,7 +115,7 @@ class Run:
                     action()
             if not self._agenda:
                 self._recovered_by = 0
-            self._watch()
+            self._run_until_idle()
             check = self._positions.next_check(self.now())
             if check and self._agenda and check < self._agenda[0][0]:
                 self._schedule(check)
@@ -154,7 +153,7 @@ class Run:
 
     def _arm(self, fault: Fault) -> None:
         """Makes the broker hold an upcoming order. The fault is injected once it does."""
-        self._armed, self.broker.hold_next_order = fault, fault.trigger
+        self._pending_fault, self.broker.hold_next_order = fault, fault.trigger
         self._schedule(self._faults_end, self._disarm)
 
     def _disarm(self) -> None:
@@ -162,12 +161,12 @@ class Run:
 
     def _inject(self, fault: Fault) -> None:
         self.stack.was_recovering = self.now() < (self._recovered_by or 0)
-        self._armed = self._recovered_by = None
+        self._pending_fault = self._recovered_by = None
         self._operator.forget()
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))
-        self._continue(fault.inject(self.stack, self.random), fault.until)
+        self._next_phase(fault.inject(self.stack, self.random), fault.until)
 
-    def _continue(self, durations: Durations, until: int = 0) -> None:
+    def _next_phase(self, durations: Durations, until: int = 0) -> None:
         """Runs the next phase of the current fault. The fault yields the duration of each phase."""
         duration = next(durations, None)
         self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
@@ -180,12 +179,12 @@ class Run:
                     self._schedule(self.now() + delay)
             self._schedule_next_fault()
         else:
-            self._schedule(min(until or self.now() + duration, self._faults_end), partial(self._continue, durations))
+            self._schedule(min(until or self.now() + duration, self._faults_end), partial(self._next_phase, durations))
 
     def _settle(self) -> None:
         self.stack.settle()
-        if self._armed and self.broker.holds_order:
-            self._inject(self._armed)
+        if self._pending_fault and self.broker.holds_order:
+            self._inject(self._pending_fault)
             self.stack.settle()
 
     def _ticks(self) -> Iterator[int]:
@@ -201,7 +200,7 @@ class Run:
             else:
                 return
 
-    def _watch(self) -> None:
+    def _run_until_idle(self) -> None:
         """Advances the clock in small steps and checks the account, until it is idle or the next event is due."""
         self._settle()
         first_seen: dict[Violation, int] = {}
@@ -213,7 +212,7 @@ class Run:
             self._settle()
             if not self.stack.node.running:
                 return
-            seen = self._seen = Observation(self.stack, self._seen)
+            seen = self._last_observation = Observation(self.stack, self._last_observation)
             if seen.alarms:
                 self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
@@ -229,21 +228,21 @@ class Run:
             for violation, since in first_seen.items():
                 if seen.time - since >= REACTION_TIME:
                     self.report.add(since, violation)
-            self._attend(seen)
+            self._check_and_respond(seen)
             recovering = self._recovered_by is not None and ((not overdue and not seen.has_caught_up) or self._operator.is_busy)
             is_busy = first_seen or recovering or self.broker.is_busy or self.broker.is_rate_limited or self._awaits_entry(seen)
             if not is_busy and journal_end == self.stack.journal_end():
                 return
 
-    def _attend(self, seen: Observation) -> None:
+    def _check_and_respond(self, seen: Observation) -> None:
         """Checks the positions. Unless a fault is active, also runs the simulated operator and the investor commands."""
         violations = list(self._positions.check(seen, bool(self.report.outages)))
         if self._recovered_by is not None:
             violations += self._operator.attend(seen, self._recent_fault(seen))
             if not self._recent_fault(seen):
-                violations += self._life.check(seen)
+                violations += self._back_office.check(seen)
             if seen.has_caught_up:
-                self._life.go_on(seen.tasks)
+                self._back_office.run_due_work(seen.tasks)
         for violation in violations:
             self.report.add(seen.time, violation)
 

@@ -22,7 +22,7 @@ from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
 from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
-from tallystick.rehearsal.life import submit_with_money
+from tallystick.rehearsal.life import submit_and_fund
 from tallystick.rehearsal.market import SHORTEST_CLOSURE, Market
 from tallystick.rehearsal.plan import RehearsalError, plain
 from tallystick.rehearsal.record import AccountRecord
@@ -59,7 +59,7 @@ class EpisodeBroker(MockBroker):
         """Schedules a split or dividend for the next bar, and returns its time."""
         fact = {"kind": kind, "product": PRODUCT, "effective_at": (self.clock.now() // MINUTE + 1) * MINUTE, **terms}
         self.plan.facts.append(fact)
-        self._facts_due.append(fact)
+        self._actions_due.append(fact)
         return fact["effective_at"]
 
     def close_market(self, closes):
@@ -99,7 +99,7 @@ class Episodes:
 
     def submit(self, message, **fields):
         command = {"message": message, "key": f"k-{next(self.keys)}", **fields}
-        submit_with_money(self.stack, command)
+        submit_and_fund(self.stack, command)
         return command
 
     def subscribe(self, name, investor, source, product, capital):

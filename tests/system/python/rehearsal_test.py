@@ -44,7 +44,7 @@ class SeedsTest(ProgramTest):
     def test_protective_stops_survive_races_and_outages(self):
         self.assertTrue(*run_episodes(TURN % len(EPISODES)))
 
-    def test_exits_go_on_while_a_worker_or_a_child_process_fails(self):
+    def test_exits_continue_while_a_worker_or_a_child_process_fails(self):
         self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))
 
 
@@ -74,7 +74,7 @@ class DrillTest(ProgramTest):
         self.assertFalse(report.passed)
         return {violation.invariant for violation in report.violations}
 
-    def test_a_strategy_and_a_price_file_are_enough(self):
+    def test_a_rehearsal_needs_only_a_strategy_and_a_price_file(self):
         self.assertIn("passed (bars 4, signals 2, fills 2, faults 0, differences 0, violations 0)", self.tally(*self.command))
 
     def test_a_copy_of_an_account_pays_for_a_gap_up_and_leaves_the_original_alone(self):
@@ -118,7 +118,7 @@ class DrillTest(ProgramTest):
             report = self.run_plan(plan)
         self.assertEqual((report.fills, len(report.outages), report.violations, report.differences), (2, 1, {}, []))
 
-    def test_a_fault_does_not_excuse_a_later_difference(self):
+    def test_a_difference_is_still_reported_after_an_earlier_injected_fault(self):
         plan = self.prepare()
         plan.bars["ABC"][-1] = plan.bars["ABC"][-1]._replace(open=Decimal(91))
         with mock.patch("tallystick.rehearsal.run.FAULT_FREE_STEPS", 1):
@@ -131,12 +131,12 @@ class DrillTest(ProgramTest):
         with mock.patch("tallystick.rehearsal.run.FAULT_FREE_STEPS", 1):
             return self.run_plan(plan, Fault(inject, plan.steps[3] - SECOND, trigger))
 
-    def test_the_operator_assigns_an_exit_by_hand_with_the_printed_remedy(self):
+    def test_the_operator_assigns_a_manual_exit_with_the_suggested_command(self):
         report = self.run_with_fault_at_the_exit(exit_by_hand, "")
         self.assertEqual((report.passed, report.fills, [call.cause for call in report.calls]),
                          (True, 1, ["fault: exit by hand"]), report.text(""))
 
-    def test_an_exit_is_not_repeated_out_of_the_shares_of_another_strategy(self):
+    def test_an_exit_is_not_repeated_by_selling_the_shares_of_another_strategy(self):
         self.write("s.yaml", "{strategy: stays, universe: [a], timeframes: {anchor: 1d}, "
                              "rules: {a: {long: close > 103, exit: close < 1, stop_loss_ratio: 0.02}}}")
         self.write("e.yaml", "{strategy: exits, universe: [a], timeframes: {anchor: 1d}, "
@@ -153,7 +153,7 @@ class DrillTest(ProgramTest):
                 self.assertTrue(report.passed, report.text(""))
                 self.assertEqual(report.fills, 2 if inject is exit_by_hand else 3)
 
-    def test_a_call_for_the_operator_without_a_cause_fails_an_accounts_run(self):
+    def test_an_account_rehearsal_fails_if_it_needs_the_operator_without_an_injected_fault(self):
         plan, place, refused = self.prepare(), MockBroker.place, []
         plan.of_account = True
 
@@ -167,21 +167,21 @@ class DrillTest(ProgramTest):
 
     def test_a_cash_warning_without_a_fault_is_noticed(self):
         plan, transfer = self.prepare(), MockBroker.transfer
-        plan.life = [(plan.steps[1], {"message": "DepositFunds", "key": "late", "investor": "guest", "amount": "100"})]
+        plan.investor_commands = [(plan.steps[1], {"message": "DepositFunds", "key": "late", "investor": "guest", "amount": "100"})]
         with mock.patch.object(MockBroker, "transfer", lambda broker, amount, delay: transfer(broker, amount + 7 * bool(delay))):
             self.assertIn("transfer", {violation.invariant for violation in self.run_plan(plan).violations})
 
-    def test_a_remedy_that_changes_nothing_is_noticed(self):
+    def test_the_rehearsal_detects_a_suggested_command_that_has_no_effect(self):
         with mock.patch.object(Stack, "run_as_printed", return_value=CompletedProcess([], 0, "", "")):
             report = self.run_with_fault_at_the_exit(exit_by_hand, "")
         self.assertIn("remedy", {violation.invariant for violation in report.violations})
 
-    def test_an_unfilled_exit_under_a_green_status_counts_as_a_day_out_of_position(self):
+    def test_an_unfilled_exit_with_a_healthy_status_counts_as_a_day_in_the_wrong_position(self):
         with mock.patch("tallystick.rehearsal.invariants.alarms_in", return_value=[]):
             report = self.run_with_fault_at_the_exit(halt_the_market, "request")
         self.assertEqual((report.passed, len(report.days_out_of_position)), (False, 1))
 
-    def test_a_third_of_an_entry_under_a_green_status_counts_as_out_of_position(self):
+    def test_a_one_third_filled_entry_with_a_healthy_status_counts_as_a_wrong_position(self):
         positions = Stack.positions
         with mock.patch.object(Stack, "positions", lambda stack: {name: held / 3 for name, held in positions(stack).items()}):
             self.assertTrue(self.run_plan(self.prepare()).days_out_of_position)
@@ -252,17 +252,17 @@ class DrillTest(ProgramTest):
             self.assertNotEqual(finished.returncode, 0)
             self.assertIn(cause, finished.stderr)
 
-    def test_a_doubled_order_is_noticed(self):
+    def test_the_rehearsal_detects_a_duplicate_order(self):
         place = MockBroker.place
         with mock.patch.object(MockBroker, "place", lambda *arguments: [place(*arguments), place(*arguments)][0]):
             self.assertLessEqual({"doubled order", "books"}, self.violated())
 
-    def test_a_lost_exit_is_noticed(self):
+    def test_the_rehearsal_detects_a_lost_exit(self):
         match = MockBroker._match
         with mock.patch.object(MockBroker, "_match", lambda broker, order: order.quantity > 0 and match(broker, order)):
             self.assertIn("lost exit", self.violated())
 
-    def test_a_green_status_without_bars_is_noticed(self):
+    def test_the_rehearsal_detects_a_healthy_status_despite_missing_bars(self):
         request = Stack.request
 
         def always_green(stack, operation, **fields):
