@@ -28,7 +28,7 @@ struct GuardedPool : PooledAccount {
 
 }  // namespace
 
-TEST_CASE("A close-out warns once at 75 %, closes at the first price below 50 %, and pays nothing out") {
+TEST_CASE("A close-out warns once at 75 % of the required margin, liquidates below 50 %, and withdraws no cash") {
   struct Case {
     std::int64_t leverage;
     std::int8_t direction;
@@ -77,7 +77,7 @@ TEST_CASE("A close-out uses total equity and the leverage limit at entry, and ke
   CHECK(account.holds("ann"));
 }
 
-TEST_CASE("Nothing is closed out without the instruction, and no signal or halt stops a close-out's exit") {
+TEST_CASE("A close-out happens only if an operator has enabled it, and no signal or halt cancels its exit") {
   GuardedPool account;
   account.submit(account.close_out(false));
   account.signal("cy", -1);
@@ -94,7 +94,7 @@ TEST_CASE("Nothing is closed out without the instruction, and no signal or halt 
   CHECK(account.alerts("CLOSED_OUT") == 1);
 }
 
-TEST_CASE("A long position on other investors' cash is closed out at a leverage limit of 1 too") {
+TEST_CASE("A long position financed by other investors' cash is closed out even at a leverage limit of 1") {
   GuardedPool account;
   account.broker_trades(300, 100);
   REQUIRE(account.assign("cy", Price::whole(100)).empty());
@@ -128,7 +128,7 @@ TEST_CASE("A close-out deactivates a group as a whole") {
   CHECK(pooled_cash(account.rig.state<Investor>("dee")) == account.solvency("dee").equity);
 }
 
-TEST_CASE("On the live clock, a jump closes out only after a later price and a reconciliation") {
+TEST_CASE("In live trading, a price jump causes a close-out only after a later price and a reconciliation") {
   GuardedPool account;
   account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules, true});
   account.signal("cy", -1);
@@ -272,7 +272,7 @@ TEST_CASE("An operator can confirm a price for which a close-out still waits aft
   account.check_replay();
 }
 
-TEST_CASE("A mark from before the entry's fill closes nothing out") {
+TEST_CASE("A price from before the entry's fill triggers no close-out") {
   GuardedPool account(3);
   account.broker_fills = false;
   account.signal("cy", -1);
@@ -284,7 +284,7 @@ TEST_CASE("A mark from before the entry's fill closes nothing out") {
   CHECK(account.alerts("CLOSED_OUT") == 1);
 }
 
-TEST_CASE("An instruction needs an operator and valid levels, and weakening it needs a second operator") {
+TEST_CASE("Standing instructions need an operator and valid levels, and loosening them needs a second operator's approval") {
   GuardedPool account;
   CHECK(account.submit(SetInstructions{account.key(), {}, {}, false}) == "OPERATOR_MISSING");
   for (const char* multiple : {"-1", "101"}) CHECK(account.submit(account.stop(multiple)) == "INSTRUCTION_OUT_OF_RANGE");

@@ -1,6 +1,5 @@
-// Tests of protective stops, one for each rule. stop_history_test.cpp combines the rules at random.
-// A stop "yields" when it is cancelled or reduced so that another order can be sent. An exit "needs a node" if no order at the
-// broker covers it, so that it executes only while Tallystick is running.
+// Tests of protective stops (stop-loss orders that rest at the broker), one for each rule. stop_history_test.cpp combines the
+// rules at random.
 #include "actors/stop_level.hpp"
 #include "tests/actors/account/outside_trade.hpp"
 #include "tests/actors/account/protected_account.hpp"
@@ -60,7 +59,7 @@ struct QueueingBroker : LongWithStop {
 
 }  // namespace
 
-TEST_CASE("A stop's level is the mark, moved by a multiple of the ratio and rounded away from the position") {
+TEST_CASE("The stop price is a multiple of the stop ratio away from the mark, rounded to the wider distance") {
   const auto level = [](std::int8_t direction, const char* mark, const char* ratio, const char* multiple) {
     StopTerms terms{{direction}, Ratio::parse(ratio), Ratio::parse(multiple)};
     set_stop_level(terms, Price::parse(mark), {});
@@ -73,7 +72,7 @@ TEST_CASE("A stop's level is the mark, moved by a multiple of the ratio and roun
   CHECK(level(-1, "100", "0.5", "2") == "200");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A stop's fill leaves its owners flat until the next entry signal") {
+TEST_CASE_METHOD(LongWithStop, "After a stop fills, its subscriptions stay flat until the next entry signal") {
   price("94", GENERATE(100, 30));
   wait(60);
   CHECK(position("a1") + position("a2") + resting() == "00");
@@ -85,7 +84,8 @@ TEST_CASE_METHOD(LongWithStop, "A stop's fill leaves its owners flat until the n
   CHECK(resting() == "sell 98 at 89.3");
 }
 
-TEST_CASE_METHOD(LongWithStop, "Only an entry that is later than the stop's fill reopens, whichever arrives first") {
+TEST_CASE_METHOD(LongWithStop,
+                 "Only an entry signal dated after the stop's fill reopens the position, in either order of arrival") {
   const bool is_later = GENERATE(false, true), arrives_first = GENERATE(false, true);
   rig.now = rig.now + 60 * ns_per_s;
   move_market(Price::whole(90));
@@ -110,7 +110,7 @@ TEST_CASE_METHOD(LongWithStop,
   CHECK(resting() == "sell 140 at 95");
 }
 
-TEST_CASE_METHOD(LongWithStop, "An instruction protects an open position at once, and its removal cancels the stop") {
+TEST_CASE_METHOD(LongWithStop, "Enabling protective stops covers an open position at once, and disabling them cancels the stop") {
   join("b1", 40);
   signal("b", 1, "0.1");
   price("110");
@@ -121,7 +121,7 @@ TEST_CASE_METHOD(LongWithStop, "An instruction protects an open position at once
   CHECK(position("a1") == "70");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A signal without a ratio has no stop") {
+TEST_CASE_METHOD(LongWithStop, "A signal without a stop ratio places no stop") {
   SendSignal entry = signal_of("a", -1);
   entry.stop_loss_ratio.reset();
   submit(entry);
@@ -129,7 +129,7 @@ TEST_CASE_METHOD(LongWithStop, "A signal without a ratio has no stop") {
   CHECK(rows().at(0).note == "the entry signal had no stop ratio");
 }
 
-TEST_CASE_METHOD(LongWithStop, "No entry is sent while the price is beyond the level") {
+TEST_CASE_METHOD(LongWithStop, "No entry is sent while the market is beyond the stop price") {
   price("94");
   submit(EnterLate{pool.key(), OperatorId("ada"), SubscriptionId("a1")});
   CHECK(released("STOP_LEVEL_CROSSED") == 1);
@@ -172,7 +172,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop stays through a halt and a closed market,
   CHECK(at_broker().text() + resting() == "0");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A stop yields to an exit that the broker queues, and the other positions keep theirs") {
+TEST_CASE_METHOD(QueueingBroker, "A stop is released for an exit that the broker queues, and other positions keep their stops") {
   join("b1", 40);
   protect("b");
   signal("b", 1, "0.1");
@@ -194,7 +194,7 @@ TEST_CASE_METHOD(QueueingBroker, "A stop yields to an exit that the broker queue
   CHECK(needs_node().empty());
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A short's stop yields to a queued exit") {
+TEST_CASE_METHOD(QueueingBroker, "The stop of a short position is cancelled for a queued exit") {
   signal("a", -1);
   REQUIRE(resting() == "buy 98 at 105");
   begin_night();
@@ -223,7 +223,8 @@ TEST_CASE_METHOD(QueueingBroker, "A stop is restored if a queued exit is refused
   CHECK(at_broker().text() + resting() == "0");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A stop grows back in a closed market if the queued exit of one owner is refused later") {
+TEST_CASE_METHOD(QueueingBroker,
+                 "In a closed market, a reduced stop regains its size if a subscription's queued exit is refused later") {
   begin_night();
   submit(FlattenPositions{pool.key(), OperatorId("ada"), "test", {}, {SubscriptionId("a2")}});
   REQUIRE(queued() + ", " + resting() == "-30, sell 70 at 95");
@@ -232,7 +233,7 @@ TEST_CASE_METHOD(QueueingBroker, "A stop grows back in a closed market if the qu
   CHECK(resting() == "sell 100 at 95");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "In a closed market, a stop does not yield to an order that would prevent its replacement") {
+TEST_CASE_METHOD(QueueingBroker, "In a closed market, a stop is not cancelled for an order that would prevent placing it again") {
   join("c1", 10);
   SECTION("an entry") {
     begin_night();
@@ -250,7 +251,7 @@ TEST_CASE_METHOD(QueueingBroker, "In a closed market, a stop does not yield to a
   CHECK(stops().size() == 1);
 }
 
-TEST_CASE_METHOD(QueueingBroker, "An entry waits until the stop that yielded to a queued exit rests again") {
+TEST_CASE_METHOD(QueueingBroker, "An entry waits until a stop that was cancelled for a queued exit is back at the broker") {
   join("c1", 50);
   begin_night();
   const bool is_first = GENERATE(true, false);
@@ -261,7 +262,8 @@ TEST_CASE_METHOD(QueueingBroker, "An entry waits until the stop that yielded to 
   CHECK(queued() + ", " + resting() + needs_node() == "-30, sell 70 at 95");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A stop that yields to a queued exit and is then refused needs a node") {
+TEST_CASE_METHOD(QueueingBroker,
+                 "If a stop cancelled for a queued exit cannot be placed again, the exit depends on a running node") {
   begin_night();
   rejects_stops = GENERATE("no", "STOPS_UNSUPPORTED: hard to borrow");
   submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
@@ -270,7 +272,8 @@ TEST_CASE_METHOD(QueueingBroker, "A stop that yields to a queued exit and is the
   CHECK(needs_node() == "a protective stop no longer rests at the broker");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A stop yields three times in one closure to an exit that keeps ending unfilled") {
+TEST_CASE_METHOD(QueueingBroker,
+                 "While the market is closed, a stop is cancelled at most three times for an exit that keeps ending unfilled") {
   begin_night();
   const bool is_rejected = GENERATE(true, false);
   if (is_rejected) rejects_orders = "BROKER_UNAVAILABLE: halted";
@@ -283,7 +286,7 @@ TEST_CASE_METHOD(QueueingBroker, "A stop yields three times in one closure to an
   CHECK(needs_node() == "it waits behind a protective stop or another order");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "A refused exit needs no node once the position is closed") {
+TEST_CASE_METHOD(QueueingBroker, "A refused exit no longer depends on a running node once the position is closed") {
   begin_night();
   rejects_orders = "no";
   signal("a", 0);
@@ -294,14 +297,15 @@ TEST_CASE_METHOD(QueueingBroker, "A refused exit needs no node once the position
   CHECK(at_broker().text() + needs_node() == "0");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "An after-hours price beyond the level does not cancel a resting stop") {
+TEST_CASE_METHOD(QueueingBroker, "An after-hours price beyond the stop price does not cancel a resting stop") {
   begin_night();
   price("94", 0);
   wait(600);
   CHECK(queued() + ", " + resting() + needs_node() == "0, sell 100 at 95");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "If a stop has not filled by the close, its exit is queued, or else needs a node at the open") {
+TEST_CASE_METHOD(QueueingBroker,
+                 "If a crossed stop is unfilled at the close, its exit is queued or depends on a running node at the open") {
   const bool queues = GENERATE(true, false);
   const bool is_daily_bar = GENERATE(true, false);
   signal("a", -1);
@@ -320,7 +324,7 @@ TEST_CASE_METHOD(QueueingBroker, "If a stop has not filled by the close, its exi
   CHECK(needs_node() == (queues ? "" : "the price is beyond a protective stop that has not closed the position"));
 }
 
-TEST_CASE_METHOD(LongWithStop, "The level follows from the close on which the source decided, and not from a later quote") {
+TEST_CASE_METHOD(LongWithStop, "The stop price is computed from the close that caused the signal, not from a later quote") {
   signal("a", 0);
   const Time decided = rig.now;
   const bool splits = GENERATE(false, true), is_instructed_later = GENERATE(false, true);
@@ -352,7 +356,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop is restored if the exit is rejected") {
   CHECK(resting() == "sell 100 at 95");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A stop that yields to an entry is restored at once if the risk check denies that entry") {
+TEST_CASE_METHOD(LongWithStop, "A stop cancelled for an entry is restored at once if the risk check denies that entry") {
   blocks_opposite = GENERATE(false, true);  // otherwise, a short entry conflicts by reducing the net position
   report_broker_terms();
   report_instrument(0);
@@ -376,7 +380,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop that yields to an entry is restored at on
   }
 }
 
-TEST_CASE_METHOD(LongWithStop, "While a cancel is in doubt, only the uncovered quantity is sold") {
+TEST_CASE_METHOD(LongWithStop, "While a stop's cancel is unconfirmed, only the quantity that the stop does not cover is sold") {
   join("c1", 5);
   signal("c", 1);
   report_broker_terms();
@@ -393,7 +397,7 @@ TEST_CASE_METHOD(LongWithStop, "While a cancel is in doubt, only the uncovered q
   CHECK(at_broker().text() + resting() == "0");
 }
 
-TEST_CASE_METHOD(LongWithStop, "If a stop blocks opposite orders, it yields to a market entry but not to a limit entry") {
+TEST_CASE_METHOD(LongWithStop, "If a stop blocks opposite orders, it is cancelled for a market entry but not for a limit entry") {
   blocks_opposite = true;
   report_instrument(0);
   join("b1", 10, EntryTerms{OrderType::limit, 0, 0, 60'000});
@@ -405,7 +409,7 @@ TEST_CASE_METHOD(LongWithStop, "If a stop blocks opposite orders, it yields to a
   CHECK(position("c1") + ' ' + resting() == "10 sell 100 at 95");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A stop that does not rest causes no sale until its level is crossed") {
+TEST_CASE_METHOD(LongWithStop, "A stop that is not resting at the broker causes no sale until its price is crossed") {
   const bool is_supported = GENERATE(true, false);
   rejects_stops = is_supported ? "outside the price band" : "STOPS_UNSUPPORTED: none here";
   submit(rig.venue.expire(stops().at(0).order, rig.now));
@@ -420,7 +424,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop that does not rest causes no sale until i
   CHECK(at_broker().text() == "0");
 }
 
-TEST_CASE_METHOD(ProtectedAccount, "A stop that is too far from the price is watched quietly until it can rest") {
+TEST_CASE_METHOD(ProtectedAccount, "A stop too far from the market for the broker is monitored locally until it can be placed") {
   const bool is_long = GENERATE(true, false);
   join("a1", 100);
   protect("a");
@@ -527,7 +531,7 @@ TEST_CASE_METHOD(LongWithStop, "A stop shrinks by a withdrawal, and by an unassi
   CHECK(resting() == "sell 50 at 95");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A split, a spin-off and its reversal adjust the level") {
+TEST_CASE_METHOD(LongWithStop, "A split, a spin-off and its reversal adjust the stop price") {
   split(2, 1);
   wait(1);
   CHECK(resting() == "sell 200 at 47.5");
@@ -545,7 +549,7 @@ TEST_CASE_METHOD(LongWithStop, "A split, a spin-off and its reversal adjust the 
   CHECK(resting() == "sell 200 at 47.5");
 }
 
-TEST_CASE_METHOD(LongWithStop, "A roll keeps the distance to the level, and does not reopen a stopped position") {
+TEST_CASE_METHOD(LongWithStop, "A contract roll keeps the stop distance, and does not reopen a stopped-out position") {
   const bool is_stopped = GENERATE(false, true);
   price(is_stopped ? "90" : "125");
   const auto roll = [&](int direction) {
@@ -564,7 +568,7 @@ TEST_CASE_METHOD(LongWithStop, "A roll keeps the distance to the level, and does
   CHECK(resting() == (is_stopped ? "" : "sell 48 at 190"));
 }
 
-TEST_CASE_METHOD(LongWithStop, "A stopped member frees its slot in the group") {
+TEST_CASE_METHOD(LongWithStop, "A stopped-out subscription frees its position slot in its group") {
   const ProductId other = define("Q", 100);
   submit(DepositFunds{pool.key(), InvestorId("gina"), Money::whole(5'000)});
   submit(AddGroup{pool.key(),

@@ -83,7 +83,7 @@ TEST_CASE("A trade without a price does not hide the loss of a liquidation that 
   account.check_replay();
 }
 
-TEST_CASE("The loss of two outside trades that cancel out remains as a cost") {
+TEST_CASE("The loss of two offsetting external trades remains as an unassigned cost") {
   LeveragedAnn account;
   account.broker_trades(-50, 90);
   account.broker_trades(50, 95);
@@ -114,7 +114,7 @@ TEST_CASE("Nothing is paid after a restore or an unknown trade in the broker's r
   CHECK(account.paid("bob") == Money::whole(100));
 }
 
-TEST_CASE("An unassigned cost is held back from those who held the product, also after they have sold") {
+TEST_CASE("An unassigned cost is withheld from the withdrawals of the product's holders, even after they have sold") {
   PooledAccount account;
   account.deposit("bob", 1'000);
   account.join("ann", 1'000);
@@ -130,7 +130,7 @@ TEST_CASE("An unassigned cost is held back from those who held the product, also
   CHECK(account.solvency("ann").equity == Money{});
 }
 
-TEST_CASE("Income that belongs to a later holder does not reduce what is held back for a cost") {
+TEST_CASE("Income of a later holder does not reduce the amount withheld for an unassigned cost") {
   PooledAccount account;
   account.join("ann", 1'000);
   account.join("bob", 1'000);
@@ -419,7 +419,7 @@ TEST_CASE("A withdrawal that cancels an entry order gets the cash that the order
   CHECK(account.paid("ann") == Money::whole(1'000));
 }
 
-TEST_CASE("An entry that is ordered again is cut to its leverage at the new price") {
+TEST_CASE("A resubmitted entry is reduced to fit its leverage limit at the new price") {
   PooledAccount account;
   account.submit(VenuePermissionsReported{{}, true, GENERATE(true, false)});
   account.join("ann", 10'000);

@@ -114,7 +114,7 @@ TEST_CASE("A position drift does not hide missing cash, and its purchase cost do
   CHECK(account.solvency("bob").held_back() == Money{});
 }
 
-TEST_CASE("Under rules version 8, a transfer in transit does not hide a loss from a payout or a seal") {
+TEST_CASE("Under rules version 8, a transfer in transit does not hide a loss from a payout or a period close") {
   const std::string transfer = GENERATE("announced", "recorded", "unsent");
   const bool has_drift = GENERATE(false, true);
   CAPTURE(transfer, has_drift);
@@ -170,7 +170,7 @@ TEST_CASE("A deposit in transit during a position drift is held back from its de
   CHECK(account.withdraw("cy", "1") == "FUNDS_HELD_BACK");
 }
 
-TEST_CASE("Without a balance, a trade without a price that cancels a liquidation does not hide its loss") {
+TEST_CASE("If the broker reports no balance, an unpriced trade that offsets a liquidation does not hide the loss") {
   FactAccount account;
   account.deposit("bob", 10'000);
   account.join("ann", 1'000, 5);
@@ -202,7 +202,7 @@ TEST_CASE("Without a balance, a trade without a price that cancels a liquidation
   account.check_replay();
 }
 
-TEST_CASE("A fill after the reconciliation does not void it") {
+TEST_CASE("A later fill does not invalidate a completed reconciliation") {
   CheckedAccount account;
   account.broker_fills = false;
   account.withdraw("ann", "30000", true);
@@ -213,7 +213,7 @@ TEST_CASE("A fill after the reconciliation does not void it") {
   CHECK(account.paid("ann") == Money::whole(30'000));
 }
 
-TEST_CASE("A seal needs a new reconciliation or a note, and a reason for an open break") {
+TEST_CASE("Closing a period needs a new reconciliation or a note, and a reason if a reconciliation break is open") {
   CheckedAccount account;
   SealCheck check{account.treasury().proof.requested};
   CHECK(account.submit(account.seal(check)) == "RECONCILIATION_PENDING");

@@ -1,10 +1,11 @@
-// Tests of leavers (investors who close their accounts): cost reserves, write-offs, late income and fractional shares.
+// Tests of departing investors: write-offs, late income, fractional shares, and the reserve that is withheld from their payout
+// for interest and borrow fees that the broker has not charged yet.
 #include "tests/actors/accounting/leaving_account.hpp"
 
 using namespace tally;
 using namespace tally::account;
 
-TEST_CASE("A leaver's reserve is 1.5 times the unposted cost, until the posting, 45 days or a command") {
+TEST_CASE("A departing investor's reserve is 1.5 times the expected cost, until it is charged, 45 days pass or it is released") {
   const FactKind kind = GENERATE(FactKind::borrow_fee, FactKind::interest);
   LeavingAccount account;
   account.at_real_broker();
@@ -88,7 +89,7 @@ TEST_CASE("A payout does not reallocate an uncovered reserve, so closing the inv
   account.check_books();
 }
 
-TEST_CASE("An uncovered reserve keeps its shares when its posting makes it a shortfall") {
+TEST_CASE("An uncovered reserve keeps its allocation among investors when the broker's charge turns it into a shortfall") {
   const bool is_released = GENERATE(false, true);
   LeavingAccount account;
   account.at_real_broker();
@@ -107,7 +108,7 @@ TEST_CASE("An uncovered reserve keeps its shares when its posting makes it a sho
   account.check_books();
 }
 
-TEST_CASE("A reserve covers 75 days, and is paid out in one piece") {
+TEST_CASE("A reserve covers 75 days of costs, and is released in a single payout") {
   const std::uint16_t rules = GENERATE(8, 9);
   LeavingAccount account(nullptr, rules);
   account.at_real_broker();
@@ -126,7 +127,7 @@ TEST_CASE("A reserve covers 75 days, and is paid out in one piece") {
   account.check_books();
 }
 
-TEST_CASE("A leaver's late income is paid out from 1.00 on, unless an operator has stopped the payout") {
+TEST_CASE("A departed investor's late income is paid out once it reaches 1.00, unless an operator has stopped the payout") {
   LeavingAccount account;
   account.join("ann", 1'000);
   account.close("ann");
@@ -182,7 +183,7 @@ TEST_CASE("The simulated exchange needs no reserve") {
   CHECK(account.paid("cy") == Money::whole(90'000));
 }
 
-TEST_CASE("A leaver pays no performance fee on later income below their high-water mark") {
+TEST_CASE("A departed investor pays no performance fee on later income below their high-water mark") {
   LeavingAccount account;
   account.join("ann", 100'000);
   account.set_fee(FactKind::performance_fee, "0.2");
@@ -267,7 +268,7 @@ TEST_CASE("A write-off refunds the fees on the lost money") {
   account.check_books();
 }
 
-TEST_CASE("Leavers' fractions are pooled and sold, and those of other investors stay") {
+TEST_CASE("Departing investors' fractional shares are pooled and sold, and other investors keep theirs") {
   const std::string side = GENERATE("", "-");
   LeavingAccount account;
   for (const auto& [name, quantity] : {std::pair{"ann", "3.6"}, {"bob", "3.7"}, {"cy", "0.7"}})
