@@ -167,7 +167,8 @@ class DrillTest(ProgramTest):
 
     def test_a_cash_warning_without_a_fault_is_noticed(self):
         plan, transfer = self.prepare(), MockBroker.transfer
-        plan.investor_commands = [(plan.steps[1], {"message": "DepositFunds", "key": "late", "investor": "guest", "amount": "100"})]
+        plan.investor_commands = [
+            (plan.steps[1], {"message": "DepositFunds", "key": "late", "investor": "guest", "amount": "100"})]
         with mock.patch.object(MockBroker, "transfer", lambda broker, amount, delay: transfer(broker, amount + 7 * bool(delay))):
             self.assertIn("transfer", {violation.invariant for violation in self.run_plan(plan).violations})
 
