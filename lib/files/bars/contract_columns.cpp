@@ -15,7 +15,7 @@ bool cells_identify_contract(TableFile& rows, std::size_t column, std::size_t ti
   bool numeric = true, separates_rows = false;
   rows.look_ahead([&](const RowCells& cells) {
     const std::string value(cells[column]);
-    if (says_nothing(value)) return;
+    if (is_missing_value(value)) return;
     ++count;
     values.insert(value);
     if (value != previous) ++runs;
@@ -34,7 +34,7 @@ bool identifies_contract(TableFile& rows, std::size_t column) {
   constexpr std::string_view contract_names = "symbol expir* right strike contract timeframe per period resolution";
   constexpr std::string_view measurement_names = "volume turnover change index unnamed0 bidsize asksize adj*";
   const std::string key = name_key(rows.header()[column]);
-  const auto is_among = [&](std::string_view names) { return place_among(names, key) != std::string::npos; };
+  const auto is_among = [&](std::string_view names) { return index_in_name_list(names, key) != std::string::npos; };
   if (is_among(contract_names)) return true;
   const std::optional<std::size_t> time = rows.time_column();
   if (!time || !rows.documented() || key.empty() || is_among(measurement_names) || is_among(time_names)) return false;

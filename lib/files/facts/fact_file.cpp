@@ -1,5 +1,5 @@
 // Reads a table of account facts: corporate actions and non-trade payments, such as dividends, splits, funding and charges.
-// place_among() finds a key in a space-separated list, and also_say() adds a note for the user.
+// index_in_name_list() finds a key in a space-separated list, and also_say() adds a note for the user.
 #include "files/facts/fact_file.hpp"
 
 #include <algorithm>
@@ -52,8 +52,8 @@ void read_fact_amounts(const FactRows& rows, AccountFact& fact) {
 
 bool fact_flag(const FactRows& rows, const char* name) {
   const std::string key = name_key(rows.text(name));
-  if (key.empty() || place_among("false no 0", key) != std::string_view::npos) return false;
-  if (place_among("true yes 1", key) == std::string_view::npos)
+  if (key.empty() || index_in_name_list("false no 0", key) != std::string_view::npos) return false;
+  if (index_in_name_list("true yes 1", key) == std::string_view::npos)
     rows.table().fail(InputProblem::no_value,
                       std::string(name) + ": '" + rows.text(name).substr(0, 48) + "' is not true or false");
   return true;
@@ -149,7 +149,7 @@ std::optional<FactKind> fact_kind_named(std::string_view name) {
     if (name_key(kind.name) == key) found = kind.value;
   });
   for (const auto& [names, kind] : fact_kind_synonyms)
-    if (place_among(names, key) != std::string_view::npos) found = kind;
+    if (index_in_name_list(names, key) != std::string_view::npos) found = kind;
   return found;
 }
 

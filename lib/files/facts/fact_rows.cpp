@@ -72,7 +72,7 @@ FactRows::FactRows(const std::filesystem::path& file, const TableOptions& option
 
 bool FactRows::next() {
   while (table_.next()) {
-    if (written_time(text(date_name_of(*this))) || !table_.is_no_row()) {
+    if (written_time(text(date_name_of(*this))) || !table_.skip_if_not_data()) {
       subtotal_ += number<Money>(amount_name_of(*this)).value_or(Money{});
       return true;
     }
@@ -107,7 +107,7 @@ std::string FactRows::text(const char* name) const {
   return column ? std::string(table_.cell(*column)) : std::string();
 }
 
-bool FactRows::blank(const char* name) const { return says_nothing(text(name)); }
+bool FactRows::blank(const char* name) const { return is_missing_value(text(name)); }
 
 std::optional<Money> FactRows::decimal(const char* name, int scale) const {
   if (blank(name)) return std::nullopt;

@@ -1,5 +1,5 @@
 // Reads the opens and closes of a price file, together with its dividends and splits. If those have no column, they are inferred
-// from changes in `factor`, the ratio of adjusted close to close. Column aliases are space-separated lists.
+// from changes in the adjustment factor (adjusted close / close).
 #include "files/facts/price_history.hpp"
 
 #include <algorithm>
@@ -21,7 +21,8 @@ constexpr double same_day_yield = 0.05;  // the largest dividend that is recogni
 
 std::optional<std::size_t> action_column(const TableFile& table, std::string_view names) {
   for (std::size_t i = 0; i < table.written().size(); ++i)
-    if (table.header()[i] != "close" && place_among(names, name_key(table.written()[i])) != std::string_view::npos) return i;
+    if (table.header()[i] != "close" && index_in_name_list(names, name_key(table.written()[i])) != std::string_view::npos)
+      return i;
   return std::nullopt;
 }
 

@@ -13,7 +13,7 @@ void require_cash_dividend(const FactRows& rows) {
       "cash* cd sc lt st dividend* regular* special* ordinary* final* interim* quarter* monthly annual* semiannual* income";
   const std::string type = name_key(rows.text("kind"));
   const bool in_shares = type.find("stock") != std::string::npos || type.find("scrip") != std::string::npos;
-  if (!rows.blank("kind") && (in_shares || place_among(types, type) == std::string_view::npos))
+  if (!rows.blank("kind") && (in_shares || index_in_name_list(types, type) == std::string_view::npos))
     rows.table().fail(InputProblem::no_value, "'" + rows.text("kind").substr(0, 48) +
                                                   "' is not a known type of cash dividend. If it is paid in cash, write Cash. "
                                                   "List a stock dividend as a split instead");

@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t coin_rate_age_max = 7 * ns_per_day;
 
 std::string pegged_currency(std::string_view asset) {
-  return std::string(place_among("USDT USDC BUSD FDUSD TUSD USDP DAI", asset) == std::string_view::npos ? asset : "USD");
+  return std::string(index_in_name_list("USDT USDC BUSD FDUSD TUSD USDP DAI", asset) == std::string_view::npos ? asset : "USD");
 }
 
 class CoinHoldings {
@@ -171,8 +171,8 @@ class CoinHoldings {
 }  // namespace
 
 bool is_cash_asset(std::string_view asset) {
-  return place_among("USD EUR GBP JPY CHF CAD AUD NZD TRY BRL NOK SEK DKK PLN CZK RON RUB UAH ZAR MXN ARS SGD HKD CNH INR",
-                     pegged_currency(asset)) != std::string_view::npos;
+  return index_in_name_list("USD EUR GBP JPY CHF CAD AUD NZD TRY BRL NOK SEK DKK PLN CZK RON RUB UAH ZAR MXN ARS SGD HKD CNH INR",
+                            pegged_currency(asset)) != std::string_view::npos;
 }
 
 std::string coin_of_pair(std::string_view symbol) {

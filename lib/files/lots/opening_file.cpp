@@ -68,7 +68,7 @@ class OpeningReader {
     for (const std::string& name : table_.header())
       if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0) ignore_column(name);
     RowProblems problems;
-    problems.read_rows([this] { return take_row(); });
+    problems.read_rows([this] { return read_next_row(); });
     std::string products;  // reported here, because an invalid table never reaches the account's own check
     for (const auto& [name, line] : unknown_products_)
       products += RowProblems::line_text(line, "the account has no product '" + name + "'. Add it to the profile");
@@ -80,7 +80,7 @@ class OpeningReader {
   }
 
  private:
-  bool take_row() try {
+  bool read_next_row() try {
     if (!table_.next()) return false;
     if (std::ranges::any_of(opening_columns, [&](const KnownColumn& known) { return !text(known.name).empty(); }))
       result_.rows.push_back(read_row());
@@ -91,7 +91,7 @@ class OpeningReader {
     table_.fail(InputProblem::no_number, error.what());
   }
 
-  // A misspelt column would drop an amount.
+  // Warns about an unknown column. Fails if it looks like a misspelling of a known one, because an amount would then be lost.
   void ignore_column(const std::string& name) {
     const std::string key = name_key(name);
     for (const std::string_view known : {"cash", "currency", "product", "quantity", "subscription", "high_water_mark"})
@@ -107,7 +107,7 @@ class OpeningReader {
     return column ? std::string(table_.cell(*column)) : std::string();
   }
 
-  void warn(const std::string& doubt) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + doubt); }
+  void warn(const std::string& warning) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + warning); }
 
   // The currency in a column's header, such as "Cash (EUR)", or an empty string.
   std::string header_currency(std::string_view name) const {
@@ -118,14 +118,15 @@ class OpeningReader {
   }
 
   void check_currency(const std::string& name, std::string_view unit, const std::string& currency) const {
-    const std::string marked = table_.written()[*table_.column(name)] + ": '" + text(name) + "'",
+    const std::string quoted_cell = table_.written()[*table_.column(name)] + ": '" + text(name) + "'",
                       stated = unit.empty() ? header_currency(name) : std::string(unit);
     const auto contradicts = [&](const auto& sign) {
-      return marked.find(sign.first) != std::string::npos && place_among(sign.second, currency) == std::string_view::npos;
+      return quoted_cell.find(sign.first) != std::string::npos &&
+             index_in_name_list(sign.second, currency) == std::string_view::npos;
     };
     if (std::ranges::any_of(opening_currency_signs, contradicts) || (!stated.empty() && !boost::istarts_with(currency, stated)))
       table_.fail(InputProblem::doubt,
-                  marked + " does not seem to be in " + currency + ". " +
+                  quoted_cell + " does not seem to be in " + currency + ". " +
                       (name == "cash" ? "Name its currency in the column `currency`" : "Give it in that currency"));
   }
 
@@ -138,10 +139,10 @@ class OpeningReader {
       return;
     std::string whole = number;
     std::erase(whole, '.');
-    const std::string doubt = name + ": '" + cell + "' may mean " + Money::parse(number).text() + " or " + whole;
+    const std::string warning = name + ": '" + cell + "' may mean " + Money::parse(number).text() + " or " + whole;
     if (is_money)
-      table_.fail(InputProblem::doubt, doubt + ". Write it without a thousands separator, or with two or four decimals");
-    if (number.ends_with('0')) warn(doubt + ". It is read as the first");
+      table_.fail(InputProblem::doubt, warning + ". Write it without a thousands separator, or with two or four decimals");
+    if (number.ends_with('0')) warn(warning + ". It is read as the first");
   }
 
   // `currency` is empty for a quantity.
@@ -159,7 +160,7 @@ class OpeningReader {
   // A cell such as "n/a" is not silently read as zero, because it may be a placeholder for an unknown amount.
   std::optional<Money> balance(const std::string& name, const std::string& currency, bool needed) {
     const std::string cell = text(name);
-    if (says_nothing(cell) && cell.find_first_not_of('-') != std::string::npos) {
+    if (is_missing_value(cell) && cell.find_first_not_of('-') != std::string::npos) {
       if (needed) table_.fail(InputProblem::doubt, name + ": '" + cell + "' is not an amount. If there is none, write 0");
       warn(name + ": '" + cell + "' is read as none");
     }
@@ -185,7 +186,7 @@ class OpeningReader {
       if (id.text() == name) return id;
       if (name_key(id.text()) == name_key(name) || (!name.empty() && defined.isin == name)) similar.push_back(id);
     }
-    return says_nothing(name) ? ProductId{} : similar.size() == 1 ? similar.front() : ProductId(name);
+    return is_missing_value(name) ? ProductId{} : similar.size() == 1 ? similar.front() : ProductId(name);
   }
 
   void read_lot(OpeningRow& row) {
@@ -208,7 +209,7 @@ class OpeningReader {
                                                      ", but the cost per unit gives " + computed.text() +
                                                      ". Correct or remove one of them");
     }
-    if (row.cash == Money{} && !says_nothing(text("currency")) && row.currency != currency)
+    if (row.cash == Money{} && !is_missing_value(text("currency")) && row.currency != currency)
       warn("the cost is read in " + currency + ", the product's currency, and not in " + row.currency);
     const std::string date = text("date");
     if (date.empty()) table_.fail(InputProblem::no_time, "a lot needs its purchase date in `date`, such as 2024-05-17");
@@ -219,13 +220,13 @@ class OpeningReader {
 
   OpeningRow read_row() {
     OpeningRow row{investor()};
-    row.currency = says_nothing(text("currency")) ? header_currency("cash") : text("currency");
+    row.currency = is_missing_value(text("currency")) ? header_currency("cash") : text("currency");
     if (const std::string upper = boost::to_upper_copy(row.currency); row.currency != "GBp" && is_cash_asset(upper))
       row.currency = upper;
     row.product = product();
     row.cash = balance("cash", row.currency.empty() ? account_.currency : row.currency, true).value_or(Money{});
     row.quantity = number<Quantity>("quantity").value_or(Quantity{});
-    if (!says_nothing(text("subscription"))) row.subscription = SubscriptionId(text("subscription"));
+    if (!is_missing_value(text("subscription"))) row.subscription = SubscriptionId(text("subscription"));
     row.high_water_mark = balance("high_water_mark", account_.currency, false);
     if (!row.product.empty()) read_lot(row);
     return row;

@@ -1,5 +1,5 @@
-// Finds and interprets the order status column in a broker's table of fills. place_among() returns the position of a key in a
-// space-separated list, in which * matches any suffix.
+// Finds and interprets the order status column in a broker's table of fills. index_in_name_list() returns the position of a key
+// in a space-separated list, in which * matches any suffix.
 #include "files/lots/order_status.hpp"
 
 #include "files/tables/column_mapping.hpp"
@@ -35,7 +35,7 @@ std::optional<std::size_t> status_column(const TableFile& rows) {
   std::optional<std::size_t> column;
   std::size_t best = std::string_view::npos;
   for (std::size_t i = 0; i < rows.written().size(); ++i)
-    if (const std::size_t place = place_among(names, name_key(rows.written()[i])); place < best) {
+    if (const std::size_t place = index_in_name_list(names, name_key(rows.written()[i])); place < best) {
       best = place;
       column = i;
     }
@@ -44,10 +44,10 @@ std::optional<std::size_t> status_column(const TableFile& rows) {
 }
 
 RowStatus row_status(std::string_view cell) {
-  if (says_nothing(cell)) return RowStatus::blank;
+  if (is_missing_value(cell)) return RowStatus::blank;
   const std::string key = name_key(cell);
   for (const auto& [status, words] : row_status_words)
-    if (place_among(words, key) != std::string_view::npos) return status;
+    if (index_in_name_list(words, key) != std::string_view::npos) return status;
   return RowStatus::unknown;
 }
 

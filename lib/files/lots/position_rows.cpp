@@ -44,7 +44,8 @@ bool find_split_ratio(ImportedAction& split) {
   return false;
 }
 
-// One row has the added shares, or two rows remove the old position and add the new one.
+// Adds the stock split that `rows` describe. Either one row has the added shares, or two rows replace the old position with the
+// new one. Returns false if no plausible ratio fits.
 bool add_table_split(const std::vector<const PositionRow*>& rows, BrokerStatement& statement) {
   const PositionRow& first = *rows.front();
   ImportedAction split{FactKind::split, first.at, first.line, first.key.account, first.key.symbol, first.key.symbol, {}, {}, {}};
@@ -87,7 +88,7 @@ bool changes_position(const PositionRow& row) {
   constexpr std::string_view cash_and_summaries =
       "div* cdiv cashdiv* qualifieddiv* nonqualifieddiv* ordinarydiv* specialdiv* utbytte utdelning coupon* tax* withholding* "
       "foreigntax* shortterm* longterm* order trade fill closedlot* lot symbolsummary assetsummary subtotal total*";
-  return place_among(cash_and_summaries, name_key(row.type)) == std::string_view::npos;
+  return index_in_name_list(cash_and_summaries, name_key(row.type)) == std::string_view::npos;
 }
 
 void add_position_rows(const std::vector<PositionRow>& rows, BrokerStatement& statement) {

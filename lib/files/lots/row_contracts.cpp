@@ -15,12 +15,14 @@ namespace {
 
 using TermWords = std::vector<std::string>;
 
-bool is_term_among(std::string_view word, std::string_view names) { return place_among(names, word) != std::string_view::npos; }
+bool is_term_among(std::string_view word, std::string_view names) {
+  return index_in_name_list(names, word) != std::string_view::npos;
+}
 
 void append_term(std::string& text, const std::string& term) { text += text.empty() || term.empty() ? term : ' ' + term; }
 
 // The pattern of digits and letters in a text. For example, "15MAR24" gives "99AAA99".
-std::string term_shape(std::string_view text) {
+std::string character_pattern(std::string_view text) {
   std::string shape;
   for (const char c : text) shape += c >= '0' && c <= '9' ? '9' : c >= 'A' && c <= 'Z' ? 'A' : c;
   return shape;
@@ -67,7 +69,7 @@ bool is_month_term(std::string_view word) {
 // Normalizes an expiry to two digits for days and months, and three letters for a month's name.
 std::string expiry_term(const std::string& word) {
   if (is_month_term(word)) return word.substr(0, 3);
-  const std::string shape = ' ' + term_shape(word) + ' ';
+  const std::string shape = ' ' + character_pattern(word) + ' ';
   std::string padded;
   for (std::size_t i = 0; i < word.size(); ++i) {
     if (shape[i] != '9' && shape[i + 1] == '9' && shape[i + 2] != '9') padded += '0';
@@ -77,14 +79,14 @@ std::string expiry_term(const std::string& word) {
 }
 
 bool is_date_term(const std::string& word) {
-  const std::string shape = term_shape(expiry_term(word));
+  const std::string shape = character_pattern(expiry_term(word));
   if (is_term_among(shape, "99/99* 99-99* 9999-99* 9999/99* 99.99.99*")) return true;
   if (is_term_among(shape, "999999 99999999")) return word.starts_with("20") && !word.ends_with("00");
   return is_term_among(shape, "AAA99* AAA-99* 99AAA* 99-AAA*") && is_month_term(expiry_term(word).substr(shape.find('A'), 3));
 }
 
 bool is_contract_month(std::string_view expiry) {
-  std::string shape = term_shape(expiry);
+  std::string shape = character_pattern(expiry);
   std::erase(shape, ' ');
   return (shape == "999999" && expiry.starts_with("20")) || is_term_among(shape, "9999-99 99/9999 A99 AAA99 AAA-99 AAA9999");
 }
@@ -97,19 +99,19 @@ std::size_t futures_root_length(std::string_view word) {
 }
 
 bool is_symbol_of_one_contract(std::string_view symbol) {
-  const std::string shape = term_shape(symbol);
+  const std::string shape = character_pattern(symbol);
   return !shape.starts_with('9') && std::ranges::count(shape, '9') >= 6;
 }
 
-std::string right_term(std::string_view word, bool is_abbreviated) {
+std::string call_or_put_term(std::string_view word, bool is_abbreviated) {
   if (is_term_among(word, "CALL CALLS") || (is_abbreviated && is_term_among(word, "C CE"))) return "Call";
   return is_term_among(word, "PUT PUTS") || (is_abbreviated && is_term_among(word, "P PE")) ? "Put" : "";
 }
 
 // Removes the dates from the words, and returns those that may be an expiry.
-TermWords take_expiry_terms(TermWords& words) {
+TermWords extract_expiry_terms(TermWords& words) {
   const auto is_day_or_year = [&](std::size_t i) {
-    const std::string shape = i < words.size() ? term_shape(words[i]) : "";
+    const std::string shape = i < words.size() ? character_pattern(words[i]) : "";
     return shape == "9" || shape == "99" || (shape == "9999" && words[i].starts_with("20"));
   };
   TermWords dates;
@@ -130,22 +132,22 @@ TermWords take_expiry_terms(TermWords& words) {
   return dates;
 }
 
-// A description may repeat these cells of its row.
+// The cells of a row that its description may repeat, and that must not be mistaken for contract terms.
 struct DescribedRow {
   std::string symbol, quantity, price;
   char decimal = '.';
 };
 
-// A code such as "ESH4", or an OCC symbol such as "SPY240315C00470000".
-std::optional<RowContracts::Terms> coded_terms(const std::string& word, const std::string& symbol) {
+// Parses a futures code such as "ESH4", or an OCC option symbol such as "SPY240315C00470000".
+std::optional<RowContracts::Terms> terms_from_contract_code(const std::string& word, const std::string& symbol) {
   if (const std::size_t root = futures_root_length(word); root > 0 && name_key(word.substr(0, root)) == name_key(symbol))
     return RowContracts::Terms{word.substr(root), "", "", true};
-  const std::size_t at = term_shape(word).find("999999A9");
+  const std::size_t at = character_pattern(word).find("999999A9");
   if (at == std::string::npos || !is_term_among(word.substr(at + 6, 1), "C P")) return std::nullopt;
   std::string strike = word.substr(at + 7);
-  if (term_shape(strike) == "99999999") strike = std::to_string(std::stoi(strike.substr(0, 5))) + '.' + strike.substr(5);
+  if (character_pattern(strike) == "99999999") strike = std::to_string(std::stoi(strike.substr(0, 5))) + '.' + strike.substr(5);
   if (at > 0 && !name_key(word).starts_with(name_key(symbol))) return std::nullopt;
-  return RowContracts::Terms{word.substr(at, 6), term_number(strike, '.'), right_term(word.substr(at + 6, 1), true), true};
+  return RowContracts::Terms{word.substr(at, 6), term_number(strike, '.'), call_or_put_term(word.substr(at + 6, 1), true), true};
 }
 
 // The numbers that may be the strike.
@@ -163,23 +165,23 @@ TermWords strike_terms(const TermWords& words, const DescribedRow& row) {
   return amounts.size() == 1 ? amounts : numbers;
 }
 
-RowContracts::Terms described_terms(std::string_view description, const DescribedRow& row) {
+RowContracts::Terms terms_from_description(std::string_view description, const DescribedRow& row) {
   TermWords words = term_words(description);
   for (const std::string& word : words)
-    if (const auto terms = coded_terms(word, row.symbol)) return *terms;
+    if (const auto terms = terms_from_contract_code(word, row.symbol)) return *terms;
   const auto mentions = [&](std::string_view names) {
     return std::ranges::any_of(words, [&](const std::string& word) { return is_term_among(word, names); });
   };
   const bool is_symbol_and_month = words.size() > 1 && words.size() <= 3 && words[0] == row.symbol &&
-                                   (is_month_term(words[1].substr(0, 3)) || term_shape(words[1]) == "99-99");
+                                   (is_month_term(words[1].substr(0, 3)) || character_pattern(words[1]) == "99-99");
   if (const auto own = std::ranges::find(words, row.symbol); own != words.end()) own->clear();
   const auto first = std::ranges::find_if(words, [](const std::string& word) { return word != "YOU" && !side_named(word); });
   if (first != words.end() && term_number(*first, row.decimal) == row.quantity) first->clear();
-  const TermWords dates = take_expiry_terms(words), strikes = strike_terms(words, row);
+  const TermWords dates = extract_expiry_terms(words), strikes = strike_terms(words, row);
   RowContracts::Terms terms;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const bool follows_number = i > 0 && !term_number(words[i - 1], row.decimal).empty();
-    if (const std::string right = right_term(words[i], follows_number); !right.empty()) terms.right = right;
+    if (const std::string right = call_or_put_term(words[i], follows_number); !right.empty()) terms.right = right;
   }
   for (const std::string& date : dates) append_term(terms.expiry, date);
   const bool may_be_shares = mentions("ETF FUND COVERED MARGIN EARNINGS REINVEST* DIVIDEND*");
@@ -200,9 +202,11 @@ RowContracts::Terms described_terms(std::string_view description, const Describe
   return terms;
 }
 
-// Two dates in different formats may be the same day.
+// Whether the terms certainly differ. Expiries count only if they have the same format, because they could otherwise be the same
+// day.
 bool are_distinct_contracts(const RowContracts::Terms& a, const RowContracts::Terms& b) {
-  return a.strike != b.strike || a.right != b.right || (a.expiry != b.expiry && term_shape(a.expiry) == term_shape(b.expiry));
+  return a.strike != b.strike || a.right != b.right ||
+         (a.expiry != b.expiry && character_pattern(a.expiry) == character_pattern(b.expiry));
 }
 
 // The contracts under one symbol, added in order of time.
@@ -210,24 +214,24 @@ struct SymbolContracts {
   std::set<std::string> names;
   std::map<bool, std::string> expiry_shapes;  // the expiry format: key true for futures, false for options
   double last_strike = 0;
-  bool has_futures = false, has_shares = false, is_clear = true;
+  bool has_futures = false, has_shares = false, is_unambiguous = true;
 
   void add(const RowContracts::Terms& terms, const std::string& price) {
     if (terms.needs_multiplier || terms.text().empty()) {
       names.emplace();
       has_shares = true;
       // Far below the strike, this is more likely an option whose terms were omitted.
-      is_clear &= 3 * std::strtod(price.c_str(), nullptr) >= last_strike;
+      is_unambiguous &= 3 * std::strtod(price.c_str(), nullptr) >= last_strike;
       return;
     }
     names.insert(terms.text());
     has_futures |= terms.right.empty();
     last_strike = std::strtod(terms.strike.c_str(), nullptr);
-    const std::string shape = term_shape(terms.expiry);
-    is_clear &= terms.is_complete && expiry_shapes.try_emplace(terms.right.empty(), shape).first->second == shape;
+    const std::string shape = character_pattern(terms.expiry);
+    is_unambiguous &= terms.is_complete && expiry_shapes.try_emplace(terms.right.empty(), shape).first->second == shape;
   }
 
-  bool is_separable() const { return names.size() > 1 && is_clear && !(has_futures && has_shares); }
+  bool is_separable() const { return names.size() > 1 && is_unambiguous && !(has_futures && has_shares); }
 };
 
 }  // namespace
@@ -285,7 +289,7 @@ RowContracts::Terms RowContracts::column_terms(const Cell& cell) const {
   bool is_option = false, is_future = !factor.empty() && factor != "1";
   for (const std::size_t column : kinds_)
     for (const std::string& word : term_words(cell(column))) {
-      if (terms.right.empty()) terms.right = right_term(word, !terms.strike.empty());
+      if (terms.right.empty()) terms.right = call_or_put_term(word, !terms.strike.empty());
       is_future |= is_term_among(word, "FUT FUTURE FUTURES");
       is_option |= is_term_among(word, "OPT OPTION OPTIONS") && column != rows_.column("side");
     }
@@ -306,8 +310,8 @@ RowContracts::Terms RowContracts::terms_of(const Cell& cell) const {
   if (is_symbol_of_one_contract(cell(symbol_)) || (terms.is_complete && !terms.right.empty())) return terms;
   const char decimal = rows_.decimal();
   for (const std::size_t column : descriptions_) {
-    Terms described = described_terms(cell(column), {std::string(cell(symbol_)), term_number(cell(quantity_), decimal),
-                                                     term_number(cell(price_), decimal), decimal});
+    Terms described = terms_from_description(cell(column), {std::string(cell(symbol_)), term_number(cell(quantity_), decimal),
+                                                            term_number(cell(price_), decimal), decimal});
     if (described.is_complete && (!described.right.empty() || terms.strike.empty())) return described;
     if (terms.text().empty())
       terms = described;
@@ -327,7 +331,7 @@ void RowContracts::separate() {
   const auto side = rows_.column("side");
   std::map<std::string, SymbolContracts> symbols;
   rows_.look_ahead([&](const RowCells& cells) {
-    if (says_nothing(cells[quantity_]) || (side ? !side_named(cells[*side]) : says_nothing(cells[price_]))) return;
+    if (is_missing_value(cells[quantity_]) || (side ? !side_named(cells[*side]) : is_missing_value(cells[price_]))) return;
     symbols[std::string(cells[symbol_])].add(terms_of([&](std::size_t column) { return cells[column]; }),
                                              term_number(cells[price_], rows_.decimal()));
   });

@@ -18,7 +18,9 @@ constexpr std::array<std::string_view, 22> quote_currencies = {"FDUSD", "USDT", 
                                                                "JPY",   "CHF",  "CAD",  "AUD",  "TRY",  "BRL", "DAI", "BTC",
                                                                "ETH",   "BNB",  "NOK",  "SEK",  "DKK",  "PLN"};
 
-bool is_one_of(std::string_view word, std::string_view names) { return place_among(names, word) != std::string_view::npos; }
+bool is_one_of(std::string_view word, std::string_view names) {
+  return index_in_name_list(names, word) != std::string_view::npos;
+}
 
 // Whether the whole word unambiguously means buy or sell. Words that may name a product or its type, such as "BTC", "Stock" and
 // "Best Buy", do not count.
@@ -57,7 +59,7 @@ std::string quote_currency_of(std::string_view pair) {
 }
 
 std::size_t quote_currency_rank(std::string_view asset) {
-  return place_among("TRY BRL JPY PLN USD USDT BUSD USDC FDUSD TUSD DAI EUR GBP AUD BTC ETH BNB", asset);
+  return index_in_name_list("TRY BRL JPY PLN USD USDT BUSD USDC FDUSD TUSD DAI EUR GBP AUD BTC ETH BNB", asset);
 }
 
 ExecutionId execution_id(std::string_view text) {
@@ -91,7 +93,7 @@ Statement::Statement(TableFile& rows)
   constexpr std::string_view details = "execution trade fill order";
   std::size_t finest = std::string_view::npos, negative_fees = 0, positive_fees = 0;
   rows.look_ahead([&](const RowCells& cells) {
-    if (detail_) finest = std::min(finest, place_among(details, name_key(cells[*detail_])));
+    if (detail_) finest = std::min(finest, index_in_name_list(details, name_key(cells[*detail_])));
     const auto fee = fee_ ? number_text(cells[*fee_], rows.decimal()) : std::nullopt;
     if (!fee || fee->text.find_first_of("123456789") == std::string::npos) return;
     ++(fee->text.starts_with('-') ? negative_fees : positive_fees);
@@ -103,9 +105,9 @@ Statement::Statement(TableFile& rows)
   }
   // Interactive Brokers reports commissions as cash flows, so a cost is negative and a rebate is positive.
   const std::string name = name_key(rows.written()[*fee_]);
-  costs_below_zero_ = name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") ||
-                      (negative_fees > 0 && positive_fees == 0);
-  if (costs_below_zero_) rows.also_say("negative fees treated as costs");
+  fees_are_negative_ = name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") ||
+                       (negative_fees > 0 && positive_fees == 0);
+  if (fees_are_negative_) rows.also_say("negative fees treated as costs");
 }
 
 // Detects whether the table lists orders rather than trades. The statuses "open" and "expired" are not enough, because a trading
@@ -119,18 +121,19 @@ void Statement::find_order_columns() {
     if (is_one_of(key, "avgprice averageprice fillprice filledprice avgfillprice averagefilledprice filledavgprice")) average = i;
     lists_orders_ |= is_one_of(key, "order* limit* timeinforce tif");
   }
-  bool settles = false;
+  bool has_settled_status = false;
   rows_.look_ahead([&](const RowCells& cells) {
     const RowStatus status = status_ ? row_status(cells[*status_]) : RowStatus::blank;
-    marks_fills_ |= status == RowStatus::filled;
-    settles |= status == RowStatus::completed && name_key(cells[*status_]) == "settled";
+    has_filled_status_ |= status == RowStatus::filled;
+    has_settled_status |= status == RowStatus::completed && name_key(cells[*status_]) == "settled";
     lists_orders_ |= status == RowStatus::filled || status == RowStatus::partial || status == RowStatus::unfilled ||
                      status == RowStatus::cancelled || status == RowStatus::pending;
-    if (!filled_ || says_nothing(cells[*filled_])) return;
+    if (!filled_ || is_missing_value(cells[*filled_])) return;
     if (const auto number = number_text(cells[*filled_], rows_.decimal()); !number || number->unit == "%") filled_.reset();
   });
   const std::string name = status_ ? name_key(rows_.written()[*status_]) : "";
-  const bool lists_trades = !status_ || is_one_of(name, "tradestatus transactionstatus") || (settles && !marks_fills_);
+  const bool lists_trades =
+      !status_ || is_one_of(name, "tradestatus transactionstatus") || (has_settled_status && !has_filled_status_);
   lists_orders_ = (lists_orders_ && !lists_trades) || filled_;
   const ColumnMapping mapping(rows_.options().columns);
   if (filled_ && side_ && !mapping.of("qty")) quantity_ = *filled_;
@@ -152,7 +155,7 @@ bool Statement::status_shows_execution(bool has_filled_quantity) {
   const bool has_side = !side_ || side_named(rows_.cell(*side_)) || name_key(rows_.written()[*side_]) == "isbuyer" ||
                         (status != RowStatus::blank && is_reinvestment(rows_.cell(*side_)));
   if (!has_side || rows_.blank(quantity_)) return true;  // not a trade, so handle_non_trade_row() decides
-  if (status == RowStatus::busted || (lists_orders_ && marks_fills_)) refuse_status(rows_, *status_);
+  if (status == RowStatus::busted || (lists_orders_ && has_filled_status_)) refuse_status(rows_, *status_);
   note_status(rows_, *status_);
   return true;
 }
@@ -178,7 +181,7 @@ void Statement::finish(BrokerStatement& all) const {
 // If no quantity is negative, a column that holds only words for buy and sell gives the side, whatever its header is.
 void Statement::find_side() {
   struct SideEvidence {
-    bool all = true, plain = false, buys = false, sells = false;
+    bool all = true, has_unambiguous_word = false, buys = false, sells = false;
   };
   bool sold = false, traded = false;
   std::vector<SideEvidence> columns(rows_.header().size());
@@ -191,13 +194,13 @@ void Statement::find_side() {
     for (std::size_t i = 0; i < columns.size(); ++i) {
       const auto side = side_named(cells[i]);
       columns[i].all &= side.has_value();
-      columns[i].plain |= is_unambiguous_side(cells[i]);
+      columns[i].has_unambiguous_word |= is_unambiguous_side(cells[i]);
       (side == Side::buy ? columns[i].buys : columns[i].sells) = true;
     }
   });
   if (sold || !traded) return;
-  const auto column =
-      std::ranges::find_if(columns, [](const SideEvidence& of) { return of.all && (of.plain || (of.buys && of.sells)); });
+  const auto column = std::ranges::find_if(
+      columns, [](const SideEvidence& of) { return of.all && (of.has_unambiguous_word || (of.buys && of.sells)); });
   if (column == columns.end()) {
     rows_.also_say("no side column or negative quantity found, so all rows are treated as buys");
     return;
@@ -261,7 +264,7 @@ bool Statement::read(Trade& trade) {
   const auto row_side = side(quantity.text.starts_with('-'));
   if (!row_side) return false;
   trade.side = *row_side;
-  base_ = quantity.unit;
+  base_asset_ = quantity.unit;
   try {
     trade.quantity = Written<Quantity>::parse(quantity.text);
     if (trade.quantity.value < Quantity{}) trade.quantity = -trade.quantity;
@@ -279,7 +282,7 @@ void Statement::read_money(Trade& trade) {
   trade.fee = {};
   if (fee_ && !rows_.blank(*fee_)) read_fee(trade);
   const bool has_multiplier = (multiplier_ && !rows_.blank(*multiplier_)) || (proceeds_ && !rows_.blank(*proceeds_));
-  cash_.take(trade, !has_multiplier, side_ && is_reinvestment(rows_.cell(*side_)));
+  cash_.check_trade(trade, !has_multiplier, side_ && is_reinvestment(rows_.cell(*side_)));
 }
 
 void Statement::read_fee(Trade& trade) const {
@@ -287,7 +290,7 @@ void Statement::read_fee(Trade& trade) const {
   const std::string asset(amount.unit.empty() && fee_currency_ ? rows_.cell(*fee_currency_) : amount.unit);
   const Written<Money> fee = Written<Money>::parse(amount.text);
   ImportedTrade charged{trade};
-  charge_fee(charged, costs_below_zero_ ? -fee : fee, asset, trade.key.symbol.starts_with(asset) ? asset : base_);
+  charge_fee(charged, fees_are_negative_ ? -fee : fee, asset, trade.key.symbol.starts_with(asset) ? asset : base_asset_);
   if (!charged.fee_asset.empty())
     rows_.fail(InputProblem::doubt, "the fee is in " + asset + " and cannot be converted to " + trade.currency +
                                         ". Pass --columns fee=none to ignore fees");

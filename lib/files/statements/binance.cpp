@@ -164,7 +164,9 @@ void read_binance_transactions(const ExportSource& source, const std::vector<Rag
   for (auto line = lines.begin() + 1; line != lines.end(); ++line) {
     const ExportRow row(source, header, *line);
     const std::string written = row.required("operation type"), operation = name_key(written);
-    const auto operation_is = [&](std::string_view names) { return place_among(names, operation) != std::string_view::npos; };
+    const auto operation_is = [&](std::string_view names) {
+      return index_in_name_list(names, operation) != std::string_view::npos;
+    };
     const bool is_coin = !is_cash_asset(row.text("coin asset"));
     if (operation_is("buy sell fee transaction* binanceconvert largeotctrading smallassetsexchange* buycrypto* "
                      "stablecoinsautoconversion")) {

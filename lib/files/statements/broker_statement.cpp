@@ -53,7 +53,7 @@ std::optional<BrokerStatement> read_export(const std::filesystem::path& file, co
   try {
     source.separator = read_ragged_rows(file, [&](RaggedRow row, std::size_t size) {
       lines.push_back(std::move(row));
-      progress.reach(lines.size(), bytes += size);
+      progress.update(lines.size(), bytes += size);
     });
   } catch (const TextFileError&) {
     if (may_be_export(start)) throw;

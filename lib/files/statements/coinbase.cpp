@@ -1,4 +1,5 @@
-// Coinbase's transaction history, in the layouts since 2020. Every row is valued in the user's own currency.
+// Reads Coinbase's transaction history, in the layouts used since 2020. Every row is valued in the user's own currency. A string
+// with spaces lists alternative column or type names, and * matches any suffix.
 #include <algorithm>
 #include <sstream>
 
@@ -11,7 +12,7 @@ namespace tally {
 namespace {
 
 bool is_coinbase_type(const std::string& type, std::string_view names) {
-  return place_among(names, type) != std::string_view::npos;
+  return index_in_name_list(names, type) != std::string_view::npos;
 }
 
 // The 2020 layout prefixes column names with the currency, as in "EUR Subtotal". Strips the prefix and returns the currency.

@@ -62,17 +62,17 @@ bool ends_contract(FactKind kind) {
 bool is_distribution(FactKind kind) { return kind == FactKind::dividend || kind == FactKind::return_of_capital; }
 
 template <class T>
-bool both_differ(const std::optional<T>& a, const std::optional<T>& b) {
+bool both_set_and_different(const std::optional<T>& a, const std::optional<T>& b) {
   return a && b && *a != *b;
 }
 
 bool terms_differ(const AccountFact& ours, const AccountFact& theirs) {
   if (ends_contract(ours.kind) && (ours.kind == FactKind::expiry) != (theirs.kind == FactKind::expiry)) return true;
   return Int128{ours.new_shares} * theirs.old_shares != Int128{theirs.new_shares} * ours.old_shares ||
-         both_differ(ours.broker_amount, theirs.broker_amount) || both_differ(ours.broker_tax, theirs.broker_tax) ||
-         both_differ(ours.per_unit, theirs.per_unit) ||
-         (!ends_contract(ours.kind) && both_differ(ours.quantity, theirs.quantity)) ||
-         (ours.kind == FactKind::cash_offer && both_differ(ours.price, theirs.price));
+         both_set_and_different(ours.broker_amount, theirs.broker_amount) ||
+         both_set_and_different(ours.broker_tax, theirs.broker_tax) || both_set_and_different(ours.per_unit, theirs.per_unit) ||
+         (!ends_contract(ours.kind) && both_set_and_different(ours.quantity, theirs.quantity)) ||
+         (ours.kind == FactKind::cash_offer && both_set_and_different(ours.price, theirs.price));
 }
 
 class StatementComparer {
@@ -81,16 +81,16 @@ class StatementComparer {
       : statement_(statement), books_(books), products_(statement, books, symbols), matched_(books.facts.size()) {}
 
   StatementComparison compare() {
-    for (const ImportedFact& imported : statement_.facts) result_.facts.push_back(resolved(imported));
+    for (const ImportedFact& imported : statement_.facts) result_.facts.push_back(with_products_resolved(imported));
     std::vector<ComparedFact> superseded;
-    for (const ImportedReversal& reversal : statement_.reversals) take_reversal(reversal, superseded);
+    for (const ImportedReversal& reversal : statement_.reversals) match_reversal(reversal, superseded);
     for (const bool same_day : {true, false})
       for (std::size_t i = 0; i < statement_.facts.size(); ++i)
         match(result_.facts[i], statement_.facts[i].ex_date_unknown, same_day);
     match_single_rows(statement_, books_, result_.facts, matched_);
-    for (std::size_t i = 0; i < statement_.facts.size(); ++i) complete_missing(statement_.facts[i], result_.facts[i]);
+    for (std::size_t i = 0; i < statement_.facts.size(); ++i) prepare_for_booking(statement_.facts[i], result_.facts[i]);
     result_.facts.insert(result_.facts.begin(), superseded.begin(), superseded.end());
-    if (statement_.has_cash_facts) list_own_facts();
+    if (statement_.has_cash_facts) list_facts_not_in_statement();
     if (statement_.has_trades) compare_trades();
     if (statement_.positions) compare_positions();
     if (!statement_.positions) list_transfers();
@@ -99,7 +99,8 @@ class StatementComparer {
   }
 
  private:
-  // Binance's transaction history does not name the contract of a funding payment.
+  // Returns the account's perpetual contract, if it has exactly one. Binance's transaction history does not name the contract of
+  // a funding payment.
   std::optional<ProductId> only_perpetual() const {
     std::vector<ProductId> found;
     for (const auto& [id, product] : books_.products)
@@ -107,7 +108,7 @@ class StatementComparer {
     return found.size() == 1 ? std::optional(found.front()) : std::nullopt;
   }
 
-  ComparedFact resolved(const ImportedFact& imported) {
+  ComparedFact with_products_resolved(const ImportedFact& imported) {
     ComparedFact row{FactComparison::missing, imported.fact, imported.line, imported.symbol};
     AccountFact& fact = row.fact;
     if (imported.ex_date_unknown) row.note = "the statement has no ex-date, so the holders on the pay date receive it";
@@ -130,12 +131,12 @@ class StatementComparer {
       fact.kind = FactKind::exercise;
       fact.quantity.reset();
     }
-    if (fact.broker_position) settle_fraction(imported, books_.products.at(delivers ? *into : *product).lot, fact);
+    if (fact.broker_position) add_cash_in_lieu(imported, books_.products.at(delivers ? *into : *product).lot, fact);
     return row;
   }
 
   // The broker keeps a fraction of a share for some days and then sells it. That sale is the cash in lieu.
-  void settle_fraction(const ImportedFact& imported, Quantity lot, AccountFact& fact) {
+  void add_cash_in_lieu(const ImportedFact& imported, Quantity lot, AccountFact& fact) {
     const Quantity fraction = Quantity::from_units(lot > Quantity{} ? fact.broker_position->units() % lot.units() : 0);
     if (fraction == Quantity{}) return;
     fact.broker_position.reset();
@@ -162,14 +163,14 @@ class StatementComparer {
     if (apart < fact_dates_apart_max) return apart;
     const bool paid_later = ex_date_unknown && !ours.pay_at && !ours.broker_amount && ours.effective_at < theirs.effective_at &&
                             apart <= dividend_payment_delay_max &&
-                            (!same_currency || !both_differ(ours.per_unit, theirs.per_unit));
+                            (!same_currency || !both_set_and_different(ours.per_unit, theirs.per_unit));
     return paid_later ? std::optional(apart) : std::nullopt;
   }
 
   // Handles a payment that the broker reversed. Our record is reversed only if the statement identifies it and contains its
   // complete replacement. Otherwise the user decides.
-  void take_reversal(const ImportedReversal& reversal, std::vector<ComparedFact>& rows) {
-    ComparedFact row = resolved(reversal.payment);
+  void match_reversal(const ImportedReversal& reversal, std::vector<ComparedFact>& rows) {
+    ComparedFact row = with_products_resolved(reversal.payment);
     const AccountFact payment = row.fact;
     std::optional<std::size_t> best;
     std::tuple<bool, bool, Time> best_rank;
@@ -189,7 +190,7 @@ class StatementComparer {
     };
     // The correction was already booked at the original date, from a statement with a longer period.
     if (recorded.reversed && !std::get<0>(best_rank) && std::ranges::any_of(books_.facts, replaces_it))
-      undecided_.push_back(payment);
+      unresolved_reversals_.push_back(payment);
     if (recorded.reversed) return;
     const auto is_paid_again = [&](const ComparedFact& other) {
       return time_apart(payment, other.fact, false) && !terms_differ(recorded.fact, other.fact);
@@ -203,7 +204,7 @@ class StatementComparer {
       row.status = FactComparison::differs;
       row.note = "the broker reversed an earlier payment, probably fact " + std::to_string(recorded.number) +
                  ". Use a statement that includes it, or reverse it with `tally undo`";
-      undecided_.push_back(payment);
+      unresolved_reversals_.push_back(payment);
     }
     rows.push_back(std::move(row));
   }
@@ -211,7 +212,7 @@ class StatementComparer {
   // True if the account still has the payment that `fact` corrects, or booked a dividend as a return of capital or vice versa.
   bool would_pay_twice(AccountFact fact, bool ex_date_unknown) const {
     const FactKind kind = fact.kind;
-    for (const AccountFact& payment : undecided_) {
+    for (const AccountFact& payment : unresolved_reversals_) {
       fact.kind = payment.kind;
       if (time_apart(payment, fact, false)) return true;
     }
@@ -222,7 +223,7 @@ class StatementComparer {
   }
 
   // A depositary fee is charged to the holders who received the dividend, so it gets the dividend's effective date.
-  void date_like_dividend(AccountFact& fee) const {
+  void copy_dividend_dates(AccountFact& fee) const {
     const Time paid_at = paid_time_of(fee);
     for (std::size_t i = 0; i < statement_.facts.size(); ++i) {
       const AccountFact& dividend = result_.facts[i].fact;
@@ -233,11 +234,11 @@ class StatementComparer {
     }
   }
 
-  void complete_missing(const ImportedFact& imported, ComparedFact& row) const {
+  void prepare_for_booking(const ImportedFact& imported, ComparedFact& row) const {
     AccountFact& fact = row.fact;
     if (row.is_bookable()) find_row_owners(imported, statement_, books_, row);
     if (row.status != FactComparison::missing) return;
-    if (fact.kind == FactKind::broker_fee && !imported.trade) date_like_dividend(fact);
+    if (fact.kind == FactKind::broker_fee && !imported.trade) copy_dividend_dates(fact);
     if (is_distribution(fact.kind) && would_pay_twice(fact, imported.ex_date_unknown)) {
       row.status = FactComparison::differs;
       row.note =
@@ -248,7 +249,7 @@ class StatementComparer {
     if (imported.removed > Quantity{} && fact.kind == FactKind::cash_offer && !statement_.positions &&
         held != books_.positions.end() && held->second > imported.removed)
       fact.quantity = imported.removed;
-    // The account denies the offer if its own position gives another amount.
+    // With this amount set, the account refuses to book the cash offer if its own position implies a different amount.
     if (imported.removed != Quantity{} && fact.kind == FactKind::cash_offer)
       fact.broker_amount = notional(*fact.price, imported.removed, multiplier_of(books_.products.at(fact.product)));
   }
@@ -304,12 +305,13 @@ class StatementComparer {
 
   // Lists our corporate actions and payments that the statement lacks. Commissions and events that moved no cash at the broker
   // are skipped, because they have no row of their own.
-  void list_own_facts() {
+  void list_facts_not_in_statement() {
     const ComparedPeriod period = compared_period(statement_);
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
       const auto& [fact, reversed, broker_cash, number, from_broker] = books_.facts[i];
-      const bool has_row = (fact.kind < FactKind::broker_fee || is_holding_income(fact.kind)) && broker_cash != Money{};
-      if (!matched_[i] && !reversed && has_row && period.contains(paid_time_of(fact)))
+      const bool expects_statement_row =
+          (fact.kind < FactKind::broker_fee || is_holding_income(fact.kind)) && broker_cash != Money{};
+      if (!matched_[i] && !reversed && expects_statement_row && period.contains(paid_time_of(fact)))
         result_.facts.push_back({FactComparison::not_in_statement, fact, 0, std::string(fact.product.text())});
     }
   }
@@ -398,7 +400,7 @@ class StatementComparer {
   SymbolProducts products_;
   std::vector<bool> matched_;  // parallel to books_.facts
   std::set<const ImportedTrade*> fraction_sales_;
-  std::vector<AccountFact> undecided_;  // reversed payments that the user must resolve
+  std::vector<AccountFact> unresolved_reversals_;  // reversed payments that the user must resolve
   StatementComparison result_;
 };
 
@@ -435,10 +437,10 @@ ComparedPeriod compared_period(const BrokerStatement& statement) {
 }
 
 std::size_t StatementComparison::differences() const {
-  const auto is_open = [](const ComparedFact& row) {
+  const auto is_difference = [](const ComparedFact& row) {
     return row.status != FactComparison::booked && row.status != FactComparison::reversed;
   };
-  return static_cast<std::size_t>(std::ranges::count_if(facts, is_open) +
+  return static_cast<std::size_t>(std::ranges::count_if(facts, is_difference) +
                                   std::ranges::count(amounts, false, &ComparedAmount::agrees));
 }
 

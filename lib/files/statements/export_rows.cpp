@@ -28,10 +28,10 @@ Price checked_price(Int128 units) {
 
 ExportProgress::ExportProgress(const std::filesystem::path& file, const TableOptions& options)
     : file_(file.string()), options_(options) {
-  if (const std::size_t size = std::filesystem::file_size(file); size > export_bytes_max) reach(0, size);
+  if (const std::size_t size = std::filesystem::file_size(file); size > export_bytes_max) update(0, size);
 }
 
-void ExportProgress::reach(std::size_t rows, std::size_t bytes) {
+void ExportProgress::update(std::size_t rows, std::size_t bytes) {
   constexpr std::size_t report_bytes = std::size_t{32} << 20;
   if (rows > export_rows_max || bytes > export_bytes_max)
     throw InputError(InputProblem::unreadable, file_, 0,
@@ -59,7 +59,8 @@ ExportHeader export_header(const std::vector<std::string>& names) {
 }
 
 bool has_column(const ExportHeader& header, std::string_view names) {
-  return std::ranges::any_of(*header, [&](const std::string& key) { return place_among(names, key) != std::string_view::npos; });
+  return std::ranges::any_of(*header,
+                             [&](const std::string& key) { return index_in_name_list(names, key) != std::string_view::npos; });
 }
 
 std::int64_t ExportSource::day_of_time(Time at) const {
@@ -91,7 +92,7 @@ std::string ExportRow::required(std::string_view names) const {
 
 std::optional<Written<Money>> ExportRow::amount_if(std::string_view names) const {
   const std::string cell = text(names);
-  if (says_nothing(cell)) return std::nullopt;
+  if (is_missing_value(cell)) return std::nullopt;
   return parse_amount(cell);
 }
 

@@ -17,7 +17,7 @@ inline constexpr std::size_t export_rows_max = 1'000'000;
 class ExportProgress {
  public:
   ExportProgress(const std::filesystem::path& file, const TableOptions& options);
-  void reach(std::size_t rows, std::size_t bytes);
+  void update(std::size_t rows, std::size_t bytes);
 
  private:
   std::string file_;
@@ -29,14 +29,14 @@ class ExportProgress {
 using ExportHeader = std::shared_ptr<const std::vector<std::string>>;
 ExportHeader export_header(const std::vector<std::string>& names);
 
-// `names` is a space-separated list of alternative column names, in order of preference. See place_among().
+// `names` is a space-separated list of alternative column names, in order of preference. See index_in_name_list().
 bool has_column(const ExportHeader& header, std::string_view names);
 
 // An export file with its date and number formats. A reader calls decide_formats() once it has recognized the file, and before it
 // parses a cell.
 struct ExportSource {
   std::string file;
-  RowTime::Habit times;
+  RowTime::Settings times;
   TableOptions options{};
   char separator = ',', decimal = '.';
 

@@ -19,7 +19,7 @@ namespace {
 struct ActionLeg {
   const ExportRow* row = nullptr;
   std::string symbol;
-  bool retired = false;  // the broker's temporary name for the old shares
+  bool is_old_shares = false;  // the row used the broker's temporary symbol for the old shares
   Quantity quantity;
   Money proceeds;
   Money value{};
@@ -92,13 +92,14 @@ struct ShareRatio {
   std::int64_t new_shares = 0, old_shares = 0;
 };
 
-// An account accepts terms of up to nine digits. A longer ratio becomes the last convergent of its continued fraction that fits.
-std::optional<ShareRatio> lowest_terms(Quantity received, Quantity given) {
+// Reduces a share ratio to lowest terms. The account accepts numbers of up to nine digits, so a larger ratio is approximated by
+// the last convergent of its continued fraction that fits.
+std::optional<ShareRatio> lowest_terms(Quantity received, Quantity surrendered) {
   constexpr Int128 term_max = 500'000'000;  // a stock dividend adds the two terms
   ShareRatio ratio{1, 0}, previous{0, 1};
-  for (Int128 above = abs(received).units(), below = abs(given).units(); below != 0;
-       above = std::exchange(below, above % below)) {
-    const Int128 whole = std::min(above / below, term_max + 1);
+  for (Int128 numerator = abs(received).units(), denominator = abs(surrendered).units(); denominator != 0;
+       numerator = std::exchange(denominator, numerator % denominator)) {
+    const Int128 whole = std::min(numerator / denominator, term_max + 1);
     const Int128 new_shares = whole * ratio.new_shares + previous.new_shares,
                  old_shares = whole * ratio.old_shares + previous.old_shares;
     if (std::max(new_shares, old_shares) > term_max) break;
@@ -115,13 +116,13 @@ std::optional<ShareRatio> described_ratio(const ActionLegs& action) {
   for (std::size_t at = terms.find(word); at != std::string::npos && at > 0; at = terms.find(word, at + 1)) {
     const std::size_t first = terms.rfind(' ', at - 1) + 1, second = at + word.size();
     const std::string received = terms.substr(first, at - first);
-    const std::string given = terms.substr(second, terms.find_first_of(" ,", second) - second);
+    const std::string surrendered = terms.substr(second, terms.find_first_of(" ,", second) - second);
     const auto is_number = [](const std::string& text) {
       return text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.');
     };
-    if (is_number(received) && is_number(given))
+    if (is_number(received) && is_number(surrendered))
       return lowest_terms(nearest_written_quantity(row.parse_amount(received, '.')).value,
-                          nearest_written_quantity(row.parse_amount(given, '.')).value);
+                          nearest_written_quantity(row.parse_amount(surrendered, '.')).value);
   }
   return std::nullopt;
 }
@@ -142,7 +143,8 @@ ImportedFact& add_action_fact(FactKind kind, const ExportRow& row, const std::st
   return added;
 }
 
-// Sales on the day of the action do not count, because the action may be dated without a time.
+// Whether the account still holds or trades the leg's symbol after the action. Trades on the day of the action do not count,
+// because the action may be dated without a time.
 bool is_held_after(const BrokerStatement& statement, const ActionLeg& leg) {
   const BookKey key{ibkr_account(*leg.row), {}, leg.symbol};
   const ExportSource& source = leg.row->source();
@@ -185,13 +187,13 @@ AccountFact& add_conversion(const ImportedAction& action, const ExportRow& row, 
   return fact;
 }
 
-Quantity by_ratio(Quantity quantity, ShareRatio ratio) {
+Quantity scaled_by_share_ratio(Quantity quantity, ShareRatio ratio) {
   return Quantity::from_units(prorated_units(quantity.units(), ratio.new_shares, ratio.old_shares));
 }
 
 // Cash is paid either for each old share, or in lieu of a fraction.
-void describe_exchange(const ActionLegs& legs, const ImportedAction& action, AccountFact& fact) {
-  const Quantity exact = by_ratio(action.before, {action.new_shares, action.old_shares});
+void set_share_exchange_terms(const ActionLegs& legs, const ImportedAction& action, AccountFact& fact) {
+  const Quantity exact = scaled_by_share_ratio(action.before, {action.new_shares, action.old_shares});
   if (action.partial) fact.quantity = action.before;
   if (action.cash != Money{} && (action.partial || legs.mentions(" AND ") || exact == action.after)) {
     fact.per_unit = prorated(action.cash, Quantity::whole(1), action.before);
@@ -204,48 +206,51 @@ void describe_exchange(const ActionLegs& legs, const ImportedAction& action, Acc
 
 // Books an action with several legs. One leg is the surrendered position. The most valuable other leg replaces it, and the rest
 // are booked like spin-offs. Returns false if the legs do not fit this pattern.
-bool add_exchange(ActionLegs action, BrokerStatement& statement) {
+bool add_multi_leg_action(ActionLegs action, BrokerStatement& statement) {
   std::vector<ActionLeg>& legs = action.legs;
   const bool subscribes = action.mentions("SUBSCRIBE");
   std::iter_swap(legs.begin(), std::ranges::max_element(legs, {}, [&](const ActionLeg& leg) {
-                   return std::tuple(leg.retired && (legs.size() == 2 || leg.quantity < Quantity{}),
+                   return std::tuple(leg.is_old_shares && (legs.size() == 2 || leg.quantity < Quantity{}),
                                      leg.symbol == action.subject && !subscribes, leg.quantity < Quantity{});
                  }));
   std::stable_sort(legs.begin() + 1, legs.end(),
                    [](const ActionLeg& a, const ActionLeg& b) { return abs(a.value) > abs(b.value); });
-  const ActionLeg &given = legs[0], &received = legs[1];
+  const ActionLeg &surrendered = legs[0], &received = legs[1];
   for (std::size_t i = 1; i < legs.size(); ++i)
-    if (sign(given.quantity) * sign(legs[i].quantity) >= 0 || !lowest_terms(legs[i].quantity, given.quantity)) return false;
-  const bool same = given.symbol == received.symbol;
-  const bool partial = !same && given.quantity < Quantity{} && (action.is_voluntary() || is_held_after(statement, given));
+    if (sign(surrendered.quantity) * sign(legs[i].quantity) >= 0 || !lowest_terms(legs[i].quantity, surrendered.quantity))
+      return false;
+  const bool same_symbol = surrendered.symbol == received.symbol;
+  const bool partial =
+      !same_symbol && surrendered.quantity < Quantity{} && (action.is_voluntary() || is_held_after(statement, surrendered));
   const auto described = legs.size() == 2 && !subscribes ? described_ratio(action) : std::nullopt;
-  ImportedAction exchange = imported_action(same ? FactKind::split : FactKind::share_exchange, given.symbol, received,
-                                            described ? *described : *lowest_terms(received.quantity, given.quantity));
-  exchange.before = -given.quantity;
+  ImportedAction exchange =
+      imported_action(same_symbol ? FactKind::split : FactKind::share_exchange, surrendered.symbol, received,
+                      described ? *described : *lowest_terms(received.quantity, surrendered.quantity));
+  exchange.before = -surrendered.quantity;
   exchange.partial = partial;
-  if (!same) exchange.at = removal_time(statement, given);
+  if (!same_symbol) exchange.at = removal_time(statement, surrendered);
   for (const ActionLeg& leg : legs) {
     exchange.cash += leg.proceeds;
     if (leg.realized) exchange.realized = exchange.realized.value_or(Money{}) + *leg.realized;
   }
   if (described)
     statement.check(exchange.line, "the delivered quantity of " + received.symbol, exchange.after,
-                    by_ratio(exchange.before, *described), below_one_share);
+                    scaled_by_share_ratio(exchange.before, *described), below_one_share);
   for (std::size_t i = 2; i < legs.size(); ++i) {
     ImportedAction extra =
-        imported_action(FactKind::spin_off, given.symbol, legs[i], *lowest_terms(legs[i].quantity, given.quantity));
+        imported_action(FactKind::spin_off, surrendered.symbol, legs[i], *lowest_terms(legs[i].quantity, surrendered.quantity));
     extra.at = exchange.at;
     add_conversion(extra, *legs[i].row, statement);
   }
   const bool unchanged = exchange.before == exchange.after && exchange.cash == Money{};
-  if (unchanged && same) return true;  // only the ISIN changed
+  if (unchanged && same_symbol) return true;  // only the ISIN changed
   if (unchanged && action.mentions("CHANGE") && !action.mentions("EXCHANGE")) {
     statement.actions.push_back(exchange);
-    add_action_fact(FactKind::ticker_change, *received.row, given.symbol, statement).fact.symbol = received.symbol;
+    add_action_fact(FactKind::ticker_change, *received.row, surrendered.symbol, statement).fact.symbol = received.symbol;
     return true;
   }
   AccountFact& fact = add_conversion(exchange, *received.row, statement);
-  if (!same) describe_exchange(action, exchange, fact);
+  if (!same_symbol) set_share_exchange_terms(action, exchange, fact);
   return true;
 }
 
@@ -275,13 +280,13 @@ void add_action_trade(const ActionLegs& action, const ActionLeg& leg, BrokerStat
   statement.trades.push_back(std::move(added));
 }
 
-bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
+bool add_single_leg_action(const ActionLegs& action, BrokerStatement& statement) {
   const ActionLeg& leg = action.legs.front();
   auto ratio = described_ratio(action);
   if (leg.quantity == Quantity{}) return leg.proceeds == Money{};
-  const bool ends = action.mentions("DELIST") || action.mentions("WORTHLESS") || action.mentions("EXPIRE");
+  const bool removes_position = action.mentions("DELIST") || action.mentions("WORTHLESS") || action.mentions("EXPIRE");
   const bool splits = ratio && action.mentions("SPLIT") && abs(leg.quantity) >= Quantity::whole(1);
-  if (ends || (sign(leg.proceeds) == -sign(leg.quantity) && !splits)) {
+  if (removes_position || (sign(leg.proceeds) == -sign(leg.quantity) && !splits)) {
     add_action_trade(action, leg, statement);
     return true;
   }
@@ -298,7 +303,7 @@ bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
   if (stock_dividend) ratio->new_shares += ratio->old_shares;
   if ((!action.mentions("SPLIT") && !stock_dividend) || ratio->new_shares == ratio->old_shares) return false;
   ImportedAction split = imported_action(FactKind::split, leg.symbol, leg, *ratio);
-  split.before = by_ratio(leg.quantity, {ratio->old_shares, ratio->new_shares - ratio->old_shares});
+  split.before = scaled_by_share_ratio(leg.quantity, {ratio->old_shares, ratio->new_shares - ratio->old_shares});
   split.after += split.before;
   split.cash = leg.proceeds;
   split.derived = true;
@@ -313,13 +318,14 @@ bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
 std::map<std::string, std::string> temporary_symbols(const std::vector<ActionLegs>& actions) {
   std::map<std::string, std::string> names;
   for (const ActionLegs& action : actions) {
-    const auto [given, received] = std::ranges::minmax(action.legs, {}, &ActionLeg::quantity);
-    if (action.legs.size() != 2 || given.quantity != -received.quantity || given.proceeds + received.proceeds != Money{})
+    const auto [surrendered, received] = std::ranges::minmax(action.legs, {}, &ActionLeg::quantity);
+    if (action.legs.size() != 2 || surrendered.quantity != -received.quantity ||
+        surrendered.proceeds + received.proceeds != Money{})
       continue;
-    if (given.symbol.starts_with(received.symbol + ".EX"))
-      names[given.symbol] = received.symbol;
-    else if (action.mentions("TENDERED TO") && !names.contains(given.symbol))
-      names[received.symbol] = given.symbol;
+    if (surrendered.symbol.starts_with(received.symbol + ".EX"))
+      names[surrendered.symbol] = received.symbol;
+    else if (action.mentions("TENDERED TO") && !names.contains(surrendered.symbol))
+      names[received.symbol] = surrendered.symbol;
   }
   return names;
 }
@@ -354,7 +360,7 @@ void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement)
   rename_symbols(names, statement);
   for (ActionLegs& action : actions) {
     use_real_symbols(names, action);
-    if (action.legs.size() == 1 ? add_one_leg(action, statement) : add_exchange(action, statement)) continue;
+    if (action.legs.size() == 1 ? add_single_leg_action(action, statement) : add_multi_leg_action(action, statement)) continue;
     for (const ActionLeg& leg : action.legs)
       statement.unread.push_back({leg.row->line(), "corporate action '" + leg.row->text("actiondescription description") + "'"});
   }

@@ -14,8 +14,8 @@ namespace tally {
 namespace {
 
 struct CashReportItem {
-  std::string_view word;   // a substring of the type of the matching cash rows
-  std::string_view lines;  // line names in an activity statement, or column names in a Flex query
+  std::string_view row_type;  // a substring of the type of the matching cash rows
+  std::string_view lines;     // line names in an activity statement, or column names in a Flex query
 };
 constexpr std::array<CashReportItem, 4> cash_report_items{{
     {"withholding", "withholdingtax 871mwithholding withholding871m"},
@@ -27,24 +27,26 @@ using CashByItem = std::map<std::string_view, Money>;
 
 // The sums over all periods, because a query with daily breakout has one report per day.
 struct CashReportSums {
-  int starts = 0, ends = 0;
+  int starting_balance_count = 0, ending_balance_count = 0;
   Money change{};
-  std::optional<Money> listed{};  // sum of an activity statement's lines between starting and ending cash
+  std::optional<Money> line_total{};  // sum of an activity statement's lines between starting and ending cash
   CashByItem items{};
 
   void add(const std::string& name, const ExportRow& row, const std::string& column) {
-    const auto item = std::ranges::find_if(
-        cash_report_items, [&](const CashReportItem& one) { return place_among(one.lines, name) != std::string_view::npos; });
-    const bool is_balance = name == "startingcash" || name == "endingcash", is_listed = column == "total" && starts > ends;
-    const auto amount = is_balance || is_listed || item != cash_report_items.end() ? row.money_if(column) : std::nullopt;
+    const auto item = std::ranges::find_if(cash_report_items, [&](const CashReportItem& one) {
+      return index_in_name_list(one.lines, name) != std::string_view::npos;
+    });
+    const bool is_balance = name == "startingcash" || name == "endingcash",
+               is_line_item = column == "total" && starting_balance_count > ending_balance_count;
+    const auto amount = is_balance || is_line_item || item != cash_report_items.end() ? row.money_if(column) : std::nullopt;
     if (!amount) return;
     if (is_balance) {
-      ++(name == "endingcash" ? ends : starts);
+      ++(name == "endingcash" ? ending_balance_count : starting_balance_count);
       change += name == "endingcash" ? *amount : -*amount;
-    } else if (is_listed) {
-      listed = listed.value_or(Money{}) + *amount;
+    } else if (is_line_item) {
+      line_total = line_total.value_or(Money{}) + *amount;
     }
-    if (item != cash_report_items.end()) items[item->word] += *amount;
+    if (item != cash_report_items.end()) items[item->row_type] += *amount;
   }
 };
 
@@ -66,27 +68,27 @@ class EndingCashCheck {
   }
 
   void verify(ImportedCash& cash) {
-    BrokerBalanceKey own = balance_key(cash.account, cash.currency);
-    const bool is_summary = cash.currency.empty() || !reports_.contains(own);
-    const CashReportSums report = std::exchange(reports_[is_summary ? balance_key(cash.account, "") : own], {});
-    if (report.starts == 0 || report.starts != report.ends) return;
+    BrokerBalanceKey account_and_currency = balance_key(cash.account, cash.currency);
+    const bool is_summary = cash.currency.empty() || !reports_.contains(account_and_currency);
+    const CashReportSums report = std::exchange(reports_[is_summary ? balance_key(cash.account, "") : account_and_currency], {});
+    if (report.starting_balance_count == 0 || report.starting_balance_count != report.ending_balance_count) return;
     if (is_summary) {
-      if (cash.currency.empty() && !rows_.empty()) own.second = rows_.begin()->first.second;
-      if (std::ranges::any_of(rows_, [&](const auto& sums) { return sums.first.second != own.second; })) return;
+      if (cash.currency.empty() && !rows_.empty()) account_and_currency.second = rows_.begin()->first.second;
+      if (std::ranges::any_of(rows_, [&](const auto& sums) { return sums.first.second != account_and_currency.second; })) return;
     }
-    const CashRowSums& rows = rows_[own];
+    const CashRowSums& rows = rows_[account_and_currency];
     const Money residual = report.change - rows.change;
     Money turnover = Money::whole(20);  // this floor makes any difference below 1.00 acceptable
     for (const auto& [item, amount] : rows.items) turnover += abs(amount);
-    const auto is_small = [&](Money difference) {
+    const auto is_within_tolerance = [&](Money difference) {
       return abs(difference) <= one_cent || statement_.accepts(cash.subject(), difference, turnover);
     };
     const std::optional<Money> itemized = difference_of_items(report, rows);
     if (itemized || !rows.settles_daily) ++statement_.checked;
-    if (is_small(residual)) return;
+    if (is_within_tolerance(residual)) return;
     if (!itemized && rows.settles_daily)
       statement_.accepted.push_back(cash.subject() + " is not checked, because futures and CFDs settle without rows");
-    else if (itemized && is_small(*itemized))
+    else if (itemized && is_within_tolerance(*itemized))
       statement_.accepted.push_back(cash.subject() + " includes " + residual.text() + " that only the cash report lists");
     else
       cash.unexplained = itemized.value_or(residual);
@@ -96,10 +98,10 @@ class EndingCashCheck {
   // Compares the report's line items with the rows. Returns nullopt if the report lacks a line for some of the rows. An activity
   // statement omits only the lines that are zero.
   static std::optional<Money> difference_of_items(const CashReportSums& report, const CashRowSums& rows) {
-    if (!report.listed && report.items.empty()) return std::nullopt;
-    Money difference = report.change - report.listed.value_or(report.change), without_rows;
+    if (!report.line_total && report.items.empty()) return std::nullopt;
+    Money difference = report.change - report.line_total.value_or(report.change), without_rows;
     for (const auto& [item, amount] : rows.items) {
-      if (!report.listed && !report.items.contains(item)) return std::nullopt;
+      if (!report.line_total && !report.items.contains(item)) return std::nullopt;
       difference -= amount;
     }
     for (const auto& [item, amount] : report.items) (rows.items.contains(item) ? difference : without_rows) += amount;
@@ -109,8 +111,8 @@ class EndingCashCheck {
 
   // Not every section names the account, so a statement with a single account uses it as the default.
   BrokerBalanceKey balance_key(const std::string& account, const std::string& currency) const {
-    const bool is_only = accounts_.size() == 1 && (account.empty() || accounts_.contains(""));
-    return {is_only ? *accounts_.begin() : account, name_key(currency).starts_with("base") ? "" : currency};
+    const bool use_only_account = accounts_.size() == 1 && (account.empty() || accounts_.contains(""));
+    return {use_only_account ? *accounts_.begin() : account, name_key(currency).starts_with("base") ? "" : currency};
   }
 
   CashRowSums& sums_of(const ExportRow& row) { return rows_[balance_key(ibkr_account(row), ibkr_currency(row))]; }
@@ -136,7 +138,7 @@ class EndingCashCheck {
     }
     for (const auto* list : {&sections.trades, &sections.positions, &sections.opening})
       for (const ExportRow& row : *list)
-        if (place_among("fut* fsfop fsopt cfd* fxcfd forexcfd*", name_key(row.text("assetcategory assetclass"))) !=
+        if (index_in_name_list("fut* fsfop fsopt cfd* fxcfd forexcfd*", name_key(row.text("assetcategory assetclass"))) !=
             std::string_view::npos)
           sums_of(row).settles_daily = true;
   }
@@ -153,8 +155,8 @@ class EndingCashCheck {
       CashRowSums& sums = sums_of(cash.row);
       sums.change += amount;
       const auto item = std::ranges::find_if(
-          cash_report_items, [&](const CashReportItem& one) { return cash.type.find(one.word) != std::string::npos; });
-      if (item != cash_report_items.end()) sums.items[item->word] += amount;
+          cash_report_items, [&](const CashReportItem& one) { return cash.type.find(one.row_type) != std::string::npos; });
+      if (item != cash_report_items.end()) sums.items[item->row_type] += amount;
     }
   }
 

@@ -12,7 +12,7 @@
 namespace tally {
 namespace {
 
-bool is_among(std::string_view names, std::string_view key) { return place_among(names, key) != std::string_view::npos; }
+bool is_among(std::string_view names, std::string_view key) { return index_in_name_list(names, key) != std::string_view::npos; }
 
 constexpr std::string_view ibkr_cash_sections =
     "dividends paymentinlieuofdividends withholdingtax interest brokerinterestpaid brokerinterestreceived bondinterestpaid "
@@ -216,7 +216,7 @@ std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source) {
   std::set<std::string> accounts;
   bool has_orders = false, has_executions = false;
   bool is_first_period = true;  // a query with daily breakout has one statement per account and day
-  for (XmlElements element(source.file); element.next(); progress.reach(rows.count(), element.bytes())) {
+  for (XmlElements element(source.file); element.next(); progress.update(rows.count(), element.bytes())) {
     constexpr std::size_t row_depth = 4;  // response, statements, statement, section, row
     const std::string name = name_key(element.name());
     if (name == "flexstatement")

@@ -21,7 +21,7 @@ bool is_ibkr_option(const ExportRow& row) {
 std::vector<const ExportRow*> finest_trade_rows(const std::vector<ExportRow>& rows) {
   const auto level = [](const ExportRow& row) {
     const std::string detail = name_key(row.text("levelofdetail datadiscriminator"));
-    return detail.empty() ? 0 : place_among("execution trade order", detail);
+    return detail.empty() ? 0 : index_in_name_list("execution trade order", detail);
   };
   const auto book = [](const ExportRow& row) { return std::pair(ibkr_account(row), ibkr_symbol(row)); };
   std::map<std::pair<std::string, std::string>, std::size_t> finest;
@@ -216,7 +216,7 @@ void add_ibkr_transfer(const ExportRow& row, const std::map<std::string, Multipl
 bool is_ibkr_forex(const ExportRow& row) { return ibkr_category(row).starts_with("forex") || ibkr_category(row) == "cash"; }
 
 Multiplier declared_ibkr_multiplier(const ExportRow& row, std::optional<Written<Money>> number) {
-  if (place_among("bond* bill* treasurybill*", ibkr_category(row)) != std::string_view::npos)
+  if (index_in_name_list("bond* bill* treasurybill*", ibkr_category(row)) != std::string_view::npos)
     return Multiplier::of(Ratio::parse("0.01"));
   return number && number->value != Money{} ? ibkr_multiplier_of(row, *number) : Multiplier(is_ibkr_option(row) ? 100 : 1);
 }
@@ -225,8 +225,8 @@ void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement) 
   std::vector<const ExportRow*> rows = finest_trade_rows(sections.trades);
   for (const ExportRow& row : sections.trades) {
     const std::string level = name_key(row.text("levelofdetail datadiscriminator"));
-    if (!level.empty() && place_among("execution trade order closedlot* lot washsale* symbolsummary assetsummary total*",
-                                      level) == std::string_view::npos)
+    if (!level.empty() && index_in_name_list("execution trade order closedlot* lot washsale* symbolsummary assetsummary total*",
+                                             level) == std::string_view::npos)
       statement.unread.push_back({row.line(), "trade of the unknown type '" + level + "'"});
   }
   statement.trades.reserve(rows.size() + sections.transfers.size() + sections.actions.size());

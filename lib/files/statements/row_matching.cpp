@@ -58,25 +58,25 @@ class RowMatcher {
 
   // Passes run from the strongest evidence to the weakest, so that a weak match never claims another row's fact.
   void match() {
-    for (const std::size_t row : unmatched_rows_) note_accruals(rows_[row]);
+    for (const std::size_t row : unmatched_rows_) match_accruals(rows_[row]);
     for (const bool reversed : {false, true}) {
-      reversed_ = reversed;
+      matching_reversed_ = reversed;
       std::erase_if(unmatched_rows_, [&](std::size_t row) { return match_by_reference(row, true); });
       for (const bool by_pay_date : {true, false}) match_by_sums(by_pay_date);
       std::erase_if(unmatched_rows_, [&](std::size_t row) { return match_by_reference(row, false); });
       for (const std::int64_t limit : {ns_per_day, fact_dates_apart_max})
         std::erase_if(unmatched_rows_, [&](std::size_t row) { return match_by_amount(row, limit); });
     }
-    reversed_ = false;
+    matching_reversed_ = false;
     for (const std::size_t row : unmatched_rows_) match_other_amounts(row);
   }
 
  private:
   bool is_unmatched(const BookedRow& booking) const {
-    return !matched_[booking.facts.front()] && booking.reversed == reversed_ && booking.fact.broker_amount;
+    return !matched_[booking.facts.front()] && booking.reversed == matching_reversed_ && booking.fact.broker_amount;
   }
 
-  bool has_same_subject(const BookedRow& booking, const AccountFact& fact) const {
+  bool has_same_product_and_currency(const BookedRow& booking, const AccountFact& fact) const {
     return (fact.product.empty() || booking.fact.product.empty() || booking.fact.product == fact.product) &&
            booking.fact.currency == books_.currency_of(fact);
   }
@@ -90,24 +90,27 @@ class RowMatcher {
     const bool is_another_row = is_imported(booking) && reference != fact.reference &&
                                 reference.starts_with(described_row_prefix) == fact.reference.starts_with(described_row_prefix);
     return is_unmatched(booking) && !is_another_row && (!booking.reversed || booking.fact.kind == fact.kind) &&
-           has_same_subject(booking, fact);
+           has_same_product_and_currency(booking, fact);
   }
 
-  void record_match(const BookedRow& booking, std::size_t index, const std::string& doubt = {}) {
+  void record_match(const BookedRow& booking, std::size_t index, const std::string& discrepancy = {}) {
     for (const std::size_t fact : booking.facts) matched_[fact] = true;
     ComparedFact& row = rows_[index];
     const std::string name = "fact " + std::to_string(booking.number);
-    row.status = booking.reversed ? FactComparison::reversed : doubt.empty() ? FactComparison::booked : FactComparison::differs;
-    row.note = doubt.empty() ? "" : name + doubt;
+    row.status = booking.reversed      ? FactComparison::reversed
+                 : discrepancy.empty() ? FactComparison::booked
+                                       : FactComparison::differs;
+    row.note = discrepancy.empty() ? "" : name + discrepancy;
     if (row.status == FactComparison::booked && booking.fact.kind != row.fact.kind && !statement_.facts[index].owner_unknown)
       row.note = name + " has it as another kind, which may have other owners";
   }
 
-  // The treasury replaces a month's accruals by the broker's postings.
-  void note_accruals(ComparedFact& row) {
+  // An accrual is the account's own estimate of a charge, without a broker amount. A row that matches one is marked as
+  // unconfirmed. Booking the row then replaces the month's accruals.
+  void match_accruals(ComparedFact& row) {
     for (const BookedRow& booking : booked_) {
       if (booking.fact.broker_amount || booking.reversed || booking.fact.kind != row.fact.kind ||
-          !has_same_subject(booking, row.fact))
+          !has_same_product_and_currency(booking, row.fact))
         continue;
       if (row.status == FactComparison::unknown_product || !has_near_date(booking.fact, row.fact, fact_dates_apart_max)) continue;
       matched_[booking.facts.front()] = true;
@@ -115,12 +118,14 @@ class RowMatcher {
     }
   }
 
-  bool match_by_reference(std::size_t row, bool equal) {
+  bool match_by_reference(std::size_t row, bool require_equal_amount) {
     const AccountFact& fact = rows_[row].fact;
     for (const BookedRow& booking : booked_) {
       if (booking.fact.reference != fact.reference || !may_match(booking, fact)) continue;
-      if (equal ? booking.fact.broker_amount != fact.broker_amount : booking.reversed && !booking.in_parts) continue;
-      record_match(booking, row, equal ? "" : " is this row with another amount. If it is wrong, reverse it with `tally undo`");
+      if (require_equal_amount ? booking.fact.broker_amount != fact.broker_amount : booking.reversed && !booking.in_parts)
+        continue;
+      record_match(booking, row,
+                   require_equal_amount ? "" : " is this row with another amount. If it is wrong, reverse it with `tally undo`");
       if (booking.in_parts && !booking.reversed && abs(*booking.fact.broker_amount) < abs(*fact.broker_amount)) {
         rows_[row].status = FactComparison::missing;
         rows_[row].note = "only a part is booked";
@@ -175,8 +180,8 @@ class RowMatcher {
       if (best == nullptr || rank(booking) < rank(*best)) best = &booking;
     }
     if (best == nullptr) return false;
-    const bool is_covered = same_day || fact.period_from || compared_period(statement_).contains(paid_time_of(best->fact));
-    record_match(*best, row, is_covered ? "" : " has this amount on a nearby date. Use a statement that covers both dates");
+    const bool is_certain = same_day || fact.period_from || compared_period(statement_).contains(paid_time_of(best->fact));
+    record_match(*best, row, is_certain ? "" : " has this amount on a nearby date. Use a statement that covers both dates");
     return true;
   }
 
@@ -205,7 +210,7 @@ class RowMatcher {
   std::vector<bool>& matched_;
   std::vector<BookedRow> booked_;
   std::vector<std::size_t> unmatched_rows_;  // the rows without a match so far
-  bool reversed_ = false;                    // whether the current pass searches reversed facts
+  bool matching_reversed_ = false;           // whether the current pass searches reversed facts
 };
 
 }  // namespace

@@ -30,10 +30,10 @@ Money short_value_days(const ComparedHistory& history, Time from, Time to, Multi
 
 // Weights for allocating a borrow fee. A product with a borrow rate is weighted by the fee that this rate implies. The other
 // products share the remainder by market value.
-PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books) {
+PartWeights borrow_fee_weights(const AccountFact& fee, const ComparedBooks& books) {
   const Time from = fee.period_from.value_or(fee.effective_at + -31 * ns_per_day);
   PartWeights weights, unrated;
-  Money rest = abs(*fee.broker_amount), unrated_value;
+  Money unallocated = abs(*fee.broker_amount), unrated_value;
   for (const auto& [id, product] : books.products) {
     const auto history = books.histories.find(id);
     if (history == books.histories.end() || product.contract || product.margin) continue;
@@ -43,35 +43,36 @@ PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books
     if (value == Money{}) continue;
     if (product.borrow_rate > Ratio{} && fee.broker_amount < Money{}) {
       weights[name] = prorated(value, *product.borrow_rate, Ratio::whole(353));  // 360 days, on a collateral of 102 %
-      rest -= weights[name];
+      unallocated -= weights[name];
     } else {
       unrated[name] = value;
       unrated_value += value;
     }
   }
-  for (const auto& [name, value] : unrated) weights[name] = prorated(std::max(rest, Money{}), value, unrated_value);
+  for (const auto& [name, value] : unrated) weights[name] = prorated(std::max(unallocated, Money{}), value, unrated_value);
   return weights;
 }
 
 // Returns the fills that a row refers to, weighted by quantity. Matches by trade id if possible. Otherwise uses the day that the
 // row names or, if it names none, the latest day with fills up to the row's date.
-PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, ComparedFact& row) {
+PartWeights referenced_fill_weights(const TradeHint& hint, const ComparedBooks& books, ComparedFact& row) {
   const auto history = books.histories.find(row.fact.product);
   if (history == books.histories.end()) return {};
   std::vector<ComparedFill> fills = history->second.fills;
-  const auto prefer = [&](auto fits) {
+  const auto narrow_if_any_match = [&](auto fits) {
     const bool found = std::ranges::any_of(fills, fits);
     if (found) std::erase_if(fills, std::not_fn(fits));
     return found;
   };
-  if (!prefer([&](const ComparedFill& fill) { return fill.execution.text() == hint.id; })) {
+  if (!narrow_if_any_match([&](const ComparedFill& fill) { return fill.execution.text() == hint.id; })) {
     const Time end = hint.day.value_or(row.fact.effective_at) + ns_per_day;
     const auto days_back = [&](const ComparedFill& fill) { return (end - fill.at - 1) / ns_per_day; };
-    if (!prefer([&](const ComparedFill& fill) { return fill.at < end && sign(fill.change) != -hint.side; })) return {};
+    if (!narrow_if_any_match([&](const ComparedFill& fill) { return fill.at < end && sign(fill.change) != -hint.side; }))
+      return {};
     const ComparedFill last = std::ranges::max(fills, {}, &ComparedFill::at);
     if (hint.day && days_back(last) > 1) return {};  // the broker's day may begin on the evening before
-    prefer([&](const ComparedFill& fill) { return days_back(fill) == days_back(last); });
-    prefer([&](const ComparedFill& fill) { return fill.change == hint.quantity; });
+    narrow_if_any_match([&](const ComparedFill& fill) { return days_back(fill) == days_back(last); });
+    narrow_if_any_match([&](const ComparedFill& fill) { return fill.change == hint.quantity; });
     if (!hint.day) row.note = "the row names no fill, so the owners of the fills of " + iso_date(last.at) + " share it";
   }
   PartWeights weights;
@@ -81,7 +82,7 @@ PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, Comp
 }
 
 // Returns the amounts of the statement's transfers that are nearest in time to `fee`.
-std::vector<Money> transfers_beside(const ImportedFact& fee, const BrokerStatement& statement) {
+std::vector<Money> nearest_transfer_amounts(const ImportedFact& fee, const BrokerStatement& statement) {
   std::map<std::int64_t, std::vector<Money>> by_distance;
   for (const ImportedCashTransfer& transfer : statement.cash_transfers) {
     const std::int64_t distance = std::abs(transfer.at - paid_time_of(fee.fact));
@@ -95,20 +96,20 @@ std::vector<Money> transfers_beside(const ImportedFact& fee, const BrokerStateme
 // Builds the command that books the fee manually. The reference distinguishes equal fees. It comes from the file, so it is
 // omitted if it contains shell metacharacters.
 std::string charge_command(const AccountFact& fee, const ComparedBooks& books) {
-  const auto is_word = [](const std::string& text) {
+  const auto is_shell_safe = [](const std::string& text) {
     return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
       return std::isalnum(c) != 0 || c == ':' || c == '-' || c == '_' || c == '.';
     });
   };
   return "tally fact charge " + (-*fee.broker_amount).text() + " --date " + exact_iso_time(paid_time_of(fee)) +
-         (fee.currency != books.currency && is_word(fee.currency) ? " --currency " + fee.currency : "") +
-         (is_word(fee.reference) ? " --reference " + fee.reference : "") + " --investor INVESTOR";
+         (fee.currency != books.currency && is_shell_safe(fee.currency) ? " --currency " + fee.currency : "") +
+         (is_shell_safe(fee.reference) ? " --reference " + fee.reference : "") + " --investor INVESTOR";
 }
 
 void find_fee_investor(const ImportedFact& imported, const BrokerStatement& statement, const ComparedBooks& books,
                        ComparedFact& row) {
   const TransferFee fee{*row.fact.broker_amount, paid_time_of(row.fact), *imported.transfer_direction,
-                        transfers_beside(imported, statement)};
+                        nearest_transfer_amounts(imported, statement)};
   // Without any withdrawal, no investor can have caused a withdrawal fee, so it is an ordinary account charge.
   const auto is_withdrawal = [](const auto& transfer) { return transfer.amount < Money{}; };
   if (*imported.transfer_direction < 0 && std::ranges::none_of(books.transfers, is_withdrawal) &&
@@ -139,30 +140,33 @@ bool has_row_parts(const ImportedFact& imported) {
 
 void find_row_owners(const ImportedFact& imported, const BrokerStatement& statement, const ComparedBooks& books,
                      ComparedFact& row) {
-  const auto refuse = [&](const std::string& why) {
+  const auto mark_owner_unknown = [&](const std::string& why) {
     row.status = FactComparison::unknown_owner;
     row.note = why + " '" + imported.description + "'. Book its amount on that date with `tally fact`, then run this again";
   };
-  if (imported.owner_unknown) return refuse("the statement does not show who owns");
+  if (imported.owner_unknown) return mark_owner_unknown("the statement does not show who owns");
   if (imported.transfer_direction) return find_fee_investor(imported, statement, books, row);
   if (!has_row_parts(imported)) return;
-  PartWeights weights = imported.trade ? hinted_fills(*imported.trade, books, row) : borrowed_products(row.fact, books);
+  PartWeights weights =
+      imported.trade ? referenced_fill_weights(*imported.trade, books, row) : borrow_fee_weights(row.fact, books);
   const std::string prefix = row.fact.reference + std::string(row_part_mark);
-  Money rest = *row.fact.broker_amount, total;
+  Money unallocated = *row.fact.broker_amount, total;
   for (const RegisteredFact& booking : books.facts) {  // skip parts that an interrupted import already booked
     if (booking.reversed || !booking.fact.reference.starts_with(prefix)) continue;
     weights.erase(booking.fact.reference.substr(prefix.size()));
-    rest -= booking.fact.broker_amount.value_or(Money{});
+    unallocated -= booking.fact.broker_amount.value_or(Money{});
   }
   for (const auto& [name, weight] : weights) total += weight;
-  if (total == Money{}) return refuse(imported.trade ? "the account has no fill for" : "the account had no short position for");
+  if (total == Money{})
+    return mark_owner_unknown(imported.trade ? "the account has no fill for" : "the account had no short position for");
   if (!imported.trade && weights.size() > 1)
     row.note = "the row names no product, so it is divided by the short positions' daily values";
   for (const auto& [name, weight] : weights) {
     const Int128 unit = books.minimum_unit.units();
-    const Money amount =
-        weight == total ? rest : Money::from_units(prorated_units(prorated(rest, weight, total).units(), 1, unit) * unit);
-    rest -= amount;
+    const Money amount = weight == total
+                             ? unallocated
+                             : Money::from_units(prorated_units(prorated(unallocated, weight, total).units(), 1, unit) * unit);
+    unallocated -= amount;
     total -= weight;
     const bool ends_accrual = !imported.trade && books.products.at(ProductId(name)).borrow_rate > Ratio{};
     if (amount == Money{} && !ends_accrual) continue;

@@ -174,7 +174,7 @@ std::string name_key(std::string_view name) {
 }
 
 // Returns the index of `key` in the space-separated `names`, or npos.
-std::size_t place_among(std::string_view names, std::string_view key) {
+std::size_t index_in_name_list(std::string_view names, std::string_view key) {
   for (std::size_t place = 0; !names.empty(); ++place) {
     const std::size_t end = std::min(names.find(' '), names.size());
     const std::string_view name = names.substr(0, end);

@@ -34,6 +34,9 @@ extern const std::string_view time_names;
 std::string name_key(std::string_view name);
 
 // Returns the zero-based index of `key` in the space-separated `names`, or npos. A name such as "volume*" matches by prefix.
-std::size_t place_among(std::string_view names, std::string_view key);
+std::size_t index_in_name_list(std::string_view names, std::string_view key);
+
+// Names of earlier releases.
+inline std::size_t place_among(std::string_view names, std::string_view key) { return index_in_name_list(names, key); }
 
 }  // namespace tally

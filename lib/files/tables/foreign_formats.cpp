@@ -72,7 +72,7 @@ std::size_t known_non_latin_names(std::string_view text, const TableKind& kind) 
     text.remove_prefix(std::min(cell.size() + 1, text.size()));
     const std::string key = name_key(cell);
     if (key.empty() || (key.front() & 0x80) == 0) continue;
-    const auto has_key = [&](std::string_view names) { return place_among(names, key) != std::string_view::npos; };
+    const auto has_key = [&](std::string_view names) { return index_in_name_list(names, key) != std::string_view::npos; };
     if (has_key(time_names) || std::ranges::any_of(kind.columns, has_key, &KnownColumn::also)) ++count;
   }
   return count;

@@ -40,13 +40,13 @@ bool has_time(const std::string& cell, bool time_of_day_only) {
 }
 
 // Whether offsets `high` and `low` hold the extremes of the four columns starting at `from`. One row in twenty may be invalid.
-bool are_bars(const std::vector<Row>& rows, std::size_t from, std::size_t high, std::size_t low) {
+bool columns_are_ohlc(const std::vector<Row>& rows, std::size_t from, std::size_t high, std::size_t low) {
   if (rows[0].size() < from + 4) return false;
   const auto valid = std::ranges::count_if(rows, [&](const Row& row) {
     std::array<double, 4> values{};
     for (std::size_t i = 0; i < 4; ++i) {
       const auto value = value_of(row[from + i]);
-      if (!value) return says_nothing(row[from + i]);
+      if (!value) return is_missing_value(row[from + i]);
       values[i] = *value;
     }
     const auto [least, most] = std::minmax_element(values.begin(), values.end());
@@ -75,13 +75,13 @@ constexpr std::array<PriceOrder, 3> price_orders = {{{{"open", "high", "low", "c
                                                      {{"low", "high", "open", "close"}, 1, 0},
                                                      {{"open", "close", "high", "low"}, 2, 3}}};
 
-std::optional<Row> bar_names(const std::vector<Row>& rows) {
+std::optional<Row> infer_bar_column_names(const std::vector<Row>& rows) {
   if (!has_time(rows[0][0], false) && !serial_date(rows[0][0])) return std::nullopt;
   Row names(rows[0].size());
   for (const std::size_t from : {1U, 2U}) {
     if (from == 2 && !has_time(rows[0][1], true)) continue;
-    const auto order =
-        std::ranges::find_if(price_orders, [&](const PriceOrder& one) { return are_bars(rows, from, one.high, one.low); });
+    const auto order = std::ranges::find_if(
+        price_orders, [&](const PriceOrder& one) { return columns_are_ohlc(rows, from, one.high, one.low); });
     if (order == price_orders.end()) continue;
     names[0] = from == 1 ? "time" : "date";
     if (from == 2) names[1] = "time";
@@ -94,21 +94,21 @@ std::optional<Row> bar_names(const std::vector<Row>& rows) {
   return std::nullopt;
 }
 
-std::optional<Row> tick_names(const std::vector<Row>& rows) {
+std::optional<Row> infer_tick_column_names(const std::vector<Row>& rows) {
   Row names(rows[0].size());
-  const auto numbers = [&](std::size_t at) {
+  const auto is_numeric_column = [&](std::size_t at) {
     return std::all_of(rows.begin(), rows.end(), [&](const Row& row) { return value_of(row[at]).has_value(); });
   };
   // An exchange's trade dump has the columns id, price, quantity, ..., time, followed by flags such as the maker side.
   const std::string last = name_key(rows[0].back());
   if (const std::size_t width = names.size(); (width == 7 || width == 8) && (last == "true" || last == "false")) {
-    if (!numbers(1) || !numbers(2) || !has_time(rows[0][width - 3], false)) return std::nullopt;
+    if (!is_numeric_column(1) || !is_numeric_column(2) || !has_time(rows[0][width - 3], false)) return std::nullopt;
     names[1] = "price";
     names[2] = "size";
     names[width - 3] = "time";
     return names;
   }
-  if (names.size() > 4 || !has_time(rows[0][0], false) || !numbers(1) || !numbers(2)) return std::nullopt;
+  if (names.size() > 4 || !has_time(rows[0][0], false) || !is_numeric_column(1) || !is_numeric_column(2)) return std::nullopt;
   const bool quotes = std::all_of(rows.begin(), rows.end(), [](const Row& row) {
     const double bid = *value_of(row[1]), ask = *value_of(row[2]);
     return bid > 0 && bid <= ask && ask <= bid * 1.05;
@@ -125,7 +125,9 @@ std::optional<HeaderlessForm> headerless_form(const RowTexts& rows, std::string_
   for (const char separator : {',', ';', '\t', '|'}) {
     const std::vector<Row> first = first_rows(rows, separator);
     if (first.empty()) continue;
-    const auto names = table_kind == "bars" ? bar_names(first) : table_kind == "ticks" ? tick_names(first) : std::nullopt;
+    const auto names = table_kind == "bars"    ? infer_bar_column_names(first)
+                       : table_kind == "ticks" ? infer_tick_column_names(first)
+                                               : std::nullopt;
     if (names) return HeaderlessForm{separator, *names};
   }
   return std::nullopt;

@@ -93,8 +93,8 @@ class JsonRecords {
  public:
   void add(const boost::json::value& record, std::string_view time = {}) {
     cells_.clear();
-    if (!time.empty()) put("time", boost::json::value(time));
-    if (record.is_object()) put_fields(record.get_object(), "");
+    if (!time.empty()) set_cell("time", boost::json::value(time));
+    if (record.is_object()) set_cells(record.get_object(), "");
     cells_.resize(names_.size());
     rows_.emplace_back(csv_row_of(cells_), cells_.size());
     // Every row gets every column, so a small file could otherwise become gigabytes of empty cells.
@@ -113,17 +113,17 @@ class JsonRecords {
   }
 
  private:
-  void put_fields(const boost::json::object& fields, const std::string& prefix) {
+  void set_cells(const boost::json::object& fields, const std::string& prefix) {
     for (const auto& field : fields) {
       const std::string name(field.key());
       if (field.value().is_object())
-        put_fields(field.value().get_object(), name == "bid" || name == "ask" ? name + '_' : prefix);
+        set_cells(field.value().get_object(), name == "bid" || name == "ask" ? name + '_' : prefix);
       else
-        put(prefix + name, field.value());
+        set_cell(prefix + name, field.value());
     }
   }
 
-  void put(const std::string& name, const boost::json::value& value) {
+  void set_cell(const std::string& name, const boost::json::value& value) {
     const auto column = static_cast<std::size_t>(std::ranges::find(names_, name) - names_.begin());
     if (column == json_columns_max) return;
     if (column == names_.size()) names_.push_back(name);
@@ -147,11 +147,11 @@ std::vector<std::string> csv_cells_of(const boost::json::value& row) {
 // pandas writes the column names and the index beside the rows (orient="split").
 void emit_json_arrays(const JsonTable& table, const std::function<void(std::string_view)>& emit) {
   const boost::json::array& rows = table.rows->get_array();
-  const auto beside = [&](const char* key) {
+  const auto sibling_array = [&](const char* key) {
     const boost::json::value* const found = table.parent ? table.parent->if_contains(key) : nullptr;
     return found ? csv_cells_of(*found) : std::vector<std::string>();
   };
-  const std::vector<std::string> columns = beside("columns"), index = beside("index");
+  const std::vector<std::string> columns = sibling_array("columns"), index = sibling_array("index");
   const bool indexed = index.size() == rows.size();
   if (!columns.empty()) emit((indexed ? "," : "") + csv_row_of(columns));
   for (std::size_t i = 0; i < rows.size(); ++i) emit((indexed ? index[i] + ',' : "") + csv_row_of(csv_cells_of(rows[i])));

@@ -20,11 +20,11 @@ Layout layout_of(RowTexts& rows, const TableKind& kind, const TableOptions& opti
     search.fail(InputProblem::no_header, 0, "the file is empty. Its first line must name the columns");
   }
   find_table_header(search);
-  search.cells = RowCells(search.found.separator);
+  search.cells = RowCells(search.layout.separator);
   if (kind.timed) find_time_column(search);
   find_number_format(search);
   find_date_order(search);
-  return std::move(search.found);
+  return std::move(search.layout);
 }
 
 }  // namespace tally

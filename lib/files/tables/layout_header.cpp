@@ -1,4 +1,4 @@
-// Detection of a table's header, and mapping of its columns to their standard names. Results go to `search.found`. There,
+// Detection of a table's header, and mapping of its columns to their standard names. Results go to `search.layout`. There,
 // `written` has the file's own column names, `taken` collects notes for the user, and `documented` stays true only for the
 // standard format. rows.held() gives the buffered first rows.
 #include "files/tables/foreign_formats.hpp"
@@ -33,16 +33,17 @@ std::optional<std::size_t> find_header_column(LayoutSearch& search, const KnownC
   const std::string mapped_key = mapped ? name_key(*mapped) : "";
   if (mapped && mapped_key == "none") return std::nullopt;
   std::optional<std::size_t> best;
-  std::size_t best_place = std::string_view::npos;
+  std::size_t best_rank = std::string_view::npos;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (!search.found.names[i].empty() || keys[i].empty()) continue;
-    const std::size_t place = mapped                    ? (keys[i] == mapped_key ? 0 : std::string_view::npos)
-                              : keys[i] == standard_key ? 0
-                                                        : place_among(column.also, keys[i]);
-    const std::size_t rank = !mapped && keys[i] != standard_key && place != std::string_view::npos ? place + 1 : place;
-    if (rank >= best_place || (!mapped && names_another_column(search, keys[i], column))) continue;
+    if (!search.layout.names[i].empty() || keys[i].empty()) continue;
+    const std::size_t alias_index = mapped                    ? (keys[i] == mapped_key ? 0 : std::string_view::npos)
+                                    : keys[i] == standard_key ? 0
+                                                              : index_in_name_list(column.also, keys[i]);
+    const std::size_t rank =
+        !mapped && keys[i] != standard_key && alias_index != std::string_view::npos ? alias_index + 1 : alias_index;
+    if (rank >= best_rank || (!mapped && names_another_column(search, keys[i], column))) continue;
     best = i;
-    best_place = rank;
+    best_rank = rank;
   }
   return best;
 }
@@ -53,27 +54,27 @@ bool name_columns(LayoutSearch& search, const std::vector<std::string>& header) 
   std::vector<std::string> keys;
   keys.reserve(count);
   for (const std::string& cell : header) keys.push_back(name_key(cell));
-  search.found.names.assign(count, "");
+  search.layout.names.assign(count, "");
   for (const bool mapped : {true, false})  // columns mapped by --columns take precedence
     for (const KnownColumn& column : search.kind.columns)
       if ((search.mapping.of(column.name) != nullptr) == mapped)
-        if (const auto at = find_header_column(search, column, keys)) search.found.names[*at] = column.name;
+        if (const auto at = find_header_column(search, column, keys)) search.layout.names[*at] = column.name;
   const auto has_all = [&](std::string_view names) {
     while (!names.empty()) {
       const std::string_view name = names.substr(0, names.find(' '));
-      if (!search.found.column(name)) return false;
+      if (!search.layout.column(name)) return false;
       names.remove_prefix(std::min(name.size() + 1, names.size()));
     }
     return true;
   };
-  const bool complete = std::any_of(search.kind.needs.begin(), search.kind.needs.end(), has_all);
-  search.found.written = header;
+  const bool has_required_columns = std::any_of(search.kind.needs.begin(), search.kind.needs.end(), has_all);
+  search.layout.written = header;
   for (std::size_t i = 0; i < count; ++i) {
-    if (!search.found.names[i].empty()) continue;
-    search.found.names[i] = header[i];
-    if (search.is_known(i)) search.found.names[i] += '*';  // it has a standard name that --columns maps elsewhere
+    if (!search.layout.names[i].empty()) continue;
+    search.layout.names[i] = header[i];
+    if (search.has_standard_name(i)) search.layout.names[i] += '*';  // it has a standard name that --columns maps elsewhere
   }
-  return complete;
+  return has_required_columns;
 }
 
 void select_symbol(LayoutSearch& search, const SymbolHeader& header) {
@@ -87,53 +88,53 @@ void select_symbol(LayoutSearch& search, const SymbolHeader& header) {
     std::string list;
     for (std::size_t i = 0; i < std::min(symbols.size(), listed_symbols_max); ++i) list += (i == 0 ? "" : ", ") + symbols[i];
     if (symbols.size() > listed_symbols_max) list += ", ...";
-    search.fail(InputProblem::doubt, search.found.header_line,
+    search.fail(InputProblem::doubt, search.layout.header_line,
                 (search.options.symbol.empty() ? "the file contains more than one symbol ("
                                                : "the file has no symbol " + symbol + " (only ") +
                     list + "). Select one with --symbol");
   }
   name_columns(search, header.names_for(symbol));
-  search.found.rows_before += header.rows_after;
-  search.found.symbol_in_header = true;
-  search.found.documented = false;
-  search.found.taken.push_back("prices read from the columns of " + symbol);
+  search.layout.rows_before += header.rows_after;
+  search.layout.symbol_in_header = true;
+  search.layout.documented = false;
+  search.layout.taken.push_back("prices read from the columns of " + symbol);
 }
 
 void find_section(LayoutSearch& search) {
   if (search.cells.size() < 4) return;
   const std::string_view first = search.cells[0], second = search.cells[1];
   if (second == "Header")
-    search.found.section = {std::string(first), "Data"};
+    search.layout.section = {std::string(first), "Data"};
   else if (first == "HEADER")
-    search.found.section = {"DATA", std::string(second)};
+    search.layout.section = {"DATA", std::string(second)};
 }
 
-void note_columns(LayoutSearch& search) {
+void check_and_report_column_names(LayoutSearch& search) {
   std::vector<std::string> keys;
-  for (const std::string& written : search.found.written) keys.push_back(name_key(written));
+  for (const std::string& written : search.layout.written) keys.push_back(name_key(written));
   for (const KnownColumn& column : search.kind.columns) {
     if (!search.mapping.of(column.name) && std::ranges::count(keys, name_key(column.name)) > 1)
-      search.fail(InputProblem::repeated_column, search.found.header_line,
+      search.fail(InputProblem::repeated_column, search.layout.header_line,
                   "column '" + std::string(column.name) + "' appears twice in the header");
-    const auto at = search.found.column(column.name);
-    if (!at || search.found.written[*at] == column.name) continue;
+    const auto at = search.layout.column(column.name);
+    if (!at || search.layout.written[*at] == column.name) continue;
     if (keys[*at] != name_key(column.name)) {
-      search.found.documented = false;
-      search.found.taken.push_back(std::string(column.name) + " read from column " + search.found.written[*at]);
+      search.layout.documented = false;
+      search.layout.taken.push_back(std::string(column.name) + " read from column " + search.layout.written[*at]);
     }
   }
 }
 
-void name_in_order(LayoutSearch& search) {
-  search.found.separator = most_frequent_separator(search.rows.held(0));
-  search.found.names = search.mapping.in_order;
-  search.found.written.resize(search.found.names.size());
-  search.cells = RowCells(search.found.separator);
+void apply_positional_column_names(LayoutSearch& search) {
+  search.layout.separator = most_frequent_separator(search.rows.held(0));
+  search.layout.names = search.mapping.in_order;
+  search.layout.written.resize(search.layout.names.size());
+  search.cells = RowCells(search.layout.separator);
   const bool header = search.cells.split(search.rows.held(0)) &&
                       std::none_of(search.cells.begin(), search.cells.end(), [](std::string_view cell) {
                         return number_text(cell, '.') || written_time(cell, DateOrder::day_first);
                       });
-  search.found.rows_before = header ? 1 : 0;
+  search.layout.rows_before = header ? 1 : 0;
 }
 
 bool find_header(LayoutSearch& search) {
@@ -144,17 +145,17 @@ bool find_header(LayoutSearch& search) {
       search.cells = RowCells(separator);
       if (!search.cells.split(search.rows.held(row))) continue;
       const std::vector<std::string> header(search.cells.begin(), search.cells.end());
-      const bool complete = name_columns(search, header);
+      const bool has_required_columns = name_columns(search, header);
       std::optional<SymbolHeader> symbols;
       if (&search.kind == &bar_table)
-        symbols = complete ? multi_row_header(search.rows, row, separator) : flattened_header(header);
-      if (!complete && !symbols) continue;
-      search.found.separator = separator;
-      search.found.rows_before = row + 1;
-      search.found.header_line = search.rows.held_line(row);
+        symbols = has_required_columns ? multi_row_header(search.rows, row, separator) : flattened_header(header);
+      if (!has_required_columns && !symbols) continue;
+      search.layout.separator = separator;
+      search.layout.rows_before = row + 1;
+      search.layout.header_line = search.rows.held_line(row);
       if (symbols) select_symbol(search, *symbols);
       find_section(search);
-      note_columns(search);
+      check_and_report_column_names(search);
       return true;
     }
   return false;
@@ -163,49 +164,49 @@ bool find_header(LayoutSearch& search) {
 bool find_headerless(LayoutSearch& search) {
   const auto form = headerless_form(search.rows, search.kind.what);
   if (!form) return false;
-  search.found.separator = form->separator;
-  search.found.names = form->names;
-  search.found.written.assign(search.found.names.size(), "");
-  search.found.documented = false;
+  search.layout.separator = form->separator;
+  search.layout.names = form->names;
+  search.layout.written.assign(search.layout.names.size(), "");
+  search.layout.documented = false;
   std::string order;
-  for (const std::string& name : search.found.names)
+  for (const std::string& name : search.layout.names)
     if (!name.empty()) order += (order.empty() ? "" : ", ") + name;
-  search.found.taken.push_back("no header found, columns read as " + order);
+  search.layout.taken.push_back("no header found, columns read as " + order);
   return true;
 }
 
 // Fallback that uses the first row as the header. A missing column is reported later, when a caller requests it.
-void take_first_row(LayoutSearch& search) {
+void use_first_row_as_header(LayoutSearch& search) {
   if (const std::string_view row = search.rows.held(0);
       row.starts_with('<') && row.find_first_of("=/!") != std::string_view::npos)
     search.fail(InputProblem::missing_column, 0, "the file is XML or HTML. Export it as CSV");
-  search.found.separator = most_frequent_separator(search.rows.held(0));
-  search.cells = RowCells(search.found.separator);
-  search.found.header_line = search.rows.held_line(0);
+  search.layout.separator = most_frequent_separator(search.rows.held(0));
+  search.cells = RowCells(search.layout.separator);
+  search.layout.header_line = search.rows.held_line(0);
   if (!search.cells.split(search.rows.held(0)))
-    search.fail(InputProblem::broken_quotes, search.found.header_line,
+    search.fail(InputProblem::broken_quotes, search.layout.header_line,
                 "a quoted field has no closing quote. Add the closing quote");
-  search.found.rows_before = 1;
-  search.found.names.clear();
+  search.layout.rows_before = 1;
+  search.layout.names.clear();
   for (const std::string_view cell : search.cells) {
-    if (std::find(search.found.names.begin(), search.found.names.end(), cell) != search.found.names.end())
-      search.fail(InputProblem::repeated_column, search.found.header_line,
+    if (std::find(search.layout.names.begin(), search.layout.names.end(), cell) != search.layout.names.end())
+      search.fail(InputProblem::repeated_column, search.layout.header_line,
                   "column '" + std::string(cell) + "' appears twice in the header");
-    search.found.names.emplace_back(cell);
+    search.layout.names.emplace_back(cell);
   }
-  search.found.written = search.found.names;
+  search.layout.written = search.layout.names;
   if (!search.kind.timed && search.kind.what != "facts") return;
   name_columns(search, {search.cells.begin(), search.cells.end()});
-  note_columns(search);
+  check_and_report_column_names(search);
 }
 
 }  // namespace
 
 void find_table_header(LayoutSearch& search) {
-  if (!search.mapping.in_order.empty()) return name_in_order(search);
+  if (!search.mapping.in_order.empty()) return apply_positional_column_names(search);
   if (find_header(search) || find_headerless(search)) return;
   if (const auto problem = code_page_problem(search.file, search.kind)) search.fail(InputProblem::missing_column, 0, *problem);
-  take_first_row(search);
+  use_first_row_as_header(search);
 }
 
 }  // namespace tally

@@ -19,22 +19,22 @@ struct LayoutSearch {
   const std::string& file;
   ColumnMapping mapping;
   RowCells cells = RowCells();
-  Layout found{};
+  Layout layout{};
 
   [[noreturn]] void fail(InputProblem problem, std::size_t line, const std::string& why) const {
     throw InputError(problem, file, line, why);
   }
 
-  bool is_known(std::size_t column) const {
-    return std::ranges::count(kind.columns, found.names[column], &KnownColumn::name) > 0;
+  bool has_standard_name(std::size_t column) const {
+    return std::ranges::count(kind.columns, layout.names[column], &KnownColumn::name) > 0;
   }
 
   // Loads each of the first `count` data rows into `cells` and calls `visit`, until that returns false.
   template <class Visit>
-  void sample(std::size_t count, Visit visit) {
-    for (std::size_t row = found.rows_before; row < rows.held() && count > 0; ++row) {
-      if (!cells.split(rows.held(row)) || cells.size() < found.names.size()) continue;
-      if (found.section && (cells[0] != found.section->first || cells[1] != found.section->second)) continue;
+  void for_each_sample_row(std::size_t count, Visit visit) {
+    for (std::size_t row = layout.rows_before; row < rows.held() && count > 0; ++row) {
+      if (!cells.split(rows.held(row)) || cells.size() < layout.names.size()) continue;
+      if (layout.section && (cells[0] != layout.section->first || cells[1] != layout.section->second)) continue;
       --count;
       if (!visit()) return;
     }
@@ -42,10 +42,10 @@ struct LayoutSearch {
 
   // Whether the first rows have cells in this column, and `fits` accepts all of them.
   template <class Fits>
-  bool all_cells(std::size_t column, Fits fits) {
+  bool all_sampled_cells(std::size_t column, Fits fits) {
     bool any = false, all = true;
-    sample(20, [&] {
-      if (says_nothing(cells[column])) return true;
+    for_each_sample_row(20, [&] {
+      if (is_missing_value(cells[column])) return true;
       any = true;
       return all = fits(cells[column]);
     });

@@ -47,7 +47,8 @@ struct Digits {
   }
   std::string text() const {
     std::string text = all;
-    if (const auto least = static_cast<std::size_t>(decimals) + 1; text.size() < least) text.insert(0, least - text.size(), '0');
+    if (const auto min_length = static_cast<std::size_t>(decimals) + 1; text.size() < min_length)
+      text.insert(0, min_length - text.size(), '0');
     if (decimals > 0) text.insert(text.size() - static_cast<std::size_t>(decimals), ".");
     return text;
   }
@@ -56,33 +57,35 @@ struct Digits {
 // Reads digits with optional thousands separators. Every group after the first has three digits. Indian notation is accepted too,
 // in which the middle groups have two.
 bool read_digits(std::string_view& text, char decimal, Digits& digits) {
-  const std::array<std::string_view, 1> other = {decimal == ',' ? "." : ","};
-  std::size_t group = 0;  // digits since the last separator
+  const std::array<std::string_view, 1> thousands_separator = {decimal == ',' ? "." : ","};
+  std::size_t group_length = 0;  // digits since the last separator
   bool grouped = false, has_point = false;
   while (!text.empty()) {
     if (is_digit(text.front())) {
       digits.all += text.front();
       digits.decimals += has_point ? 1 : 0;
-      ++group;
+      ++group_length;
       text.remove_prefix(1);
       continue;
     }
     if (text.front() == decimal && !has_point) {
-      if (grouped && group != 3) return false;
+      if (grouped && group_length != 3) return false;
       has_point = true;
       text.remove_prefix(1);
       continue;
     }
     std::string_view rest = text;
-    if (has_point || group == 0 || !(consume_any_prefix(rest, digit_group_separators) || consume_any_prefix(rest, other))) break;
+    if (has_point || group_length == 0 ||
+        !(consume_any_prefix(rest, digit_group_separators) || consume_any_prefix(rest, thousands_separator)))
+      break;
     if (rest.size() < 2 || !is_digit(rest[0]) || !is_digit(rest[1])) break;
-    if (grouped && group != 3 && group != 2) return false;
-    if (!grouped && group > 3) return false;
+    if (grouped && group_length != 3 && group_length != 2) return false;
+    if (!grouped && group_length > 3) return false;
     grouped = true;
-    group = 0;
+    group_length = 0;
     text = rest;
   }
-  return !digits.all.empty() && (!grouped || has_point || group == 3);
+  return !digits.all.empty() && (!grouped || has_point || group_length == 3);
 }
 
 // An exponent is accepted only if it is signed or follows decimals, as programs print it. A text like 1e3 is usually not a
@@ -100,7 +103,7 @@ void read_exponent(std::string_view& text, Digits& digits) {
   text.remove_prefix(static_cast<std::size_t>(end - text.data()));
 }
 
-int zeros_of(std::string_view unit) {
+int magnitude_suffix_exponent(std::string_view unit) {
   constexpr std::pair<std::string_view, int> words[] = {{"K", 3},  {"k", 3},   {"M", 6},   {"m", 6},  {"B", 9}, {"b", 9},
                                                         {"T", 12}, {"Mio", 6}, {"Mrd", 9}, {"bn", 9}, {"mn", 6}};
   for (const auto& [word, zeros] : words)
@@ -129,7 +132,7 @@ std::optional<NumberText> number_text(std::string_view cell, char decimal) {
     negative = !negative;
     text = {};
   }
-  if (const int zeros = zeros_of(text); zeros > 0) {
+  if (const int zeros = magnitude_suffix_exponent(text); zeros > 0) {
     digits.move_point(zeros);
     text = {};
   }
@@ -155,7 +158,7 @@ std::optional<char> decimal_sign_in(std::string_view cell) {
 }
 
 // True for a missing value: an empty cell, or a placeholder such as N/A.
-bool says_nothing(std::string_view cell) {
+bool is_missing_value(std::string_view cell) {
   if (cell.empty()) return true;
   if (cell.size() > 5 || is_digit(cell.front())) return false;
   std::string word;

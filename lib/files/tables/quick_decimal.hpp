@@ -88,12 +88,12 @@ class DecimalColumn {
         return true;
       }
     }
-    return read_any(text, number, decimal);
+    return read_slow_path(text, number, decimal);
   }
 
  private:
   template <class D>
-  [[gnu::noinline]] bool read_any(std::string_view text, D& number, char decimal) {
+  [[gnu::noinline]] bool read_slow_path(std::string_view text, D& number, char decimal) {
     Written<D> written;
     if (!quick_decimal(text, written, decimal)) return false;
     number = written.value;

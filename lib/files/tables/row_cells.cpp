@@ -14,43 +14,43 @@ namespace {
 
 constexpr std::size_t cell_block_bytes = 64;
 
-// One bit for each byte of a block.
-struct BlockMarks {
+// Bit masks for one block of a row. Bit i describes byte i.
+struct CsvBlockMasks {
   std::uint64_t separators = 0;
   std::uint64_t blanks = 0;  // possible whitespace: spaces, control characters and non-ASCII bytes
   bool quotes = false;
 };
 
-BlockMarks marks_by_byte(std::string_view block, char separator) {
-  BlockMarks marks;
+CsvBlockMasks csv_masks_scalar(std::string_view block, char separator) {
+  CsvBlockMasks masks;
   for (std::size_t i = 0; i < block.size(); ++i) {
-    marks.separators |= std::uint64_t{block[i] == separator} << i;
-    marks.blanks |= std::uint64_t{static_cast<signed char>(block[i]) <= ' '} << i;
-    marks.quotes |= block[i] == '"';
+    masks.separators |= std::uint64_t{block[i] == separator} << i;
+    masks.blanks |= std::uint64_t{static_cast<signed char>(block[i]) <= ' '} << i;
+    masks.quotes |= block[i] == '"';
   }
-  return marks;
+  return masks;
 }
 
-[[gnu::always_inline]] inline BlockMarks marks_of(std::string_view block, char separator) {
+[[gnu::always_inline]] inline CsvBlockMasks csv_masks_of(std::string_view block, char separator) {
 #ifdef __SSE2__
   constexpr std::size_t vector_bytes = sizeof(__m128i);
   if (block.size() >= vector_bytes) {
-    BlockMarks marks;
+    CsvBlockMasks masks;
     __m128i quotes = _mm_setzero_si128();
 #pragma GCC unroll 4
     for (std::size_t at = 0; at < cell_block_bytes; at += vector_bytes) {
       const std::size_t from = std::min(at, block.size() - vector_bytes);  // the last vectors overlap those before them
       const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(block.data() + from));
       const auto bits = [&](__m128i matches) { return static_cast<std::uint64_t>(_mm_movemask_epi8(matches)) << from; };
-      marks.separators |= bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)));
-      marks.blanks |= bits(_mm_cmplt_epi8(bytes, _mm_set1_epi8(' ' + 1)));
+      masks.separators |= bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)));
+      masks.blanks |= bits(_mm_cmplt_epi8(bytes, _mm_set1_epi8(' ' + 1)));
       quotes = _mm_or_si128(quotes, _mm_cmpeq_epi8(bytes, _mm_set1_epi8('"')));
     }
-    marks.quotes = _mm_movemask_epi8(quotes) != 0;
-    return marks;
+    masks.quotes = _mm_movemask_epi8(quotes) != 0;
+    return masks;
   }
 #endif
-  return marks_by_byte(block, separator);
+  return csv_masks_scalar(block, separator);
 }
 
 }  // namespace
@@ -75,27 +75,28 @@ std::string_view trimmed(std::string_view text) {
 bool RowCells::split(std::string_view row) {
   std::size_t count = 0;
   const char* begin = row.data();
-  // Cells are too short for one memchr each to pay off.
-  std::uint64_t after_edge = 1, after_blank = 0, padded = 0;
+  // Calling memchr for each cell would be slower, because cells are short. The two carry bits describe the last byte of the
+  // previous block. The start of the row counts as a separator.
+  std::uint64_t carry_separator = 1, carry_blank = 0, needs_trimming = 0;
   for (std::size_t at = 0; at == 0 || at < row.size(); at += cell_block_bytes) {
     const char* const block = row.data() + at;
-    const BlockMarks marks = marks_of({block, std::min(cell_block_bytes, row.size() - at)}, separator_);
-    if (marks.quotes) return split_quoted(row);
+    const CsvBlockMasks masks = csv_masks_of({block, std::min(cell_block_bytes, row.size() - at)}, separator_);
+    if (masks.quotes) return split_quoted(row);
     if (cells_.size() <= count + cell_block_bytes) cells_.resize(count + cell_block_bytes + 1);
     std::string_view* const cells = cells_.data();
-    for (std::uint64_t found = marks.separators; found != 0; found &= found - 1) {
+    for (std::uint64_t found = masks.separators; found != 0; found &= found - 1) {
       const char* const end = block + std::countr_zero(found);
       cells[count++] = {begin, end};
       begin = end + 1;
     }
-    const std::uint64_t blanks = marks.blanks & ~marks.separators;
-    padded |= (blanks & (marks.separators << 1 | after_edge)) | (marks.separators & (blanks << 1 | after_blank));
-    after_edge = marks.separators >> (cell_block_bytes - 1);
-    after_blank = blanks >> (cell_block_bytes - 1);
+    const std::uint64_t blanks = masks.blanks & ~masks.separators;
+    needs_trimming |= (blanks & (masks.separators << 1 | carry_separator)) | (masks.separators & (blanks << 1 | carry_blank));
+    carry_separator = masks.separators >> (cell_block_bytes - 1);
+    carry_blank = blanks >> (cell_block_bytes - 1);
   }
   cells_[count] = {begin, row.data() + row.size()};
   size_ = count + 1;
-  if (padded != 0 || (!row.empty() && static_cast<signed char>(row.back()) <= ' '))
+  if (needs_trimming != 0 || (!row.empty() && static_cast<signed char>(row.back()) <= ' '))
     for (std::size_t i = 0; i < size_; ++i) cells_[i] = trimmed(cells_[i]);
   return true;
 }

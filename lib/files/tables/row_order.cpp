@@ -15,41 +15,45 @@ bool is_stamp_digit(char c) { return c >= '0' && c <= '9'; }
 
 // True if the text alone shows that `stamp` is later: both have one format, and the first digit that differs is greater. That
 // holds anywhere in a time that starts with its year or is a plain number, and otherwise only within the time of day.
-bool is_later_as_text(std::string_view stamp, std::string_view before) {
-  if (stamp.size() != before.size() || stamp.size() < 4 || (stamp.back() | ' ') == 'm') return false;  // AM and PM
-  const auto [digit, earlier] = std::mismatch(stamp.begin(), stamp.end(), before.begin());
+bool is_later_as_text(std::string_view stamp, std::string_view previous) {
+  if (stamp.size() != previous.size() || stamp.size() < 4 || (stamp.back() | ' ') == 'm') return false;  // AM and PM
+  const auto [digit, earlier] = std::mismatch(stamp.begin(), stamp.end(), previous.begin());
   if (digit == stamp.end() || *digit < *earlier || !is_stamp_digit(*digit) || !is_stamp_digit(*earlier)) return false;
   return std::all_of(stamp.begin(), stamp.begin() + 4, is_stamp_digit) ||
          static_cast<std::size_t>(digit - stamp.begin()) + 2 >= stamp.find(':');
 }
 
 // Checks the order of one series by comparing each timestamp with the previous one.
-class StampSequence {
+class TimestampOrderCheck {
  public:
   // The fast path for a row whose first cell is a later time in the same ISO format. Returns false for any other row.
-  bool add_standard(std::string_view row, char separator) {
-    const std::size_t size = date_.size();
-    const auto is_standard = [](std::string_view text) { return text[4] == '-' && text[13] == ':' && text[16] == ':'; };
+  bool try_add_iso_timestamp(std::string_view row, char separator) {
+    const std::size_t size = previous_date_.size();
+    const auto is_iso_format = [](std::string_view text) { return text[4] == '-' && text[13] == ':' && text[16] == ':'; };
     if (size < 19 || size > 20 || row.size() <= size || row[size] != separator) return false;
-    if (!is_standard(row) || !is_standard(date_) || !is_stamp_digit(row[18]) || row[10] != date_[10]) return false;
-    if ((size == 20 && (row[19] != 'Z' || date_[19] != 'Z')) || std::memcmp(row.data(), date_.data(), 19) <= 0) return false;
-    std::memcpy(date_.data(), row.data(), 19);
+    if (!is_iso_format(row) || !is_iso_format(previous_date_) || !is_stamp_digit(row[18]) || row[10] != previous_date_[10])
+      return false;
+    if ((size == 20 && (row[19] != 'Z' || previous_date_[19] != 'Z')) || std::memcmp(row.data(), previous_date_.data(), 19) <= 0)
+      return false;
+    std::memcpy(previous_date_.data(), row.data(), 19);
     return true;
   }
 
   RowOrder add(std::string_view date, std::string_view of_day, const RowTime& times) {
     RowOrder order = RowOrder::increasing;
-    if (of_day.empty() ? !is_later_as_text(date, date_) : date != date_ || !is_later_as_text(of_day, of_day_)) {
-      if (date == date_ && of_day == of_day_) return RowOrder::with_ties;
+    if (of_day.empty() ? !is_later_as_text(date, previous_date_)
+                       : date != previous_date_ || !is_later_as_text(of_day, previous_time_of_day_)) {
+      if (date == previous_date_ && of_day == previous_time_of_day_) return RowOrder::with_ties;
       RowTime reader = times;
-      const std::optional<Time> before = date_.empty() ? std::nullopt : parse(reader, date_, of_day_);
+      const std::optional<Time> previous =
+          previous_date_.empty() ? std::nullopt : parse(reader, previous_date_, previous_time_of_day_);
       const std::optional<Time> at = parse(reader, date, of_day);
       if (!at) return order;
-      if (before && *at <= *before) order = *at < *before ? RowOrder::unsorted : RowOrder::with_ties;
+      if (previous && *at <= *previous) order = *at < *previous ? RowOrder::unsorted : RowOrder::with_ties;
     }
-    if (date_.size() != date.size()) date_.resize(date.size());
-    date.copy(date_.data(), date.size());  // much faster than an assignment
-    if (!of_day.empty()) of_day_ = of_day;
+    if (previous_date_.size() != date.size()) previous_date_.resize(date.size());
+    date.copy(previous_date_.data(), date.size());  // much faster than an assignment
+    if (!of_day.empty()) previous_time_of_day_ = of_day;
     return order;
   }
 
@@ -62,7 +66,7 @@ class StampSequence {
     }
   }
 
-  std::string date_, of_day_;
+  std::string previous_date_, previous_time_of_day_;
 };
 
 // Returns one cell of a row without splitting the rest. `cells` is scratch space for the slow path, such as a row with quotes.
@@ -103,10 +107,10 @@ void RowOrderScan::for_each_row(Visit visit) const {
 RowOrder RowOrderScan::overall() const {
   RowOrder order = RowOrder::increasing;
   if (!layout_.time) return order;
-  StampSequence stamps;
+  TimestampOrderCheck stamps;
   RowCells date_cells(layout_.separator), clock_cells(layout_.separator);
   for_each_row([&, column = *layout_.time](std::string_view row) {
-    if (column == 0 && stamps.add_standard(row, layout_.separator)) return true;
+    if (column == 0 && stamps.try_add_iso_timestamp(row, layout_.separator)) return true;
     const std::string_view date = cell_in_row(row, column, layout_.separator, date_cells);
     const std::string_view of_day =
         layout_.time_of_day ? cell_in_row(row, *layout_.time_of_day, layout_.separator, clock_cells) : std::string_view();
@@ -120,7 +124,7 @@ RowOrderScan::Series RowOrderScan::by_series(std::span<const std::size_t> column
   Series found;
   if (!layout_.time) return found;
   const std::optional<std::size_t> symbol = layout_.column("symbol");
-  std::unordered_map<std::string, StampSequence> series;
+  std::unordered_map<std::string, TimestampOrderCheck> series;
   RowCells cells(layout_.separator);
   std::string key;
   for_each_row([&, time = *layout_.time](std::string_view row) {

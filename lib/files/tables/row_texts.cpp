@@ -1,4 +1,4 @@
-// Reads the rows of a table as text. Rows can be held (read ahead into a buffer) for inspection or reordering.
+// Reads the rows of a table as text. hold() reads rows ahead into a buffer, where they can be inspected or reordered.
 #include "files/tables/row_texts.hpp"
 
 #include <utility>
@@ -10,19 +10,19 @@
 namespace tally {
 namespace {
 
-// Returns whether a quoted cell is still open at the end of `line`. `open` is the state at its start. A quote counts only at the
-// beginning of a cell, so the inch mark in 5" does not open one.
-bool open_after(std::string_view line, bool open) {
+// Returns whether a quoted cell is still open at the end of `line`. `in_quotes` is the state at its start. A quote counts only at
+// the beginning of a cell, so the inch mark in 5" does not open one.
+bool is_quote_open_after(std::string_view line, bool in_quotes) {
   for (std::size_t i = 0; i < line.size(); ++i) {
     if (line[i] != '"') continue;
-    if (open && i + 1 < line.size() && line[i + 1] == '"')
+    if (in_quotes && i + 1 < line.size() && line[i + 1] == '"')
       ++i;
-    else if (open)
-      open = false;
+    else if (in_quotes)
+      in_quotes = false;
     else
-      open = i == 0 || std::string_view(",;\t| ").find(line[i - 1]) != std::string_view::npos;
+      in_quotes = i == 0 || std::string_view(",;\t| ").find(line[i - 1]) != std::string_view::npos;
   }
-  return open;
+  return in_quotes;
 }
 
 }  // namespace
@@ -38,24 +38,24 @@ RowTexts::RowTexts(const std::shared_ptr<FileBytes>& file) : file_(file), lines_
   holds_all_ = true;
 }
 
-bool RowTexts::read_any() {
+bool RowTexts::read_slow_path() {
   if (deferred_error_) std::rethrow_exception(std::exchange(deferred_error_, nullptr));
   do {
     if (!lines_.next(text_)) return false;
     line_ = lines_.number();
   } while (text_.empty());
-  if (text_.find('"') != std::string_view::npos && open_after(text_, false)) join_quoted_lines();
+  if (text_.find('"') != std::string_view::npos && is_quote_open_after(text_, false)) join_quoted_lines();
   return true;
 }
 
 void RowTexts::join_quoted_lines() {
   joined_ = text_;
-  for (bool open = true; open;) {
+  for (bool in_quotes = true; in_quotes;) {
     std::string_view more;
     if (joined_.size() > TextLines::line_max || !lines_.next(more))
       throw InputError(InputProblem::broken_quotes, file_->path().string(), line_,
                        "a quoted field has no closing quote. Add the closing quote");
-    open = open_after(more, true);
+    in_quotes = is_quote_open_after(more, true);
     joined_ += '\n';
     joined_ += more;
   }

@@ -47,11 +47,11 @@ class RowTexts {
     std::size_t at, size, line;
   };
   [[gnu::always_inline]] bool read() {
-    if (deferred_error_ || !lines_.next_plain(text_)) return read_any();
+    if (deferred_error_ || !lines_.next_plain(text_)) return read_slow_path();
     line_ = lines_.number();
     return true;
   }
-  bool read_any();
+  bool read_slow_path();
   void join_quoted_lines();
 
   std::shared_ptr<FileBytes> file_;

@@ -25,10 +25,10 @@ namespace {
 
 }  // namespace
 
-void RowTime::refuse(std::string_view cell) const {
-  const bool epoch_meant = settings_.epochs && !cell.ends_with('Z');
+void RowTime::throw_invalid_time(std::string_view cell) const {
+  const bool mention_unix_time = settings_.epochs && !cell.ends_with('Z');
   throw TimeError("'" + std::string(cell.substr(0, 48)) + "' is not a valid UTC time" +
-                  (epoch_meant ? " or Unix timestamp" : ""));
+                  (mention_unix_time ? " or Unix timestamp" : ""));
 }
 
 // Fast path for the standard format "2024-01-02T14:30:00Z", with an optional fraction. The date is cached, because most rows have
@@ -64,18 +64,19 @@ bool RowTime::read_standard_format(std::string_view cell) {
 // Fast path for a date in the same month as the previous one. Days up to 28 exist in every month, so they need no further check.
 [[gnu::always_inline]] inline bool RowTime::read_iso_date(std::string_view cell) {
   if (cell.size() != 10 || settings_.instants_only || settings_.serial_dates || settings_.serial_times) return false;
-  const std::int64_t of_month = two_digit_value(&cell[8]);
-  if (!day_before_month_ || of_month < 1 || of_month > 28 || std::memcmp(cell.data(), month_.data(), month_.size()) != 0) {
+  const std::int64_t day_of_month = two_digit_value(&cell[8]);
+  if (!day_before_month_ || day_of_month < 1 || day_of_month > 28 ||
+      std::memcmp(cell.data(), month_.data(), month_.size()) != 0) {
     const auto day = iso_day_of(cell);
     if (!day) return false;
     std::memcpy(month_.data(), cell.data(), month_.size());
-    day_before_month_ = *day - of_month;
+    day_before_month_ = *day - day_of_month;
   }
-  local_ns_ = last_ns_ = (*day_before_month_ + of_month) * ns_per_day;
+  local_ns_ = last_ns_ = (*day_before_month_ + day_of_month) * ns_per_day;
   return true;
 }
 
-[[gnu::always_inline]] inline bool RowTime::read_like_pattern(std::string_view cell) {
+[[gnu::always_inline]] inline bool RowTime::read_cached_format(std::string_view cell) {
   const std::string_view pattern = pattern_.cell;
   const std::size_t at = pattern_.clock_at, end = at + pattern_.clock_size;
   if (pattern.empty() || cell.size() != pattern.size() || std::memcmp(cell.data(), pattern.data(), at) != 0) return false;
@@ -87,8 +88,8 @@ bool RowTime::read_standard_format(std::string_view cell) {
   return true;
 }
 
-// Caches the timestamp just parsed for read_like_pattern(). Call only if its UTC offset is fixed for the whole day.
-void RowTime::remember_as_pattern(std::string_view cell, std::int64_t of_day_ns) {
+// Caches the timestamp just parsed for read_cached_format(). Call only if its UTC offset is fixed for the whole day.
+void RowTime::cache_format(std::string_view cell, std::int64_t of_day_ns) {
   const std::size_t colon = cell.find(':');
   if (colon == std::string_view::npos || colon < 2 || colon + 3 > cell.size()) return;
   if (cell.find_first_of("mM", colon) != std::string_view::npos) return;  // AM and PM
@@ -99,15 +100,15 @@ void RowTime::remember_as_pattern(std::string_view cell, std::int64_t of_day_ns)
 }
 
 Time RowTime::at(std::string_view cell, std::string_view of_day) {
-  if (of_day.empty() && ((dates_only_ ? read_iso_date(cell) : read_like_pattern(cell)) || read_standard_format(cell)))
+  if (of_day.empty() && ((dates_only_ ? read_iso_date(cell) : read_cached_format(cell)) || read_standard_format(cell)))
     return {last_ns_};
-  return read_any(cell, of_day);
+  return parse_any_format(cell, of_day);
 }
 
-Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
+Time RowTime::parse_any_format(std::string_view cell, std::string_view of_day) {
   pattern_.cell.clear();
   auto time = settings_.serial_dates ? serial_date(cell) : written_time(cell, settings_.dates);
-  if (!time || !time->day || (offset_seen_ && !time->east_ns && time->zone.empty())) refuse(cell);
+  if (!time || !time->day || (offset_seen_ && !time->east_ns && time->zone.empty())) throw_invalid_time(cell);
   day_first_ |= time->order == DateOrder::day_first;
   month_first_ |= time->order == DateOrder::month_first;
   if (settings_.dates == DateOrder::unknown) settings_.dates = time->order;
@@ -120,18 +121,18 @@ Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
   if (!of_day.empty()) {
     auto clock_time = settings_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
     if (!clock_time) clock_time = written_time(of_day, settings_.dates);
-    if (!clock_time || !clock_time->of_day || clock_time->day) refuse(of_day);
+    if (!clock_time || !clock_time->of_day || clock_time->day) throw_invalid_time(of_day);
     time->of_day = clock_time->of_day;
     time->east_ns = clock_time->east_ns;
     time->zone = clock_time->zone;
   }
-  if (!time->of_day && (settings_.instants_only || !dates_only_)) refuse(cell);
+  if (!time->of_day && (settings_.instants_only || !dates_only_)) throw_invalid_time(cell);
   local_ns_ = *time->day * ns_per_day + time->of_day.value_or(0);
   if (!time->of_day) return {last_ns_ = local_ns_};
   dates_only_ = false;
   last_ns_ = utc_of(*time, local_ns_, cell);
   const bool fixed_offset = time->east_ns || (!settings_.zone && time->zone.empty());
-  if (of_day.empty() && fixed_offset) remember_as_pattern(cell, *time->of_day);
+  if (of_day.empty() && fixed_offset) cache_format(cell, *time->of_day);
   return {last_ns_};
 }
 

@@ -14,7 +14,7 @@ namespace tally {
 class RowTime {
  public:
   // The time format settings of a file.
-  struct Habit {
+  struct Settings {
     DateOrder dates = DateOrder::unknown;
     std::optional<Zone> zone;    // for timestamps without a zone (default UTC)
     bool utc_known = false;      // the column's name specifies UTC, so UTC is not an assumption
@@ -24,7 +24,7 @@ class RowTime {
     bool serial_times = false;   // the serial numbers have fractions, so a whole number is midnight
   };
   RowTime() = default;
-  explicit RowTime(Habit settings) : settings_(settings) {}
+  explicit RowTime(Settings settings) : settings_(settings) {}
 
   // `of_day` is the cell of a separate time column, or empty. Once a row has specified its UTC offset, all later rows must
   // specify a zone. Throws TimeError.
@@ -37,16 +37,19 @@ class RowTime {
   // Some dates had the day first and others the month.
   bool mixed_date_orders() const { return day_first_ && month_first_; }
 
+  // Names of earlier releases.
+  using Habit = Settings;
+
  private:
-  Time read_any(std::string_view cell, std::string_view of_day);
+  Time parse_any_format(std::string_view cell, std::string_view of_day);
   bool read_iso_date(std::string_view cell);
   bool read_standard_format(std::string_view cell);
-  bool read_like_pattern(std::string_view cell);
-  void remember_as_pattern(std::string_view cell, std::int64_t of_day_ns);
+  bool read_cached_format(std::string_view cell);
+  void cache_format(std::string_view cell, std::int64_t of_day_ns);
   std::int64_t utc_of(const WrittenTime& time, std::int64_t local_ns, std::string_view cell);
-  [[noreturn]] void refuse(std::string_view cell) const;
+  [[noreturn]] void throw_invalid_time(std::string_view cell) const;
 
-  Habit settings_;
+  Settings settings_;
   std::string date_;  // cached date, such as "2024-01-02"
   std::int64_t date_ns_ = 0;
   std::int64_t last_ns_ = INT64_MIN;

@@ -17,7 +17,7 @@ constexpr std::string_view header_price_names = "open high low close";
 constexpr std::string_view header_level_names = "price attributes ticker tickers symbol symbols";
 
 bool is_key_among(std::string_view names, std::string_view cell) {
-  return place_among(names, name_key(cell)) != std::string::npos;
+  return index_in_name_list(names, name_key(cell)) != std::string::npos;
 }
 
 std::vector<std::string> held_cells(const RowTexts& rows, std::size_t row, char separator) {
@@ -30,7 +30,7 @@ std::vector<std::string> held_cells(const RowTexts& rows, std::size_t row, char 
 std::optional<SymbolHeader> with_complete_symbols(SymbolHeader header) {
   std::map<std::string, std::array<int, 4>> counts;
   for (const SymbolHeader::Column& column : header.columns)
-    if (const std::size_t price = place_among(header_price_names, name_key(column.name)); price != std::string::npos)
+    if (const std::size_t price = index_in_name_list(header_price_names, name_key(column.name)); price != std::string::npos)
       ++counts[column.symbol][price];
   for (const auto& [symbol, count] : counts)
     if (!symbol.empty() && count == std::array{1, 1, 1, 1}) header.symbols.push_back(symbol);
@@ -43,7 +43,7 @@ bool may_be_symbol_row(const std::vector<std::string>& cells) {
   if (is_key_among(header_level_names, cells.front())) return true;
   return cells.front().empty() && std::ranges::none_of(cells, [](const std::string& cell) {
            const auto number = number_text(cell, '.');
-           return (number && number->unit.empty()) || (!cell.empty() && says_nothing(cell)) || written_time(cell);
+           return (number && number->unit.empty()) || (!cell.empty() && is_missing_value(cell)) || written_time(cell);
          });
 }
 

@@ -26,20 +26,20 @@ RowTexts open_row_texts(const std::filesystem::path& file, const std::shared_ptr
   }
 }
 
-RowTime::Habit row_time_settings_of(const Layout& layout, const TableKind& kind, const TableOptions& table_options) {
-  RowTime::Habit settings;
+RowTime::Settings row_time_settings_of(const Layout& layout, const TableKind& kind, const TableOptions& table_options) {
+  RowTime::Settings settings;
   settings.dates = layout.dates;
   settings.epochs = &kind == &tick_table;
   if (!table_options.file_zone.empty()) settings.zone.emplace(table_options.file_zone);
   settings.utc_known = layout.utc_named;
-  const bool events = &kind == &tick_table || &kind == &fill_table;
-  settings.instants_only = events && layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
+  const bool has_event_times = &kind == &tick_table || &kind == &fill_table;
+  settings.instants_only = has_event_times && layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
   settings.serial_dates = layout.serial_dates;
   settings.serial_times = layout.serial_times;
   return settings;
 }
 
-std::string counted(std::size_t count, const char* what, const char* many) {
+std::string count_with_noun(std::size_t count, const char* what, const char* many) {
   return std::to_string(count) + ' ' + (count == 1 ? what : many);
 }
 
@@ -57,7 +57,7 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
     : name_(file.string()), options_(table_options), kind_(kind), rows_(open_row_texts(file, bytes)) {
   try {
     layout_ = layout_of(rows_, kind, table_options, name_);
-    times_ = RowTime(row_time_settings_of(layout_, kind, table_options));
+    time_parser_ = RowTime(row_time_settings_of(layout_, kind, table_options));
   } catch (const ZoneError& error) {
     throw InputError(InputProblem::no_value, name_, 0, std::string("--file-zone: ") + error.what());
   } catch (const InputError&) {
@@ -67,15 +67,15 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
   }
   cells_ = RowCells(layout_.separator);
   notes_ = layout_.taken;
-  first_held_ = layout_.rows_before;
-  rows_.skip(first_held_);
-  regular_ = {times_, first_held_};
+  first_buffered_row_ = layout_.rows_before;
+  rows_.skip(first_buffered_row_);
+  regular_ = {time_parser_, first_buffered_row_};
   decimals_.resize(layout_.names.size());
-  symbol_ = column("symbol");
-  if (!table_options.symbol.empty() && !symbol_ && !layout_.symbol_in_header)
+  symbol_column_ = column("symbol");
+  if (!table_options.symbol.empty() && !symbol_column_ && !layout_.symbol_in_header)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
                      "cannot apply --symbol: the file has no symbol column. Omit --symbol");
-  if (layout_.time) find_order();
+  if (layout_.time) reverse_if_newest_first();
 }
 
 std::size_t TableFile::required_column(std::string_view name) const {
@@ -95,16 +95,16 @@ void TableFile::group_by(std::vector<std::size_t> columns) {
 
 void TableFile::expect_order(bool allow_ties, bool allow_unsorted) {
   sort_if_needed();
-  ordered_ = layout_.time.has_value();
+  checks_order_ = layout_.time.has_value();
   allow_ties_ = allow_ties;
   allow_unsorted_ = allow_unsorted;
 }
 
-void TableFile::expect_one_symbol() { one_symbol_ = symbol_ && options_.symbol.empty(); }
+void TableFile::expect_one_symbol() { one_symbol_ = symbol_column_ && options_.symbol.empty(); }
 
-void TableFile::take_column(std::size_t column, const char* name) {
+void TableFile::assign_column_name(std::size_t column, const char* name) {
   layout_.names[column] = name;
-  also_say(std::string(name) + " read from column " + layout_.written[column]);
+  add_note(std::string(name) + " read from column " + layout_.written[column]);
 }
 
 void TableFile::fail(InputProblem problem, const std::string& text) const { throw InputError(problem, name_, line(), text); }
@@ -112,28 +112,29 @@ void TableFile::fail(InputProblem problem, const std::string& text) const { thro
 // ---- the order of the rows
 
 // Returns the time of each held (read-ahead) row. A row without a valid time gets the time of the previous row.
-std::vector<Time> TableFile::held_times() {
+std::vector<Time> TableFile::buffered_row_times() {
   regular_.extend(rows_, layout_);
   std::vector<Time> times = regular_.times;
-  RowTime reading = regular_.reader;
+  RowTime time_parser = regular_.reader;
   for (std::size_t i = regular_.end; i < rows_.held(); ++i) {
     times.push_back(times.empty() ? Time{INT64_MIN} : times.back());
     if (!cells_.split(rows_.held(i)) || cells_.size() < std::min(width_min_, layout_.names.size()) || !in_section(cells_))
       continue;
     try {
-      times.back() = reading.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
+      times.back() =
+          time_parser.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
     } catch (const TimeError&) {  // reported when the row is read
     }
   }
   const bool any = !times.empty() && times.back() != Time{INT64_MIN};
-  mixed_date_orders_ = reading.mixed_date_orders();
-  dated_ = any ? reading.dated() : layout_.written[*layout_.time] == "date";
+  mixed_date_orders_ = time_parser.mixed_date_orders();
+  dated_ = any ? time_parser.dated() : layout_.written[*layout_.time] == "date";
   return times;
 }
 
 // Reverses a file that is sorted newest first. This takes at least two backward steps, because a single one may be a data error.
-void TableFile::find_order() {
-  const std::vector<Time> times = held_times();
+void TableFile::reverse_if_newest_first() {
+  const std::vector<Time> times = buffered_row_times();
   std::size_t backward_steps = 0, forward_steps = 0;
   for (std::size_t i = 1; i < times.size(); ++i) {
     if (times[i - 1] == Time{INT64_MIN}) continue;
@@ -143,13 +144,13 @@ void TableFile::find_order() {
   if (backward_steps >= 2 && forward_steps == 0)
     reverse_rows();
   else
-    measure_step(times);
+    detect_bar_interval(times);
 }
 
 void TableFile::arrange(const std::vector<std::uint32_t>& order) {
   rows_.arrange(order);
-  first_held_ = 0;
-  regular_ = {times_};
+  first_buffered_row_ = 0;
+  regular_ = {time_parser_};
 }
 
 void TableFile::reverse_rows() {
@@ -157,48 +158,48 @@ void TableFile::reverse_rows() {
   if (rows_.hold(SIZE_MAX))
     throw InputError(InputProblem::out_of_order, name_, 0,
                      "the file is sorted newest first and is too large to reverse. Sort it oldest first");
-  std::vector<std::uint32_t> order(rows_.held() - first_held_);
-  std::iota(order.rbegin(), order.rend(), static_cast<std::uint32_t>(first_held_));
+  std::vector<std::uint32_t> order(rows_.held() - first_buffered_row_);
+  std::iota(order.rbegin(), order.rend(), static_cast<std::uint32_t>(first_buffered_row_));
   arrange(order);
   notes_.emplace_back("rows reversed (the file is sorted newest first)");
-  measure_step(held_times());
+  detect_bar_interval(buffered_row_times());
 }
 
 void TableFile::sort_by_time() {
   if (!layout_.time) return;
   rows_.hold(RowTexts::held_bytes_max);
-  const std::vector<Time> times = held_times();
+  const std::vector<Time> times = buffered_row_times();
   if (std::is_sorted(times.begin(), times.end())) return;
   std::vector<std::uint32_t> order(times.size());
   std::iota(order.begin(), order.end(), 0U);
   std::stable_sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) { return times[a] < times[b]; });
-  for (std::uint32_t& i : order) i += static_cast<std::uint32_t>(first_held_);
+  for (std::uint32_t& i : order) i += static_cast<std::uint32_t>(first_buffered_row_);
   arrange(order);
 }
 
 void TableFile::sort_if_needed() {
   constexpr std::size_t pipe_bytes_max = std::size_t{1} << 26;  // a pipe cannot be read twice
   if (std::error_code error; !std::filesystem::is_regular_file(name_, error)) rows_.hold(pipe_bytes_max);
-  const RowOrderScan scan(rows_, first_held_, name_, layout_, times_);
+  const RowOrderScan scan(rows_, first_buffered_row_, name_, layout_, time_parser_);
   const RowOrder order = scan.overall();
   increasing_ = order == RowOrder::increasing && (rows_.holds_all() || std::filesystem::is_regular_file(name_));
   if (order == RowOrder::increasing) return;
   bool sorted = order != RowOrder::unsorted;
-  const bool product_selects = symbol_ && options_.symbol.empty() && !options_.product.empty();
-  if (!series_columns_.empty() && (!sorted || product_selects)) {
+  const bool select_symbol_by_product = symbol_column_ && options_.symbol.empty() && !options_.product.empty();
+  if (!series_columns_.empty() && (!sorted || select_symbol_by_product)) {
     const RowOrderScan::Series series = scan.by_series(series_columns_);
     sorted = series.sorted;
     const auto named = std::ranges::find(series.symbols, options_.product, product_name_of);
-    if (product_selects && series.symbols.size() > 1 && named != series.symbols.end()) {
+    if (select_symbol_by_product && series.symbols.size() > 1 && named != series.symbols.end()) {
       options_.symbol = series.symbols.contains(options_.product) ? options_.product : *named;
-      also_say("only the rows of " + options_.symbol + " read");
+      add_note("only the rows of " + options_.symbol + " read");
     }
   }
   if (sorted) return;
   sort_by_time();
   if (mixed_date_orders_) throw InputError(InputProblem::doubt, name_, 0, mixed_date_orders_text);
-  measure_step(held_times());
-  also_say("rows sorted by time");
+  detect_bar_interval(buffered_row_times());
+  add_note("rows sorted by time");
 }
 
 std::vector<std::int64_t> TableFile::first_local_times(std::size_t column, std::size_t bytes) {
@@ -207,22 +208,22 @@ std::vector<std::int64_t> TableFile::first_local_times(std::size_t column, std::
   rows_.hold(bytes);
   regular_.extend(rows_, layout_);
   if (regular_.numeric[column]) times = regular_.local_times;
-  RowTime reading = times.empty() ? times_ : regular_.reader;
+  RowTime time_parser = times.empty() ? time_parser_ : regular_.reader;
   RowCells cells(layout_.separator);
   const std::size_t width = std::min(width_min_, layout_.names.size());
-  for (std::size_t i = first_held_ + times.size(); i < rows_.held(); ++i) {
-    if (!cells.split(rows_.held(i)) || cells.size() < width || says_nothing(cells[column])) continue;
+  for (std::size_t i = first_buffered_row_ + times.size(); i < rows_.held(); ++i) {
+    if (!cells.split(rows_.held(i)) || cells.size() < width || is_missing_value(cells[column])) continue;
     try {
-      reading.at(cells[*layout_.time], layout_.time_of_day ? cells[*layout_.time_of_day] : std::string_view());
+      time_parser.at(cells[*layout_.time], layout_.time_of_day ? cells[*layout_.time_of_day] : std::string_view());
     } catch (const TimeError&) {
       continue;  // reported when the row is read
     }
-    times.push_back(reading.local_ns());
+    times.push_back(time_parser.local_ns());
   }
   return times;
 }
 
-void TableFile::measure_step(const std::vector<Time>& times) {
+void TableFile::detect_bar_interval(const std::vector<Time>& times) {
   usual_step_ns_.reset();
   std::map<std::int64_t, std::size_t> steps;
   std::size_t all = 0;
@@ -241,27 +242,27 @@ void TableFile::track_series() {
   for (std::size_t i = 0; i < series_columns_.size(); ++i) {
     if (cells_[series_columns_[i]] == series_[i]) continue;
     series_[i] = cells_[series_columns_[i]];
-    last_ = Time{INT64_MIN};
-    memory_.clear();
+    previous_time_ = Time{INT64_MIN};
+    recent_rows_.clear();
   }
 }
 
-bool TableFile::in_order() {
+bool TableFile::check_row_order() {
   if (!increasing_) track_series();
-  if (at_ > last_ || (allow_ties_ && at_ == last_)) {
-    last_ = at_;
-    if (!increasing_) memory_.remember(at_, rows_.text());
+  if (row_time_ > previous_time_ || (allow_ties_ && row_time_ == previous_time_)) {
+    previous_time_ = row_time_;
+    if (!increasing_) recent_rows_.remember(row_time_, rows_.text());
     return true;
   }
-  if (memory_.knows(at_, rows_.text())) {
-    ++repeats_;
+  if (recent_rows_.knows(row_time_, rows_.text())) {
+    ++duplicate_rows_;
     return false;
   }
   if (allow_unsorted_) return true;
   fail(InputProblem::out_of_order,
-       at_ == last_
-           ? "duplicate timestamp: " + exact_iso_time(at_) + " appears twice with different values. Remove one of the rows"
-           : "rows are not sorted by time: " + exact_iso_time(at_) + " follows " + exact_iso_time(last_));
+       row_time_ == previous_time_
+           ? "duplicate timestamp: " + exact_iso_time(row_time_) + " appears twice with different values. Remove one of the rows"
+           : "rows are not sorted by time: " + exact_iso_time(row_time_) + " follows " + exact_iso_time(previous_time_));
 }
 
 // ---- rows
@@ -280,13 +281,13 @@ bool TableFile::in_order() {
 }
 
 // Checks the row's number of cells, ignoring trailing separators. Returns false if the row is to be skipped.
-bool TableFile::has_width() {
+bool TableFile::check_row_width() {
   const std::size_t width = layout_.names.size();
-  if (cells_.size() == width) return layout_.time || cells_[0] != layout_.written[0] || !is_no_row();
+  if (cells_.size() == width) return layout_.time || cells_[0] != layout_.written[0] || !skip_if_not_data();
   const auto extra_cells = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
   if (cells_.size() > width && std::all_of(extra_cells, cells_.end(), [](std::string_view cell) { return cell.empty(); }))
     return true;
-  if (is_no_row()) return false;
+  if (skip_if_not_data()) return false;
   if (cells_.size() >= width_min_ && cells_.size() < width) {
     cells_.pad(width);
     count_row("without the last columns");
@@ -297,10 +298,10 @@ bool TableFile::has_width() {
                                       " found, but the header has " + std::to_string(width));
 }
 
-[[gnu::always_inline]] inline bool TableFile::has_time() {
+[[gnu::always_inline]] inline bool TableFile::parse_row_time() {
   if (!layout_.time) return true;
   try {
-    at_ = times_.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
+    row_time_ = time_parser_.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
     return true;
   } catch (const TimeError& error) {
     skip_row_without_time(error.what());
@@ -310,41 +311,42 @@ bool TableFile::has_width() {
 
 // Throws `problem` if the row must not be skipped.
 void TableFile::skip_row_without_time(const char* problem) {
-  if (is_no_row()) return;
+  if (skip_if_not_data()) return;
   // Nasdaq.com adds the current session to its daily bars, with a time instead of a date.
   const std::string_view cell = cells_[*layout_.time];
   const auto time = written_time(cell);
   const bool is_current_session = &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':';
   if (!is_current_session) fail(InputProblem::no_time, problem);
-  leave_out("with a time but no date");
+  count_skipped_row("with a time but no date");
 }
 
 [[gnu::always_inline]] inline void TableFile::check_increasing() {
-  if (at_.ns <= last_.ns || times_.local_ns() <= last_local_ns_ || layout_.section) throw OrderNotIncreasing();
-  last_ = at_;
-  last_local_ns_ = times_.local_ns();
+  if (row_time_.ns <= previous_time_.ns || time_parser_.local_ns() <= last_local_ns_ || layout_.section)
+    throw OrderNotIncreasing();
+  previous_time_ = row_time_;
+  last_local_ns_ = time_parser_.local_ns();
 }
 
 bool TableFile::next() {
   while (read_row()) {
-    const bool usual = layout_.time && !layout_.section && cells_.size() == layout_.names.size();
-    if (!(usual || (in_section(cells_) && has_width())) || !has_time()) continue;
+    const bool is_regular_row = layout_.time && !layout_.section && cells_.size() == layout_.names.size();
+    if (!(is_regular_row || (in_section(cells_) && check_row_width())) || !parse_row_time()) continue;
     if (assumes_increasing_) check_increasing();
-    if ((!symbol_ || is_wanted_symbol()) && (!ordered_ || in_order())) return true;
+    if ((!symbol_column_ || is_wanted_symbol()) && (!checks_order_ || check_row_order())) return true;
   }
-  if (symbol_ && !options_.symbol.empty() && !symbol_found_)
+  if (symbol_column_ && !options_.symbol.empty() && !symbol_found_)
     throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + options_.symbol + ". Check --symbol");
-  say_taken();
+  report_notes();
   return false;
 }
 
 // Recognizes blank rows, repeated headers, totals and comments. All except blank rows are counted for the note to the user.
-bool TableFile::is_no_row() {
+bool TableFile::skip_if_not_data() {
   const auto filled_cells =
       static_cast<std::size_t>(std::count_if(cells_.begin(), cells_.end(), [](std::string_view cell) { return !cell.empty(); }));
   if (filled_cells == 0) return true;
   if (std::equal(cells_.begin(), cells_.end(), layout_.written.begin(), layout_.written.end())) {
-    ++headers_;
+    ++repeated_headers_;
     return true;
   }
   if (!kind_.timed && (kind_.date_columns.empty() || width_min_ != SIZE_MAX)) return false;  // a row without a date may be valid
@@ -353,18 +355,18 @@ bool TableFile::is_no_row() {
   const std::string_view date = date_column && *date_column < cells_.size() ? cells_[*date_column] : std::string_view();
   const bool has_date = date.find_first_of("0123456789") != std::string_view::npos;  // a company may be named Total
   if (is_total_label(date) || (is_total_label(first) && !has_date)) {
-    ++totals_;
+    ++total_rows_;
     return true;
   }
-  const bool remark = filled_cells == 1 && cells_.size() < layout_.names.size() + 1 && !name_key(first).empty() &&
-                      !number_text(first, '.') && !written_time(first) &&
-                      name_key(first).find_first_not_of("0123456789") != std::string::npos;
-  if (remark && layout_.names.size() > 1) ++remarks_;
-  return remark && layout_.names.size() > 1;
+  const bool is_comment = filled_cells == 1 && cells_.size() < layout_.names.size() + 1 && !name_key(first).empty() &&
+                          !number_text(first, '.') && !written_time(first) &&
+                          name_key(first).find_first_not_of("0123456789") != std::string::npos;
+  if (is_comment && layout_.names.size() > 1) ++comment_rows_;
+  return is_comment && layout_.names.size() > 1;
 }
 
 bool TableFile::is_wanted_symbol() {
-  const std::string_view symbol = cells_[*symbol_];
+  const std::string_view symbol = cells_[*symbol_column_];
   if (!options_.symbol.empty()) {
     symbol_found_ |= symbol == options_.symbol;
     return symbol == options_.symbol;
@@ -407,7 +409,7 @@ Time TableFile::time_of(std::size_t column) const {
     if (cells_[column].ends_with('Z')) return time_of_iso(cells_[column]);
   } catch (const TimeError&) {  // try the other formats below
   }
-  RowTime::Habit settings;
+  RowTime::Settings settings;
   settings.dates = layout_.dates;
   if (!options_.file_zone.empty()) settings.zone.emplace(options_.file_zone);
   try {
@@ -433,7 +435,7 @@ std::int64_t TableFile::day_of(std::size_t column) const {
 // ---- notes on assumptions and skipped rows
 
 // Reports the note to the user, at most once.
-void TableFile::say_taken() {
+void TableFile::report_notes() {
   if (notes_reported_) return;
   notes_reported_ = true;
   if (const std::string text = note(); !text.empty() && options_.say) options_.say(name_ + ": " + text);
@@ -446,12 +448,13 @@ void TableFile::count_row(const std::string& what) {
 
 std::string TableFile::note() const {
   std::vector<std::string> parts = notes_;
-  if (times_.assumed()) parts.emplace_back("times read as UTC (use --file-zone for another time zone)");
-  if (repeats_ > 0) parts.push_back(counted(repeats_, "duplicate row", "duplicate rows") + " skipped");
-  if (headers_ > 0) parts.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");
-  if (totals_ > 0) parts.push_back(counted(totals_, "row", "rows") + " with totals skipped");
-  if (remarks_ > 0) parts.push_back(counted(remarks_, "comment line", "comment lines") + " skipped");
-  for (const auto& [what, count] : counted_rows_) parts.push_back(counted(count, "row ", "rows ") + what);
+  if (time_parser_.assumed()) parts.emplace_back("times read as UTC (use --file-zone for another time zone)");
+  if (duplicate_rows_ > 0) parts.push_back(count_with_noun(duplicate_rows_, "duplicate row", "duplicate rows") + " skipped");
+  if (repeated_headers_ > 0)
+    parts.push_back(count_with_noun(repeated_headers_, "repeated header", "repeated headers") + " skipped");
+  if (total_rows_ > 0) parts.push_back(count_with_noun(total_rows_, "row", "rows") + " with totals skipped");
+  if (comment_rows_ > 0) parts.push_back(count_with_noun(comment_rows_, "comment line", "comment lines") + " skipped");
+  for (const auto& [what, count] : counted_rows_) parts.push_back(count_with_noun(count, "row ", "rows ") + what);
   std::string text;
   for (const std::string& part : parts) text += (text.empty() ? "" : "; ") + part;
   return text;

@@ -58,7 +58,7 @@ class TableFile {
   void expect_one_symbol();  // several symbols are an error unless --symbol selects one
   void sort_by_time();       // loads the whole file, e.g. a statement that is grouped by symbol
   // Assigns a standard name to a column that the caller has identified by its content.
-  void take_column(std::size_t column, const char* name);
+  void assign_column_name(std::size_t column, const char* name);
 
   bool next();  // advances to the next row, or returns false at the end
 
@@ -68,7 +68,7 @@ class TableFile {
   // True if the cell is empty or a placeholder such as N/A.
   bool blank(std::size_t column) const {
     const std::string_view cell = cells_[column];
-    return cell.empty() || ((cell.front() < '0' || cell.front() > '9') && says_nothing(cell));
+    return cell.empty() || ((cell.front() < '0' || cell.front() > '9') && is_missing_value(cell));
   }
   template <class D>
   Written<D> number(std::size_t column) const {
@@ -93,17 +93,17 @@ class TableFile {
     if (blank(column)) return std::nullopt;
     return number<D>(column).value;
   }
-  NumberText amount(std::size_t column) const;                      // a number with an optional unit, such as "0.5BTC"
-  Time time() const { return at_; }                                 // the row's timestamp
-  std::int64_t local_time_ns() const { return times_.local_ns(); }  // as the file shows it, before conversion to UTC
-  bool dated() const { return dated_; }                             // the file has only dates, so time() is midnight UTC
+  NumberText amount(std::size_t column) const;                            // a number with an optional unit, such as "0.5BTC"
+  Time time() const { return row_time_; }                                 // the row's timestamp
+  std::int64_t local_time_ns() const { return time_parser_.local_ns(); }  // as the file shows it, before conversion to UTC
+  bool dated() const { return dated_; }                                   // the file has only dates, so time() is midnight UTC
   std::optional<std::size_t> time_column() const { return layout_.time; }
   Time time_of(std::size_t column) const;         // parses another column, by default in --file-zone or UTC
   std::int64_t day_of(std::size_t column) const;  // days since 1970
 
   // For a row without a valid date: whether it is blank, a repeated header, a total or a comment. If so, it is counted as
   // skipped.
-  bool is_no_row();
+  bool skip_if_not_data();
 
   std::size_t line() const { return started_ ? rows_.line() : layout_.header_line; }
   // Throws InputError with the current line.
@@ -115,7 +115,7 @@ class TableFile {
   template <class Visit>
   void look_ahead(Visit visit, std::size_t rows_max = SIZE_MAX) {
     RowCells cells(layout_.separator);
-    for (std::size_t i = first_held_; i < rows_.held() && i - first_held_ < rows_max; ++i)
+    for (std::size_t i = first_buffered_row_; i < rows_.held() && i - first_buffered_row_ < rows_max; ++i)
       if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) visit(cells);
   }
   // True if the cell in `column` is already known to begin with a digit in every row that look_ahead() visits.
@@ -127,17 +127,25 @@ class TableFile {
   // The bar interval, which is the step between most of the first rows. Returns nullopt if there are too few rows to determine
   // it.
   std::optional<std::int64_t> usual_step_ns() const { return usual_step_ns_; }
-  // These add to the note for the user. also_say() adds an assumption. leave_out() counts the current row as skipped, with a
-  // reason such as "without a price".
-  void also_say(const std::string& what) { notes_.push_back(what); }
-  void leave_out(const std::string& which) { count_row(which + " skipped"); }
+  // These add to the note for the user. add_note() adds an assumption. count_skipped_row() counts the current row as skipped,
+  // with a reason such as "without a price".
+  void add_note(const std::string& what) { notes_.push_back(what); }
+  void count_skipped_row(const std::string& which) { count_row(which + " skipped"); }
   void count_row(const std::string& what);  // counts the row under a label such as "repaired"
-  void say_taken();                         // reports the note once (next() calls it after the last row)
+  void report_notes();                      // reports the note once (next() calls it after the last row)
   // The note so far, without the file's name, and a number that grows whenever it changes.
   std::string note() const;
   std::size_t note_version() const {
-    return notes_.size() + (times_.assumed() ? 1 : 0) + repeats_ + headers_ + totals_ + remarks_ + rows_counted_;
+    return notes_.size() + (time_parser_.assumed() ? 1 : 0) + duplicate_rows_ + repeated_headers_ + total_rows_ + comment_rows_ +
+           rows_counted_;
   }
+
+  // Names of earlier releases.
+  void also_say(const std::string& text) { add_note(text); }
+  void leave_out(const std::string& reason) { count_skipped_row(reason); }
+  void say_taken() { report_notes(); }
+  bool is_no_row() { return skip_if_not_data(); }
+  void take_column(std::size_t column, const char* name) { assign_column_name(column, name); }
 
  private:
   bool in_section(const RowCells& cells) const {
@@ -153,18 +161,18 @@ class TableFile {
   }
   std::string number_text_of(std::size_t column) const;
   void track_series();
-  std::vector<Time> held_times();
-  void find_order();
+  std::vector<Time> buffered_row_times();
+  void reverse_if_newest_first();
   void reverse_rows();
-  void measure_step(const std::vector<Time>& times);
+  void detect_bar_interval(const std::vector<Time>& times);
   bool read_row();
   void arrange(const std::vector<std::uint32_t>& order);
   void check_increasing();
   void skip_row_without_time(const char* problem);
-  bool has_width();
-  bool has_time();
+  bool check_row_width();
+  bool parse_row_time();
   bool is_wanted_symbol();
-  bool in_order();
+  bool check_row_order();
 
   std::string name_;
   TableOptions options_;
@@ -172,15 +180,15 @@ class TableFile {
   RowTexts rows_;
   Layout layout_;
   RowCells cells_;
-  RowTime times_;
-  std::size_t first_held_ = 0;
-  Time at_{INT64_MIN}, last_{INT64_MIN};
-  std::optional<std::size_t> symbol_;
+  RowTime time_parser_;
+  std::size_t first_buffered_row_ = 0;
+  Time row_time_{INT64_MIN}, previous_time_{INT64_MIN};
+  std::optional<std::size_t> symbol_column_;
   std::string first_symbol_;
-  bool one_symbol_ = false, ordered_ = false, allow_ties_ = false, allow_unsorted_ = false;
-  RowMemory memory_;
+  bool one_symbol_ = false, checks_order_ = false, allow_ties_ = false, allow_unsorted_ = false;
+  RowMemory recent_rows_;
   std::optional<std::int64_t> usual_step_ns_;
-  std::size_t repeats_ = 0, headers_ = 0, totals_ = 0, remarks_ = 0;
+  std::size_t duplicate_rows_ = 0, repeated_headers_ = 0, total_rows_ = 0, comment_rows_ = 0;
   std::map<std::string, std::size_t> counted_rows_;
   std::vector<std::string> notes_;
   bool dated_ = false;

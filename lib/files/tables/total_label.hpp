@@ -7,7 +7,7 @@ namespace tally {
 
 inline bool is_total_label(std::string_view cell) {
   constexpr std::string_view words = "total totals subtotal grandtotal sum summe gesamt gesamtsumme totalt totale totaal summa";
-  const auto is_word = [&](std::string_view part) { return place_among(words, name_key(part)) != std::string_view::npos; };
+  const auto is_word = [&](std::string_view part) { return index_in_name_list(words, name_key(part)) != std::string_view::npos; };
   return cell.size() < 48 && (is_word(cell.substr(0, cell.find(' '))) || is_word(cell.substr(cell.rfind(' ') + 1)));
 }
 

@@ -1,3 +1,4 @@
+// Reads a file chunk by chunk, and decompresses it if it is gzip, zstd or zip.
 #include "files/tables/unpacked_bytes.hpp"
 
 #include <zlib.h>
@@ -27,7 +28,9 @@ class UnpackedBytes::Unpacker {
     return std::exchange(unread_, {});
   }
   bool begins_with(std::string_view magic) const { return unread_.starts_with(magic); }
-  [[noreturn]] void refuse(const std::string& why) const { throw TextFileError(file_->path().filename().string() + " " + why); }
+  [[noreturn]] void throw_file_error(const std::string& why) const {
+    throw TextFileError(file_->path().filename().string() + " " + why);
+  }
 
  protected:
   void read() {
@@ -35,7 +38,7 @@ class UnpackedBytes::Unpacker {
     offset_ += unread_.size();
     at_end_ = unread_.size() < raw_.size();
   }
-  [[noreturn]] void damaged(const std::string& why) const { refuse("is corrupt: " + why); }
+  [[noreturn]] void throw_corrupt(const std::string& why) const { throw_file_error("is corrupt: " + why); }
 
   // Reads `size` bytes at offset `at`, or fewer if the file ends.
   std::string bytes_at(std::uint64_t at, std::size_t size) {
@@ -44,7 +47,7 @@ class UnpackedBytes::Unpacker {
     return bytes;
   }
   std::uint64_t file_size() const {
-    if (!file_->size()) refuse("is a zip archive and cannot be read from a pipe. Extract it first");
+    if (!file_->size()) throw_file_error("is a zip archive and cannot be read from a pipe. Extract it first");
     return *file_->size();
   }
   void seek(std::uint64_t at) {
@@ -64,12 +67,12 @@ namespace {
 
 using Unpacker = UnpackedBytes::Unpacker;
 
-constexpr std::size_t unpacked_piece = std::size_t{1} << 17;
+constexpr std::size_t inflate_chunk_bytes = std::size_t{1} << 17;
 
 // Wrapper around a zlib inflate stream, for gzip members and zip entries.
 class Inflater {
  public:
-  explicit Inflater(int window_bits) : unpacked_(unpacked_piece, '\0') {
+  explicit Inflater(int window_bits) : unpacked_(inflate_chunk_bytes, '\0') {
     if (inflateInit2(&stream_, window_bits) != Z_OK) throw std::bad_alloc();
   }
   ~Inflater() { inflateEnd(&stream_); }
@@ -102,21 +105,21 @@ class Gzip final : public Unpacker {
   explicit Gzip(Unpacker&& opened) : Unpacker(std::move(opened)) {}
 
   std::string_view more() override {
-    std::string_view piece;
-    while (piece.empty()) {
+    std::string_view chunk;
+    while (chunk.empty()) {
       if (unread_.empty()) read();
       if (unread_.empty()) {
-        if (inside_stream_) damaged("the file is truncated");
+        if (inside_stream_) throw_corrupt("the file is truncated");
         return {};
       }
       if (!inside_stream_ && !begin_member()) return {};
       bool ended = false;
       const auto unpacked = inflater_.unpack(unread_, ended);
-      if (!unpacked) damaged(inflater_.why());
+      if (!unpacked) throw_corrupt(inflater_.why());
       if (ended) inside_stream_ = false;
-      piece = *unpacked;
+      chunk = *unpacked;
     }
-    return piece;
+    return chunk;
   }
 
  private:
@@ -127,7 +130,8 @@ class Gzip final : public Unpacker {
       return inside_stream_ = true;
     }
     for (; !unread_.empty(); read())
-      if (unread_.find_first_not_of('\0') != std::string_view::npos) damaged("unexpected data follows the compressed stream");
+      if (unread_.find_first_not_of('\0') != std::string_view::npos)
+        throw_corrupt("unexpected data follows the compressed stream");
     return false;
   }
 
@@ -147,13 +151,13 @@ class Zstd final : public Unpacker {
     while (written == 0) {
       if (unread_.empty()) read();
       if (unread_.empty()) {
-        if (inside_stream_) damaged("the file is truncated");
+        if (inside_stream_) throw_corrupt("the file is truncated");
         return {};
       }
       ZSTD_inBuffer in{unread_.data(), unread_.size(), 0};
       ZSTD_outBuffer out{unpacked_.data(), unpacked_.size(), 0};
       const std::size_t code = ZSTD_decompressStream(stream_.get(), &out, &in);
-      if (ZSTD_isError(code) != 0) damaged(ZSTD_getErrorName(code));
+      if (ZSTD_isError(code) != 0) throw_corrupt(ZSTD_getErrorName(code));
       unread_.remove_prefix(in.pos);
       inside_stream_ = code != 0;
       written = out.pos;
@@ -168,7 +172,7 @@ class Zstd final : public Unpacker {
 };
 
 // Reads a little-endian integer from a zip structure. Bytes past the end read as zero, and a later check then fails.
-std::uint32_t number_at(std::string_view bytes, std::size_t at, std::size_t size) {
+std::uint32_t zip_integer_at(std::string_view bytes, std::size_t at, std::size_t size) {
   std::uint32_t value = 0;
   for (std::size_t i = 0; i < size && at + i < bytes.size(); ++i)
     value |= static_cast<std::uint32_t>(static_cast<unsigned char>(bytes[at + i])) << (8 * i);
@@ -181,20 +185,20 @@ class Zip final : public Unpacker {
   explicit Zip(Unpacker&& opened) : Unpacker(std::move(opened)) {
     find_entry();
     const std::string head = bytes_at(entry_.at, 30);
-    if (!head.starts_with("PK\x03\x04")) damaged("the zip directory points to an invalid entry");
-    seek(entry_.at + 30 + number_at(head, 26, 2) + number_at(head, 28, 2));
+    if (!head.starts_with("PK\x03\x04")) throw_corrupt("the zip directory points to an invalid entry");
+    seek(entry_.at + 30 + zip_integer_at(head, 26, 2) + zip_integer_at(head, 28, 2));
   }
 
   std::string_view more() override {
-    std::string_view piece;
-    while (piece.empty() && !ended_) {
+    std::string_view chunk;
+    while (chunk.empty() && !ended_) {
       if (unread_.empty()) read();
-      if (unread_.empty()) damaged("the file is truncated");
-      piece = entry_.stored ? stored() : inflated();
-      checksum_ = crc32(checksum_, reinterpret_cast<const Bytef*>(piece.data()), static_cast<uInt>(piece.size()));
-      if (ended_ && checksum_ != entry_.checksum) damaged("checksum mismatch");
+      if (unread_.empty()) throw_corrupt("the file is truncated");
+      chunk = entry_.stored ? stored() : inflated();
+      checksum_ = crc32(checksum_, reinterpret_cast<const Bytef*>(chunk.data()), static_cast<uInt>(chunk.size()));
+      if (ended_ && checksum_ != entry_.checksum) throw_corrupt("checksum mismatch");
     }
-    return piece;
+    return chunk;
   }
 
  private:
@@ -205,15 +209,15 @@ class Zip final : public Unpacker {
   };
 
   std::string_view stored() {
-    const std::string_view piece = unread_.substr(0, entry_.size - stored_bytes_read_);
+    const std::string_view chunk = unread_.substr(0, entry_.size - stored_bytes_read_);
     unread_ = {};
-    stored_bytes_read_ += static_cast<std::uint32_t>(piece.size());
+    stored_bytes_read_ += static_cast<std::uint32_t>(chunk.size());
     ended_ = stored_bytes_read_ == entry_.size;
-    return piece;
+    return chunk;
   }
   std::string_view inflated() {
     const auto unpacked = inflater_.unpack(unread_, ended_);
-    if (!unpacked) damaged(inflater_.why());
+    if (!unpacked) throw_corrupt(inflater_.why());
     return *unpacked;
   }
 
@@ -222,26 +226,29 @@ class Zip final : public Unpacker {
     const std::size_t tail_size = std::min<std::uint64_t>(size, 65'557);  // a comment may follow the directory
     const std::string tail = bytes_at(size - tail_size, tail_size);
     const std::size_t end = tail.rfind("PK\x05\x06");
-    if (end == std::string::npos) damaged("the zip directory is missing, so the file is probably truncated");
+    if (end == std::string::npos) throw_corrupt("the zip directory is missing, so the file is probably truncated");
     const std::string directory =
-        bytes_at(number_at(tail, end + 16, 4), std::min<std::uint32_t>(number_at(tail, end + 12, 4), 1 << 20));
+        bytes_at(zip_integer_at(tail, end + 16, 4), std::min<std::uint32_t>(zip_integer_at(tail, end + 12, 4), 1 << 20));
     std::size_t files = 0;
     for (std::size_t at = 0; directory.compare(at, 4, "PK\x01\x02") == 0;) {
-      const std::uint32_t name_size = number_at(directory, at + 28, 2);
+      const std::uint32_t name_size = zip_integer_at(directory, at + 28, 2);
       const std::string_view name = std::string_view(directory).substr(std::min(at + 46, directory.size()), name_size);
       if (name == "[Content_Types].xml" || name == "content.xml" || name == "Index/Document.iwa")
-        refuse("is a spreadsheet workbook. Export the sheet as CSV");
+        throw_file_error("is a spreadsheet workbook. Export the sheet as CSV");
       if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) select_entry(directory, at);
-      at += 46 + name_size + number_at(directory, at + 30, 2) + number_at(directory, at + 32, 2);
+      at += 46 + name_size + zip_integer_at(directory, at + 30, 2) + zip_integer_at(directory, at + 32, 2);
       if (at >= directory.size()) break;
     }
-    if (files != 1) refuse("is a zip archive with " + std::to_string(files) + " files. Extract it and specify one file");
+    if (files != 1)
+      throw_file_error("is a zip archive with " + std::to_string(files) + " files. Extract it and specify one file");
   }
   void select_entry(std::string_view directory, std::size_t at) {
-    const std::uint32_t method = number_at(directory, at + 10, 2);
-    if ((number_at(directory, at + 8, 2) & 1) != 0) refuse("is a password-protected zip archive. Extract it first");
-    if (method != 0 && method != 8) refuse("is a zip archive with an unsupported compression method. Extract it first");
-    entry_ = {number_at(directory, at + 42, 4), number_at(directory, at + 20, 4), number_at(directory, at + 16, 4), method == 0};
+    const std::uint32_t method = zip_integer_at(directory, at + 10, 2);
+    if ((zip_integer_at(directory, at + 8, 2) & 1) != 0)
+      throw_file_error("is a password-protected zip archive. Extract it first");
+    if (method != 0 && method != 8) throw_file_error("is a zip archive with an unsupported compression method. Extract it first");
+    entry_ = {zip_integer_at(directory, at + 42, 4), zip_integer_at(directory, at + 20, 4), zip_integer_at(directory, at + 16, 4),
+              method == 0};
     ended_ = entry_.size == 0;
   }
 

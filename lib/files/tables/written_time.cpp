@@ -37,28 +37,30 @@ class TimeTextCursor {
 
   bool done() const { return rest_.empty(); }
   std::string_view rest() const { return rest_; }
-  char next() const { return rest_.empty() ? '\0' : rest_.front(); }
-  bool take(char c) {
-    if (next() != c) return false;
+  char peek() const { return rest_.empty() ? '\0' : rest_.front(); }
+  bool consume(char c) {
+    if (peek() != c) return false;
     rest_.remove_prefix(1);
     return true;
   }
-  bool take_one_of(std::string_view chars) { return !done() && std::ranges::find(chars, next()) != chars.end() && take(next()); }
+  bool consume_one_of(std::string_view chars) {
+    return !done() && std::ranges::find(chars, peek()) != chars.end() && consume(peek());
+  }
   void skip(std::string_view chars) {
-    while (take_one_of(chars)) {
+    while (consume_one_of(chars)) {
     }
   }
   std::string_view digits() {
-    return take_while([](char c) { return c >= '0' && c <= '9'; });
+    return consume_while([](char c) { return c >= '0' && c <= '9'; });
   }
   std::string_view letters() {
-    return take_while([](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c & 0x80) != 0; });
+    return consume_while([](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c & 0x80) != 0; });
   }
-  std::string_view all() { return std::exchange(rest_, {}); }
+  std::string_view consume_rest() { return std::exchange(rest_, {}); }
 
  private:
   template <class Predicate>
-  std::string_view take_while(Predicate matches) {
+  std::string_view consume_while(Predicate matches) {
     const auto end = std::find_if_not(rest_.begin(), rest_.end(), matches);
     const std::string_view taken = rest_.substr(0, static_cast<std::size_t>(end - rest_.begin()));
     rest_.remove_prefix(taken.size());
@@ -68,12 +70,14 @@ class TimeTextCursor {
   std::string_view rest_;
 };
 
-std::int64_t number(std::string_view digits) {
+std::int64_t parse_time_digits(std::string_view digits) {
   std::int64_t value = 0;
   for (const char c : digits.substr(0, 18)) value = value * 10 + (c - '0');
   return value;
 }
-std::int64_t number(std::string_view digits, std::size_t at, std::size_t size) { return number(digits.substr(at, size)); }
+std::int64_t parse_time_digits(std::string_view digits, std::size_t at, std::size_t size) {
+  return parse_time_digits(digits.substr(at, size));
+}
 
 std::string lower(std::string_view word) {
   std::string text(word);
@@ -99,18 +103,18 @@ int month_named(std::string_view word) {
 bool read_numbered_date(std::string_view first, char separator, TimeTextCursor& text, DateOrder order, WrittenTime& time) {
   const std::string_view second = text.digits();
   if (first.size() == 4 && second.size() == 2 && separator == '-' && text.done()) {
-    time.day = day_number(number(first), number(second), 1);
+    time.day = day_number(parse_time_digits(first), parse_time_digits(second), 1);
     return time.day.has_value();
   }
-  if (second.empty() || second.size() > 2 || !text.take(separator)) return false;
+  if (second.empty() || second.size() > 2 || !text.consume(separator)) return false;
   const std::string_view third = text.digits();
   if (third.empty() || third.size() > 4) return false;
   if (first.size() == 4) {
-    time.day = day_number(number(first), number(second), number(third));
+    time.day = day_number(parse_time_digits(first), parse_time_digits(second), parse_time_digits(third));
     return time.day.has_value();
   }
   if (first.size() > 2 || third.size() == 1 || third.size() == 3) return false;
-  const std::int64_t a = number(first), b = number(second), year = number(third);
+  const std::int64_t a = parse_time_digits(first), b = parse_time_digits(second), year = parse_time_digits(third);
   if (separator == '.' || a > 12)
     time.order = DateOrder::day_first;
   else if (b > 12)
@@ -144,7 +148,7 @@ bool read_named_date(TimeTextCursor& text, WrittenTime& time) {
   std::string_view year = text.digits();
   if (day.size() == 4 && year.empty() && text.done()) year = std::exchange(day, "1");
   if (day.empty() || day.size() > 2 || (year.size() != 4 && year.size() != 2)) return false;
-  time.day = day_number(number(year), month, number(day));
+  time.day = day_number(parse_time_digits(year), month, parse_time_digits(day));
   return time.day.has_value();
 }
 
@@ -152,43 +156,43 @@ bool read_named_date(TimeTextCursor& text, WrittenTime& time) {
 std::optional<std::int64_t> compact_time(std::string_view digits) {
   std::string padded(digits);
   if (padded.size() % 2 == 1 && padded.size() < 7) padded.insert(0, "0");
-  if (padded.size() == 4) return time_of_day(number(padded, 0, 2), number(padded, 2, 2), 0);
+  if (padded.size() == 4) return time_of_day(parse_time_digits(padded, 0, 2), parse_time_digits(padded, 2, 2), 0);
   if (padded.size() != 6 && padded.size() != 9) return std::nullopt;
-  auto time = time_of_day(number(padded, 0, 2), number(padded, 2, 2), number(padded, 4, 2));
-  if (time && padded.size() == 9) *time += number(padded, 6, 3) * ns_per_ms;
+  auto time = time_of_day(parse_time_digits(padded, 0, 2), parse_time_digits(padded, 2, 2), parse_time_digits(padded, 4, 2));
+  if (time && padded.size() == 9) *time += parse_time_digits(padded, 6, 3) * ns_per_ms;
   return time;
 }
 
 std::int64_t fraction_ns(std::string_view digits) {
-  std::int64_t value = number(digits.substr(0, 9));
+  std::int64_t value = parse_time_digits(digits.substr(0, 9));
   for (std::size_t i = digits.size(); i < 9; ++i) value *= 10;
   return value;
 }
 
 bool read_time_of_day(TimeTextCursor& text, WrittenTime& time) {
   const std::string_view first = text.digits();
-  if (!text.take(':')) {
+  if (!text.consume(':')) {
     time.of_day = compact_time(first);
   } else {
     const std::string_view minute = text.digits();
-    const std::string_view second = text.take(':') ? text.digits() : "0";
+    const std::string_view second = text.consume(':') ? text.digits() : "0";
     if (first.empty() || first.size() > 2 || minute.size() != 2 || second.empty() || second.size() > 2) return false;
-    time.of_day = time_of_day(number(first), number(minute), number(second));
+    time.of_day = time_of_day(parse_time_digits(first), parse_time_digits(minute), parse_time_digits(second));
   }
-  if (time.of_day && (text.next() == '.' || text.next() == ',')) {
-    text.take(text.next());
+  if (time.of_day && (text.peek() == '.' || text.peek() == ',')) {
+    text.consume(text.peek());
     const std::string_view digits = text.digits();
     if (digits.empty()) return false;
     *time.of_day += fraction_ns(digits);
   }
-  TimeTextCursor after = text;
-  after.skip(" ");
-  const std::string half = lower(after.letters().substr(0, 2));
-  if (time.of_day && (half == "am" || half == "pm")) {
+  TimeTextCursor lookahead = text;
+  lookahead.skip(" ");
+  const std::string am_pm = lower(lookahead.letters().substr(0, 2));
+  if (time.of_day && (am_pm == "am" || am_pm == "pm")) {
     const std::int64_t hour = *time.of_day / hour_ns;
     if (hour < 1 || hour > 12) return false;
-    *time.of_day += ((hour == 12 ? -12 : 0) + (half == "pm" ? 12 : 0)) * hour_ns;
-    text = after;
+    *time.of_day += ((hour == 12 ? -12 : 0) + (am_pm == "pm" ? 12 : 0)) * hour_ns;
+    text = lookahead;
   }
   return time.of_day.has_value();
 }
@@ -208,32 +212,34 @@ std::optional<std::int64_t> zone_abbreviation_offset(std::string_view word) {
 bool read_zone(TimeTextCursor& text, WrittenTime& time) {
   text.skip(" ");
   if (text.done()) return true;
-  if (text.next() != '+' && text.next() != '-') {
+  if (text.peek() != '+' && text.peek() != '-') {
     TimeTextCursor word = text;
     const std::string_view name = word.letters();
     if (name.empty()) return false;
-    if (word.next() == '/' || word.next() == '_' || !zone_abbreviation_offset(name)) {
-      time.zone = text.all();
+    if (word.peek() == '/' || word.peek() == '_' || !zone_abbreviation_offset(name)) {
+      time.zone = text.consume_rest();
       return true;
     }
     time.east_ns = zone_abbreviation_offset(name);
     text = word;
     text.skip(" ");
   }
-  if (text.next() == '+' || text.next() == '-') {
-    const bool west = text.next() == '-';
-    text.take(text.next());
+  if (text.peek() == '+' || text.peek() == '-') {
+    const bool west = text.peek() == '-';
+    text.consume(text.peek());
     const std::string_view digits = text.digits();
-    const std::string_view minutes = text.take(':') ? text.digits() : digits.size() > 2 ? digits.substr(digits.size() - 2) : "0";
-    const std::int64_t hours = number(digits.size() > 2 ? digits.substr(0, digits.size() - 2) : digits);
-    if (digits.empty() || digits.size() > 4 || hours > 15 || minutes.size() > 2 || number(minutes) > 59) return false;
-    time.east_ns = (west ? -1 : 1) * (hours * hour_ns + number(minutes) * minute_ns);
+    const std::string_view minutes = text.consume(':')   ? text.digits()
+                                     : digits.size() > 2 ? digits.substr(digits.size() - 2)
+                                                         : "0";
+    const std::int64_t hours = parse_time_digits(digits.size() > 2 ? digits.substr(0, digits.size() - 2) : digits);
+    if (digits.empty() || digits.size() > 4 || hours > 15 || minutes.size() > 2 || parse_time_digits(minutes) > 59) return false;
+    time.east_ns = (west ? -1 : 1) * (hours * hour_ns + parse_time_digits(minutes) * minute_ns);
   }
   text.skip(" ");
-  return text.done() || text.next() == '[';  // a zone name in brackets is redundant after the offset
+  return text.done() || text.peek() == '[';  // a zone name in brackets is redundant after the offset
 }
 
-std::optional<WrittenTime> since_1970(std::int64_t ns) {
+std::optional<WrittenTime> written_time_from_unix_ns(std::int64_t ns) {
   const std::int64_t day = ns / ns_per_day - (ns % ns_per_day < 0 ? 1 : 0);
   constexpr std::chrono::sys_days last_day = std::chrono::year(last_written_year) / 12 / 31;
   if (day > last_day.time_since_epoch().count()) return std::nullopt;
@@ -245,7 +251,7 @@ std::optional<WrittenTime> since_1970(std::int64_t ns) {
 }
 
 // Parses a Unix timestamp. A number with fewer than nine digits (before 1973) is not treated as one.
-std::optional<WrittenTime> epoch(std::string_view digits, std::string_view fraction) {
+std::optional<WrittenTime> parse_unix_timestamp(std::string_view digits, std::string_view fraction) {
   if (digits.size() < 9 || digits.size() > 19 || (digits.size() == 19 && digits > "9223372036854775807")) return std::nullopt;
   std::int64_t value = 0;
   for (const char c : digits) value = value * 10 + (c - '0');
@@ -254,16 +260,16 @@ std::optional<WrittenTime> epoch(std::string_view digits, std::string_view fract
   std::int64_t ns = 0;
   if (__builtin_mul_overflow(value, unit, &ns)) return std::nullopt;
   if (!fraction.empty() && __builtin_add_overflow(ns, fraction_ns(fraction) / (ns_per_s / unit), &ns)) return std::nullopt;
-  return since_1970(ns);
+  return written_time_from_unix_ns(ns);
 }
 
 // Parses a bare number as a date, a date with a time, a time of day, or a Unix timestamp.
-std::optional<WrittenTime> written_number(std::string_view digits, std::string_view fraction) {
+std::optional<WrittenTime> parse_numeric_time(std::string_view digits, std::string_view fraction) {
   const std::size_t size = digits.size();
-  const bool dated = size >= 8 && (digits.starts_with("19") || digits.starts_with("20"));
-  if (dated && (size == 8 || size == 12 || size == 14 || size == 17)) {
+  const bool starts_with_year = size >= 8 && (digits.starts_with("19") || digits.starts_with("20"));
+  if (starts_with_year && (size == 8 || size == 12 || size == 14 || size == 17)) {
     WrittenTime time;
-    time.day = day_number(number(digits, 0, 4), number(digits, 4, 2), number(digits, 6, 2));
+    time.day = day_number(parse_time_digits(digits, 0, 4), parse_time_digits(digits, 4, 2), parse_time_digits(digits, 6, 2));
     if (size > 8) time.of_day = compact_time(digits.substr(8));
     if (time.day && (size == 8 || time.of_day)) {
       if (time.of_day && !fraction.empty()) *time.of_day += fraction_ns(fraction);
@@ -276,7 +282,7 @@ std::optional<WrittenTime> written_number(std::string_view digits, std::string_v
       time.of_day = of_day;
       return time;
     }
-  return epoch(digits, fraction);
+  return parse_unix_timestamp(digits, fraction);
 }
 
 // "10/14/2024 as of 10/10/2024" was posted on the first date and took effect on the second. Either date may reveal the day/month
@@ -292,7 +298,7 @@ std::optional<WrittenTime> as_of_time(std::string_view posted_text, std::string_
 // Reads the rest of a serial number after its whole days. The result is at most one day.
 std::optional<std::int64_t> read_day_fraction(TimeTextCursor& text) {
   if (text.done()) return 0;
-  if (!text.take_one_of(".,")) return std::nullopt;
+  if (!text.consume_one_of(".,")) return std::nullopt;
   const std::string_view digits = text.digits();
   if (digits.empty() || !text.done()) return std::nullopt;
   const std::int64_t unit = digits.size() < 6 ? minute_ns : ns_per_s;
@@ -311,10 +317,10 @@ std::optional<std::int64_t> iso_day_of(std::string_view text) {
   return day_number(digits / 10'000, digits / 100 % 100, digits % 100);
 }
 
-std::optional<WrittenTime> serial_date(std::string_view whole) {
+std::optional<WrittenTime> serial_date(std::string_view input) {
   constexpr std::int64_t first = 10'000, last = 73'050, serial_of_1970 = 25'569;
-  TimeTextCursor text(whole);
-  const std::int64_t days = number(text.digits());
+  TimeTextCursor text(input);
+  const std::int64_t days = parse_time_digits(text.digits());
   const auto fraction = read_day_fraction(text);
   if (!fraction || days < first || days > last) return std::nullopt;
   WrittenTime time;
@@ -323,46 +329,46 @@ std::optional<WrittenTime> serial_date(std::string_view whole) {
   return time;
 }
 
-std::optional<WrittenTime> serial_time_of_day(std::string_view whole) {
-  TimeTextCursor text(whole);
+std::optional<WrittenTime> serial_time_of_day(std::string_view input) {
+  TimeTextCursor text(input);
   if (text.digits() != "0") return std::nullopt;
   WrittenTime time;
   time.of_day = read_day_fraction(text);
   return time.of_day ? std::optional(time) : std::nullopt;
 }
 
-std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order) {
+std::optional<WrittenTime> written_time(std::string_view input, DateOrder order) {
   constexpr std::string_view as_of = " as of ";
-  if (whole.size() < 64 && std::ranges::any_of(whole, [](char c) { return c == 'f' || c == 'F'; }))
-    if (const std::size_t at = lower(whole).find(as_of); at != std::string::npos)
-      return as_of_time(whole.substr(0, at), whole.substr(at + as_of.size()), order);
-  TimeTextCursor text(whole);
+  if (input.size() < 64 && std::ranges::any_of(input, [](char c) { return c == 'f' || c == 'F'; }))
+    if (const std::size_t at = lower(input).find(as_of); at != std::string::npos)
+      return as_of_time(input.substr(0, at), input.substr(at + as_of.size()), order);
+  TimeTextCursor text(input);
   text.skip(" ");
   const TimeTextCursor beginning = text;
   const std::string_view first = text.digits();
   if (!first.empty()) {
-    if (text.done()) return written_number(first, {});
-    if (text.next() == '.') {
-      TimeTextCursor after = text;
-      after.take('.');
-      const std::string_view fraction = after.digits();
-      if (after.done() && !fraction.empty()) return written_number(first, fraction);
+    if (text.done()) return parse_numeric_time(first, {});
+    if (text.peek() == '.') {
+      TimeTextCursor lookahead = text;
+      lookahead.consume('.');
+      const std::string_view fraction = lookahead.digits();
+      if (lookahead.done() && !fraction.empty()) return parse_numeric_time(first, fraction);
     }
   }
   WrittenTime time;
-  const char separator = text.next();
+  const char separator = text.peek();
   if (separator == ':') {
     text = beginning;
     if (!read_time_of_day(text, time) || !read_zone(text, time)) return std::nullopt;
     return time;
   }
   if (first.size() == 8) {
-    time.day = day_number(number(first, 0, 4), number(first, 4, 2), number(first, 6, 2));
+    time.day = day_number(parse_time_digits(first, 0, 4), parse_time_digits(first, 4, 2), parse_time_digits(first, 6, 2));
     if (!time.day) return std::nullopt;
   } else {
-    TimeTextCursor after = text;
-    if (!first.empty() && after.take_one_of("-/.") && after.next() >= '0' && after.next() <= '9') {
-      text = after;
+    TimeTextCursor lookahead = text;
+    if (!first.empty() && lookahead.consume_one_of("-/.") && lookahead.peek() >= '0' && lookahead.peek() <= '9') {
+      text = lookahead;
       if (!read_numbered_date(first, separator, text, order, time)) return std::nullopt;
     } else {
       text = beginning;
@@ -371,7 +377,7 @@ std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order)
   }
   text.skip(" ");
   if (text.done()) return time;
-  text.take_one_of("T,;_-");
+  text.consume_one_of("T,;_-");
   text.skip(" ");
   if (!read_time_of_day(text, time) || !read_zone(text, time)) return std::nullopt;
   return time;
