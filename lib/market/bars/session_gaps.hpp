@@ -36,14 +36,14 @@ class SessionGaps {
   static constexpr std::size_t stretches_max = 1'000'000;  // later stretches are ignored
   static constexpr std::size_t longest_max = 10;
 
-  explicit SessionGaps(std::int64_t bar_length_ns) : length_(bar_length_ns) {}
+  explicit SessionGaps(std::int64_t bar_length_ns) : bar_length_ns_(bar_length_ns) {}
 
   // Adds the next bar in time order, or a run of `bars` contiguous bars.
   void see(std::int64_t opened_ns, std::int64_t closed_ns, std::uint64_t bars = 1) {
     if (bars_ == 0)
       first_ = opened_ns;
-    else if (opened_ns - last_ >= length_ && stretches_.size() < stretches_max)
-      stretches_.push_back({last_, opened_ns});
+    else if (opened_ns - last_ >= bar_length_ns_ && empty_periods_.size() < stretches_max)
+      empty_periods_.push_back({last_, opened_ns});
     last_ = closed_ns;
     bars_ += bars;
   }
@@ -52,24 +52,24 @@ class SessionGaps {
   bool operator==(const SessionGaps&) const = default;
 
  private:
-  struct Stretch {
+  struct EmptyPeriod {
     std::int64_t from, until;
-    bool operator==(const Stretch&) const = default;
+    bool operator==(const EmptyPeriod&) const = default;
   };
-  struct Votes {
-    int seen = 0, present = 0;  // comparable times within the data, and how many of them have a bar
+  struct NearbyBarCount {
+    int samples = 0, present = 0;  // comparable times within the data, and how many of them have a bar
   };
 
   std::optional<bool> has_bar(std::int64_t at) const;  // nullopt outside the range of the data
-  Votes count_nearby_bars(const Stretch& stretch, std::int64_t at, std::int64_t cycle_ns) const;
-  bool trades_usually(const Stretch& stretch, std::int64_t at) const;
-  bool closes_at_weekends(const Stretch& stretch) const;
-  std::uint64_t missing_in(const Stretch& stretch) const;
+  NearbyBarCount count_nearby_bars(const EmptyPeriod& period, std::int64_t at, std::int64_t cycle_ns) const;
+  bool usually_trades_at(const EmptyPeriod& period, std::int64_t at) const;
+  bool closes_at_weekends(const EmptyPeriod& period) const;
+  std::uint64_t missing_in(const EmptyPeriod& period) const;
 
-  std::int64_t length_;
+  std::int64_t bar_length_ns_;
   std::uint64_t bars_ = 0;
   std::int64_t first_ = 0, last_ = 0;
-  std::vector<Stretch> stretches_;
+  std::vector<EmptyPeriod> empty_periods_;
 };
 
 }  // namespace tally::bars

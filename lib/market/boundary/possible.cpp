@@ -1,5 +1,5 @@
 // Validation of external input. Bars, prices, venue reports and commands are refused if no market could have produced them.
-// `machine` is the machine's wall clock, and `Judged::goes_on` means that the message is delivered.
+// Timestamps are compared with the machine's wall clock.
 #include "market/boundary/possible.hpp"
 
 #include <algorithm>
@@ -25,7 +25,7 @@ std::string clock_lead_text(Time at, Time machine) {
 }
 
 // Any price is accepted for an unknown product. A report without a product may refer to any of the account's products.
-bool trades_at(Price price, ProductId product, const Context& context) {
+bool is_allowed_trade_price(Price price, ProductId product, const Context& context) {
   if (price > Price{}) return true;
   if (product.empty()) return std::ranges::any_of(context.products, &ProductDefined::negative_prices);
   const ProductDefined* const definition = context.find(product);
@@ -62,7 +62,8 @@ std::optional<Refusal> validate_tick_price(ProductId product, Price price, Time 
   const std::string subject(product.text());
   if (is_future(at, context.machine))
     return Refusal{impossible_time, subject, "the price is dated " + clock_lead_text(at, context.machine)};
-  if (!trades_at(price, product, context)) return Refusal{impossible_price, subject, invalid_price_error(price, product)};
+  if (!is_allowed_trade_price(price, product, context))
+    return Refusal{impossible_price, subject, invalid_price_error(price, product)};
   if (exceeds_position_value_max(price, product, context))
     return Refusal{impossible_amount, subject, position_value_error(price)};
   return std::nullopt;
@@ -89,12 +90,12 @@ std::string venue_message_error(const Message& input, const Context& context) {
 }
 
 // Validates each part of a venue's state report separately.
-void validate_venue_state(VenueStateReported& state, const Context& context, Time now, Judged& result) {
+void validate_venue_state(VenueStateReported& state, const Context& context, Time now, ValidationResult& result) {
   if (is_future(state.at, context.machine)) state.at = now;
   for (auto* reports : {&state.executions, &state.open_orders})
     std::erase_if(*reports, [&](ExecutionReported& one) {
       Message message = std::move(one);
-      Judged part_result = validate(message, context, now);
+      ValidationResult part_result = validate(message, context, now);
       one = std::get<ExecutionReported>(std::move(message));
       std::move(part_result.refused.begin(), part_result.refused.end(), std::back_inserter(result.refused));
       return !part_result.goes_on;
@@ -122,7 +123,8 @@ std::optional<Refusal> refusal(const BarObserved& bar, const Context& context) {
   if (is_future(bar.closed_at, context.machine))
     return refuse(impossible_time, "the bar closes " + clock_lead_text(bar.closed_at, context.machine));
   if (bar.closed_at <= bar.opened_at) return refuse(impossible_time, "the bar's close time is not after its open time");
-  if (!trades_at(bar.low, bar.product, context)) return refuse(impossible_price, invalid_price_error(bar.low, bar.product));
+  if (!is_allowed_trade_price(bar.low, bar.product, context))
+    return refuse(impossible_price, invalid_price_error(bar.low, bar.product));
   if (bar.high < std::max({bar.open, bar.close, bar.low}))
     return refuse(impossible_bar, "the high " + bar.high.text() + " is not the highest price of the bar");
   if (bar.low > std::min(bar.open, bar.close))
@@ -156,7 +158,7 @@ std::optional<Refusal> refusal(const ExecutionReported& report, const Context& c
     if (exceeds_supported_range(quantity))
       return refuse(impossible_quantity, "the quantity " + quantity.text() + " is out of range");
   if (report.type != ExecutionType::trade) return std::nullopt;
-  if (!trades_at(report.last_price, report.product, context))
+  if (!is_allowed_trade_price(report.last_price, report.product, context))
     return refuse(impossible_price, invalid_price_error(report.last_price, report.product));
   if (report.last_quantity <= Quantity{})
     return refuse(impossible_quantity, "the trade quantity " + report.last_quantity.text() + " is not positive");
@@ -174,7 +176,7 @@ std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& con
   const auto refuse = [&](RuleId rule, std::string reason) {
     return Refusal{rule, std::string(fact.execution.text()), std::move(reason)};
   };
-  if (fact.price != Price{} && !trades_at(fact.price, fact.product, context))
+  if (fact.price != Price{} && !is_allowed_trade_price(fact.price, fact.product, context))
     return refuse(impossible_price, invalid_price_error(fact.price, fact.product));
   if (exceeds_supported_range(fact.quantity))
     return refuse(impossible_quantity, "the position change " + fact.quantity.text() + " is out of range");
@@ -184,7 +186,7 @@ std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& con
 }
 
 std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Context& context) {
-  if (!revision.price || trades_at(*revision.price, {}, context)) return std::nullopt;
+  if (!revision.price || is_allowed_trade_price(*revision.price, {}, context)) return std::nullopt;
   return Refusal{impossible_price, std::string(revision.execution.text()), invalid_price_error(*revision.price, {})};
 }
 
@@ -198,7 +200,7 @@ std::optional<Refusal> refusal(const InstrumentReported& instrument, const Conte
 
 std::optional<Refusal> refusal(const Message& command, const Context& context) {
   const auto check_price = [&](const std::optional<Price>& price, ProductId product) -> std::optional<Refusal> {
-    if (!price || trades_at(*price, product, context)) return std::nullopt;
+    if (!price || is_allowed_trade_price(*price, product, context)) return std::nullopt;
     return Refusal{impossible_price, std::string(product.text()), invalid_price_error(*price, product)};
   };
   if (const auto* correction = std::get_if<CorrectFill>(&command)) {
@@ -217,7 +219,7 @@ std::optional<Refusal> refusal(const Message& command, const Context& context) {
 namespace {
 
 // A fee that the venue withheld in the traded asset (`kept`) cannot exceed the traded quantity.
-void validate_reported_trade(TradeReported& trade, const auto& check_report, Judged& result) {
+void validate_reported_trade(TradeReported& trade, const auto& check_report, ValidationResult& result) {
   check_report(trade.trade, std::string(trade.trade.execution.text()));
   if (!result.goes_on ||
       (trade.kept >= Quantity{} && trade.kept <= trade.trade.last_quantity && !exceeds_supported_range(trade.fee_amount)))
@@ -230,8 +232,8 @@ void validate_reported_trade(TradeReported& trade, const auto& check_report, Jud
 
 }  // namespace
 
-Judged validate(Message& input, const Context& context, Time now) {
-  Judged result;
+ValidationResult validate(Message& input, const Context& context, Time now) {
+  ValidationResult result;
   if (std::string why = venue_message_error(input, context); !why.empty()) {
     result.refused.push_back({impossible_report, "venue", std::move(why)});
     result.goes_on = false;

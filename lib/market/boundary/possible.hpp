@@ -87,12 +87,13 @@ std::optional<Refusal> refusal(const Message& command, const Context& context);
 // Validates a venue's message for an account whose time is `now`. Invalid parts are removed and listed in `refused`. The rest is
 // delivered unless `goes_on` is false, as for a type that a venue may not send (such as a deposit) or another account's message.
 // If only its timestamp is invalid, a trade is accepted with `now` as its time.
-struct Judged {
+struct ValidationResult {
   bool goes_on = true;
   std::vector<Refusal> refused;
 };
-Judged validate(Message& input, const Context& context, Time now);
-// Former name, kept for compatibility.
-inline Judged judge(Message& input, const Context& context, Time now) { return validate(input, context, now); }
+ValidationResult validate(Message& input, const Context& context, Time now);
+// Names of earlier releases.
+using Judged = ValidationResult;
+inline ValidationResult judge(Message& input, const Context& context, Time now) { return validate(input, context, now); }
 
 }  // namespace tally::boundary

@@ -7,21 +7,21 @@
 namespace tally {
 namespace {
 
-// Costs are not compared, because the broker's payment for a fraction of a share may have corrected one.
+// Compares quantities and executions only. A later cash-in-lieu payment may have corrected the cost of a lot.
 bool are_same_shares(const Lots& left, const Lots& right) {
   return std::ranges::equal(left, right,
                             [](const Lot& a, const Lot& b) { return a.quantity == b.quantity && a.execution == b.execution; });
 }
 
 void reverse_lots_as_trade(Lots& lots, LotFill reversal, Money cost) {
-  const Quantity whole = reversal.quantity;
+  const Quantity total_quantity = reversal.quantity;
   const auto opened = std::ranges::find(lots, reversal.execution, &Lot::execution);
-  if (opened != lots.end() && sign(opened->quantity) == -sign(whole) && abs(opened->quantity) <= abs(whole)) {
+  if (opened != lots.end() && sign(opened->quantity) == -sign(total_quantity) && abs(opened->quantity) <= abs(total_quantity)) {
     reversal.quantity += opened->quantity;
     lots.erase(opened);
   }
   if (reversal.quantity == Quantity{}) return;
-  reversal.cost = prorated(cost, reversal.quantity, whole);
+  reversal.cost = prorated(cost, reversal.quantity, total_quantity);
   take(lots, reversal);
 }
 

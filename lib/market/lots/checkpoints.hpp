@@ -23,14 +23,14 @@ BOOST_DESCRIBE_STRUCT(LotCheckpoints, (), (lot_checkpoints))
 
 // Records a checkpoint after a booking has changed the lots. `proceeds` is the booking's cash before fees, minus its realized
 // P&L.
-void keep_lots(LotCheckpoints& kept, const ExecutionId& booking, Lots before, const Lots& after, Money proceeds,
+void keep_lots(LotCheckpoints& checkpoints, const ExecutionId& booking, Lots before, const Lots& after, Money proceeds,
                Multiplier multiplier);
 
 // Applies the fill to the lots, records a checkpoint under its execution id, and returns the realized P&L.
-Money take_and_keep(LotCheckpoints& kept, Lots& lots, const LotFill& fill);
+Money take_and_keep(LotCheckpoints& checkpoints, Lots& lots, const LotFill& fill);
 
 // Books `reversal`, which carries the original booking's execution id, and returns the realized P&L. If the lots were traded
 // since the checkpoint, it removes the lots that the booking opened and books the remainder as a trade.
-Money restore_lots(LotCheckpoints& kept, Lots& lots, const LotFill& reversal);
+Money restore_lots(LotCheckpoints& checkpoints, Lots& lots, const LotFill& reversal);
 
 }  // namespace tally

@@ -25,9 +25,9 @@ void trade_for_cash(Lots& lots, const PositionsConverted& event, const Converted
 // units of 1/old_shares of a share, in which every quantity is exact.
 void split_and_settle(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Quantity position,
                       Multiplier multiplier, LotConversion& result) {
-  const Quantity exact = times_count(position_of(lots), event.new_shares);
-  rescale_lots(lots, exact, multiplier);
-  const Quantity fraction = times_count(position, event.old_shares) - exact;
+  const Quantity unrounded_quantity = times_count(position_of(lots), event.new_shares);
+  rescale_lots(lots, unrounded_quantity, multiplier);
+  const Quantity fraction = times_count(position, event.old_shares) - unrounded_quantity;
   if (fraction == Quantity{}) {
     result.realized += cash_before_fee(row);
   } else {
@@ -49,8 +49,9 @@ void split_and_settle(Lots& lots, const PositionsConverted& event, const Convert
 // A split that is booked late does not apply to shares traded after its effective time. This case is recognized by a position
 // that differs from the ratio by at least one share, which the row's cash is too small to explain.
 bool has_later_trades(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
-  const Quantity exact = Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
-  const Quantity difference = abs(row.after - exact);
+  const Quantity unrounded_quantity =
+      Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
+  const Quantity difference = abs(row.after - unrounded_quantity);
   const Money cash = abs(cash_before_fee(row));
   return difference >= Quantity::whole(1) && notional(event.price, difference, multiplier) > cash + cash;
 }
@@ -75,7 +76,7 @@ void split_older_lots(Lots& lots, const PositionsConverted& event, const Convert
 }
 
 // Moves a share of each lot's cost basis to a copy of the lot.
-Lots detach_cost(Lots& lots, Ratio share, Multiplier multiplier, Multiplier delivered_multiplier) {
+Lots carve_out_cost_basis(Lots& lots, Ratio share, Multiplier multiplier, Multiplier delivered_multiplier) {
   Lots detached = lots;
   for (std::size_t i = 0; i < lots.size(); ++i) {
     const Money cost = cost_basis(lots[i], multiplier);
@@ -86,13 +87,16 @@ Lots detach_cost(Lots& lots, Ratio share, Multiplier multiplier, Multiplier deli
   return detached;
 }
 
-// The cost basis that does not move is realized against the cash part of the merger.
-void merge_lots(Lots& lots, const PositionsConverted& event, ConvertedRow row, Multiplier multiplier,
-                Multiplier delivered_multiplier, LotConversion& result) {
-  result.delivered = detach_cost(lots, event.cost_share, multiplier, delivered_multiplier);
+// Converts lots in a merger. The share `cost_share` of their cost basis moves to the new shares. The rest is realized against the
+// merger's cash payment.
+void apply_merger_to_lots(Lots& lots, const PositionsConverted& event, ConvertedRow row, Multiplier multiplier,
+                          Multiplier delivered_multiplier, LotConversion& result) {
+  result.delivered = carve_out_cost_basis(lots, event.cost_share, multiplier, delivered_multiplier);
   if (event.cost_share != Ratio::whole(1)) {
-    const Quantity exact = Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
-    const Money cash_part = cash_before_fee(row) - notional(event.price, exact - row.delivered, delivered_multiplier);
+    const Quantity unrounded_quantity =
+        Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
+    const Money cash_part =
+        cash_before_fee(row) - notional(event.price, unrounded_quantity - row.delivered, delivered_multiplier);
     result.realized = cash_part - cost_basis(lots, multiplier);
     row.cash -= cash_part;
   }
@@ -113,7 +117,8 @@ void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedR
          {row.delivered, event.price, delivered_multiplier, fact_execution(event.fact), event.effective_at, cost});
 }
 
-// The row pays the market value. Its difference from the cost is realized, so that old gains add nothing to the total P&L.
+// Adds the lots of an opening balance. The subscription is debited their market value, but they keep their historical cost. The
+// difference is booked as realized P&L, which offsets their unrealized P&L from before the import.
 Money import_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
   Lots imported;
   for (const OpeningLot& lot : event.lots) {
@@ -154,7 +159,8 @@ Money return_capital(Lots& lots, Time ex_date, const CashRow& row, Multiplier mu
   return realized + unallocated;
 }
 
-// The payment corrects the cost of a fraction that the split added, or else the proceeds of a fraction that it removed.
+// Applies a later cash-in-lieu payment for a split. If the split added a fractional share, the payment corrects the cost of that
+// lot. Otherwise it is returned as realized P&L.
 Money reprice_fraction(Lots& lots, Time split_at, Money amount, Multiplier multiplier) {
   const auto fraction = std::ranges::find_if(
       lots, [&](const Lot& lot) { return lot.opened_at == split_at && lot.execution.text().starts_with("fact:"); });
@@ -214,9 +220,9 @@ LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const Co
   } else if (event.kind == FactKind::split) {
     split_and_settle(lots, event, row, row.after, multiplier, result);
   } else if (event.kind == FactKind::share_exchange && event.ended) {
-    merge_lots(lots, event, row, multiplier, delivered_multiplier, result);
+    apply_merger_to_lots(lots, event, row, multiplier, delivered_multiplier, result);
   } else if (event.kind == FactKind::spin_off) {
-    result.delivered = detach_cost(lots, event.cost_share, multiplier, delivered_multiplier);
+    result.delivered = carve_out_cost_basis(lots, event.cost_share, multiplier, delivered_multiplier);
     split_and_settle(result.delivered, event, row, row.delivered, delivered_multiplier, result);
   } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment || event.kind == FactKind::share_exchange) {
     exercise_lots(lots, event, row, multiplier, delivered_multiplier, result);

@@ -22,8 +22,8 @@ struct BookedTransfer {
 struct TransferFee {
   Money amount;  // a cost is negative
   Time at;
-  int direction = 0;            // 1 for a deposit, -1 for a withdrawal, 0 if unknown
-  std::vector<Money> beside{};  // amounts of the broker's transfers that may have caused the fee, excluding the fee
+  int direction = 0;                      // 1 for a deposit, -1 for a withdrawal, 0 if unknown
+  std::vector<Money> transfer_amounts{};  // amounts of the broker's transfers that may have caused the fee, excluding the fee
 };
 
 struct TransferFeeOwner {

@@ -17,7 +17,7 @@ inline std::int64_t open_time_between(Time from, Time to, const MarketClosure& c
   return (to - from) - (first < last ? last - first : 0);
 }
 
-// In the functions below, `closures` ascend and do not overlap.
+// In the functions below, `closures` must be sorted by time and must not overlap.
 inline std::int64_t open_time_between(Time from, Time to, std::span<const MarketClosure> closures) {
   std::int64_t open = to - from;
   for (const MarketClosure& closure : closures) open -= (to - from) - open_time_between(from, to, closure);
@@ -38,8 +38,8 @@ struct LastBar {
   std::int64_t length_ns = 0;  // 0: there has been no bar
 };
 
-// Whether another bar should have closed by `until`. Closures during an outage are unknown. A market with trading hours is
-// therefore assumed open only just before a known close and after a known open.
+// Whether another bar should have closed by `until`. `closures` may be incomplete, because none are recorded during an outage. A
+// market with trading hours is therefore assumed open only just before a known close and after a known open.
 inline bool is_bar_due(const LastBar& last, Time until, std::span<const MarketClosure> closures) {
   constexpr std::int64_t quiet_close_ns = 300 * ns_per_s;  // a thin market may have no trade in its last minutes
   if (last.length_ns <= 0 || until - last.closed_at < last.length_ns) return false;

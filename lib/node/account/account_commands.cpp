@@ -74,7 +74,7 @@ boundary::Context AccountNode::ground() const {
 // Validates a venue report. An invalid report triggers a reconciliation, to establish the venue's actual holdings.
 bool AccountNode::admit(Message& report) {
   if (clock_poller_ && std::holds_alternative<VenueStateReported>(report)) clock_poller_->ask_if_unverified();
-  const boundary::Judged validation = boundary::validate(report, ground(), time_->now());
+  const boundary::ValidationResult validation = boundary::validate(report, ground(), time_->now());
   for (const boundary::Refusal& refusal : validation.refused) refuse(refusal);
   if (!validation.goes_on) {
     if (refusals_.may_ask(wall_clock()))

@@ -1,5 +1,6 @@
-// The part of AccountNode that connects it to LiveMarks, which fetches the current prices (marks) that value a live account. The
-// `capture` hook adds the prices that an input needs to its journal entry. The `told` hook receives each committed entry.
+// The part of AccountNode that connects it to LiveMarks, which fetches the current prices (marks) that value a live account. It
+// installs two hooks. One adds the prices that an input needs to the input's journal entry. The other passes each committed
+// journal entry to LiveMarks.
 #include "actors/host/live/process_clock.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/marks/live_marks.hpp"
@@ -21,8 +22,8 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
       if (report) report(outcome.accepted);
     });
   };
-  ports.see = [this](const MarkCaptured& mark, const MidPriceCaptured& top, bool wakes) {
-    if (wakes) return see(std::span(&mark, 1), std::span(&top, 1));
+  ports.publish_price = [this](const MarkCaptured& mark, const MidPriceCaptured& top, bool notify_watchers) {
+    if (notify_watchers) return see(std::span(&mark, 1), std::span(&top, 1));
     if (const auto why = boundary::refusal(mark, ground())) return refuse(*why);
     market_.set(mark);
     if (!boundary::refusal(top, ground())) market_.set(top);
@@ -36,7 +37,7 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
   };
   options.told = [this, on_entry = std::move(options.told)](const Entry& entry) {
     on_entry(entry);
-    live_marks_->take_committed(entry);
+    live_marks_->on_committed(entry);
   };
 }
 

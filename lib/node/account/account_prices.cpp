@@ -82,7 +82,7 @@ void AccountNode::play(std::span<const BarObserved> bars, std::span<const BarQuo
                        const Node::Done& done) {
   const std::lock_guard lock(step_mutex_);
   const std::vector<BarObserved> valid = valid_bars(bars, done);
-  while (steps_->approach(valid)) {
+  while (steps_->advance_to_bars(valid)) {
     for (const BarObserved& bar : valid)
       node_->submit(venue(), backtest::venue_input({&bar, 1}, quotes, backtest::BarEdge::opened), "bars:bar-open");
   }
@@ -114,7 +114,7 @@ std::vector<BarObserved> AccountNode::valid_bars(std::span<const BarObserved> ba
 void AccountNode::match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
                         const Node::Done& done) {
   if (bars.empty()) return;
-  steps_->hold(bars);
+  steps_->begin_matching(bars);
   {
     const auto held = link_->hold();  // an order that these bars trigger must not reach the venue before them
     see(bars, source);
@@ -122,7 +122,7 @@ void AccountNode::match(std::span<const BarObserved> bars, std::span<const BarQu
       node_->submit(venue(), backtest::venue_input({&bar, 1}, quotes, backtest::BarEdge::closed), source, done);
   }
   node_->clock_moved();
-  steps_->close();
+  steps_->finish_step();
   tape_->more();
 }
 

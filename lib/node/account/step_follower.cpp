@@ -40,27 +40,27 @@ void StepFollower::serve() {
   const Respond respond = std::exchange(respond_, nullptr);
   lock.unlock();
   const auto now = std::chrono::steady_clock::now();
-  if (!respond && !worker_.stopping() && now < silent_at_) return worker_.wake_after(silent_at_ - now);
+  if (!respond && !worker_.stopping() && now < venue_timeout_at_) return worker_.wake_after(venue_timeout_at_ - now);
   venue_protocol::Ready ready{step.number};
   try {
-    ready = follow(step);
+    ready = process_step(step);
   } catch (const std::exception&) {
     if (respond) respond(ready);
     throw;
   }
   if (!respond) return;
   constexpr std::chrono::seconds silence_max{2 * venue_protocol::silence_seconds};
-  silent_at_ = std::chrono::steady_clock::now() + silence_max;
+  venue_timeout_at_ = std::chrono::steady_clock::now() + silence_max;
   worker_.wake_after(silence_max);
   respond(ready);
 }
 
-venue_protocol::Ready StepFollower::follow(const venue_protocol::Step& step) {
+venue_protocol::Ready StepFollower::process_step(const venue_protocol::Step& step) {
   const Time close_time = step.bars.empty() ? Time{} : step.bars.front().closed_at;
-  if (std::exchange(close_time_, close_time) != close_time) steps_.close();
+  if (std::exchange(close_time_, close_time) != close_time) steps_.finish_step();
   if (step.bars.empty()) return {step.number};
-  const std::optional<Time> open_time = steps_.approach(step.bars);
-  if (!open_time) steps_.hold(step.bars);
+  const std::optional<Time> open_time = steps_.advance_to_bars(step.bars);
+  if (!open_time) steps_.begin_matching(step.bars);
   return {step.number, open_time};
 }
 

@@ -25,11 +25,11 @@ class StepFollower {
 
  private:
   void serve();
-  venue_protocol::Ready follow(const venue_protocol::Step& step);
+  venue_protocol::Ready process_step(const venue_protocol::Step& step);
 
   TimeSteps& steps_;
   Time close_time_{};  // close time of the most recently announced bars
-  std::chrono::steady_clock::time_point silent_at_{};
+  std::chrono::steady_clock::time_point venue_timeout_at_{};
   bool started_ = false;
   std::mutex mutex_;
   venue_protocol::Step step_;

@@ -1,6 +1,7 @@
-// Sequences each bar of an account on a simulated venue as a backtest does. approach() advances the clock through the deadlines
-// before the bar's close. hold() defers prices and timers while the venue matches orders, and close() releases them. "Opening"
-// refers to trading at the bar's open. A fact is a corporate action.
+// Processes each bar of an account on a simulated venue in the same order as a backtest:
+// 1. Advance the clock through the deadlines before the bar's close.
+// 2. Defer prices and timers while the venue matches orders.
+// 3. Release the timers and prices, and then the corporate actions that are due at the close.
 #include "node/account/time_steps.hpp"
 
 #include <boost/json.hpp>
@@ -45,22 +46,22 @@ Investor::State slots_of_investor(Node& node, Symbol account, Symbol investor) {
 
 }  // namespace
 
-std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
+std::optional<Time> TimeSteps::advance_to_bars(std::span<const BarObserved> bars) {
   if (bars.empty() || phase_ == Phase::matching) return std::nullopt;
-  const std::optional<Time> opening =
+  const std::optional<Time> open_time =
       advance_through_deadlines(bars.front().closed_at, phase_ == Phase::idle ? bars : bars.first(0));
-  if (!opening) return std::nullopt;
-  enter(Phase::opening);
+  if (!open_time) return std::nullopt;
+  set_phase(Phase::opening);
   node_.hold_prices(account_);
-  node_.time().set(*opening);
-  for (const BarObserved& bar : bars) ports_.set_price(backtest::opening_price(bar, *opening));
+  node_.time().set(*open_time);
+  for (const BarObserved& bar : bars) ports_.set_price(backtest::opening_price(bar, *open_time));
   settle();
-  return opening;
+  return open_time;
 }
 
-// Advances the clock through the deadlines before `close_time`. If the venue must first trade at the open of `to_open`, stops
-// early and returns that time.
-std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::span<const BarObserved> to_open) {
+// Advances the clock through the deadlines before `close_time`. If the venue must first trade at the open of `unopened_bars`,
+// stops early and returns that time.
+std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::span<const BarObserved> unopened_bars) {
   TimeAuthority& time = node_.time();
   const bool had_bars = time.now().ns >= ns_per_day;  // otherwise the clock jumps to the first one
   if (time.mode() == TimeAuthority::Mode::live || !had_bars || close_time <= time.now()) return std::nullopt;
@@ -69,7 +70,7 @@ std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::s
   if (phase_ == Phase::idle)
     ports_.settle_strategies();
   else
-    enter(Phase::open);
+    set_phase(Phase::open);
   const auto state_of = [this](Symbol investor) { return slots_of_investor(node_, account_, investor); };
   for (int stops = 0; !stopping_; ++stops) {
     fire_due_deadlines();
@@ -78,10 +79,10 @@ std::optional<Time> TimeSteps::advance_through_deadlines(Time close_time, std::s
     const auto next = std::ranges::find_if(deadlines, [&](const Deadline& deadline) {
       return deadline.at > now && stops_clock(deadline, stops) && !postpones(deadline);
     });
-    const std::optional<Time> period_end = period_end_before(to_open);
+    const std::optional<Time> period_end = period_end_before(unopened_bars);
     const Time stop = std::min(next == deadlines.end() ? close_time : next->at, period_end.value_or(close_time));
-    const std::optional<Time> opening = backtest::opening_time(to_open, now);
-    if (opening && *opening < stop && wants_opening(deadlines, state_of)) return opening;
+    const std::optional<Time> open_time = backtest::opening_time(unopened_bars, now);
+    if (open_time && *open_time < stop && wants_opening(deadlines, state_of)) return open_time;
     if (stop >= close_time) break;
     if (stop == period_end)
       close_periods(stop);
@@ -99,36 +100,36 @@ std::optional<Time> TimeSteps::period_end_before(std::span<const BarObserved> ba
 }
 
 void TimeSteps::close_periods(Time end) {
-  facts_held_at_ = end.ns;
+  actions_deferred_at_ = end.ns;
   node_.time().set(end);
   fire_due_deadlines();
   ports_.close_periods(end);
-  release_facts();
+  release_corporate_actions();
 }
 
 // Releases the corporate actions that were deferred at this instant. Signals come first, because they are based on the closed
 // bar's pre-split prices.
-void TimeSteps::release_facts() {
-  const bool is_due = holds_fact_;
+void TimeSteps::release_corporate_actions() {
+  const bool is_due = has_deferred_action_;
   if (is_due) {
     ports_.settle_strategies();
     settle();
   }
-  facts_held_at_ = INT64_MIN;
-  holds_fact_ = false;
+  actions_deferred_at_ = INT64_MIN;
+  has_deferred_action_ = false;
   if (is_due) fire_due_deadlines();
 }
 
-void TimeSteps::hold(std::span<const BarObserved> bars) {
+void TimeSteps::begin_matching(std::span<const BarObserved> bars) {
   node_.hold_prices(account_);
   settle();
-  enter(Phase::matching);
-  if (!bars.empty()) facts_held_at_ = bars.front().closed_at.ns;
+  set_phase(Phase::matching);
+  if (!bars.empty()) actions_deferred_at_ = bars.front().closed_at.ns;
   const std::lock_guard lock(mutex_);
   for (const BarObserved& bar : bars) matched_through_[bar.product] = std::max(matched_through_[bar.product], bar.closed_at);
 }
 
-void TimeSteps::close() {
+void TimeSteps::finish_step() {
   if (phase_ == Phase::idle) return;
   settle();
   {
@@ -139,8 +140,8 @@ void TimeSteps::close() {
     node_.see_prices(account_, std::move(marks));
   }
   settle();
-  enter(Phase::idle);
-  release_facts();
+  set_phase(Phase::idle);
+  release_corporate_actions();
 }
 
 void TimeSteps::publish(std::vector<MarkCaptured> marks) {
@@ -151,9 +152,9 @@ void TimeSteps::publish(std::vector<MarkCaptured> marks) {
 
 bool TimeSteps::postpones(const Deadline& deadline) const {
   if (phase_ == Phase::opening || phase_ == Phase::matching) return true;
-  if (deadline.at.ns == facts_held_at_ && deadline.target.kind == EntityKind::treasury &&
+  if (deadline.at.ns == actions_deferred_at_ && deadline.target.kind == EntityKind::treasury &&
       deadline.name.starts_with(treasury_deadline::fact))
-    return holds_fact_ = true;
+    return has_deferred_action_ = true;
   if (!moves_clock_ || !backtest::is_entry_timeout(deadline)) return false;
   const std::lock_guard lock(mutex_);
   const auto matched = matched_through_.find(ProductId(deadline.target.key));
@@ -165,7 +166,7 @@ void TimeSteps::await_close() {
   closed_.wait_for(lock, std::chrono::seconds(10), [this] { return phase_ == Phase::idle; });
 }
 
-void TimeSteps::enter(Phase phase) {
+void TimeSteps::set_phase(Phase phase) {
   const std::lock_guard lock(mutex_);
   phase_ = phase;
   closed_.notify_all();

@@ -1,5 +1,5 @@
-// The parties to each command. `investor` and `provider` may send it besides an operator. The `named_*` lists are checked for
-// typos.
+// Lists the parties to each type of command. Operators may send every command. The fields `investor` and `provider` name who else
+// may send it. The `named_*` lists hold the names in the command that are checked for typos.
 #include "node/account/admission/command_parties.hpp"
 
 namespace tally {

@@ -29,8 +29,9 @@ void read_venue_closes(const CostPeriod& period, AdmissionContext& context,
       });
 }
 
-// The manager's fees use a day's equity after its other accruals. Those are dated at the day's end, so `for_fees` moves them back
-// by 1 ns.
+// Fills `period` with its ledger changes and prices. Set `for_fees` to recalculate the manager's fees, which are based on each
+// day's equity after interest and other accruals. Accruals are dated exactly at the end of their day, so they are then moved back
+// by 1 ns to fall within it.
 CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, AdmissionContext& context, bool for_fees = false) {
   PeriodChangeSums sums(fact, period);
   std::map<std::pair<std::uint32_t, ProductId>, PeriodMark> marks;
@@ -40,22 +41,22 @@ CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, Admissio
     keep_newer_mark(marks.try_emplace({day, mark.product}, mark).first->second, mark);
   };
   const auto add = [&](accounting::DatedChange change, Time booked_at) {
-    const bool accrues =
+    const bool is_accrual =
         change.kind == FactKind::interest || change.kind == FactKind::borrow_fee || change.kind == FactKind::provider_share;
-    if (for_fees && accrues) change.at = change.at + -1;
+    if (for_fees && is_accrual) change.at = change.at + -1;
     sums.add(change, booked_at);
   };
   const LedgerVisitor visit{add, on_mark};
-  LedgerSummary before =
+  LedgerSummary summary =
       ledger_summary(*context.journal, context.account, context.history_end(), std::min(period.from, period.to));
-  before.replay(visit);
-  DatedLedger& ledger = before.ledger;
+  summary.replay(visit);
+  DatedLedger& ledger = summary.ledger;
   for_each_entry(*context.journal, context.account, ledger.sums.through + 1, context.history_end(),
-                 [&](const Entry& entry) { ledger.take(entry, visit); });
-  for (const Entry& entry : context.unrecorded) ledger.take(entry, visit);
+                 [&](const Entry& entry) { ledger.apply(entry, visit); });
+  for (const Entry& entry : context.unrecorded) ledger.apply(entry, visit);
   if (for_fees) read_venue_closes(period, context, on_mark);
   period.changes = sums.changes();
-  for (const auto& [place, mark] : marks)
+  for (const auto& [day_and_product, mark] : marks)
     if (ledger.sums.positions.contains(mark.product) || mark.rate != Price{}) period.marks.push_back(mark);
   return period;
 }

@@ -17,17 +17,19 @@ struct DatedDriftPart {
   DriftPart part;
 };
 
-// Reconstructs the parts of a drift (a reconciliation break) from the account's events, which must be passed newest first.
-class DriftTrail {
+// Reconstructs the parts of a drift from the account's events, which must be passed newest first. Whenever a drift changes, a new
+// DriftDetected replaces the previous one. This class follows that chain backwards.
+class DriftPartCollector {
  public:
-  DriftTrail(std::uint64_t drift, PositionTrail positions) : wanted_(drift), positions_(std::move(positions)) {}
+  DriftPartCollector(std::uint64_t drift, PositionTrail positions)
+      : next_drift_to_find_(drift), positions_(std::move(positions)) {}
 
-  bool needs(const Entry& entry) const { return wanted_ != 0 || oldest_ - entry.at <= venue_clock_lead_ns; }
+  bool needs(const Entry& entry) const { return next_drift_to_find_ != 0 || oldest_ - entry.at <= venue_clock_lead_ns; }
 
   void take(const Entry& entry, const Message& event) {
     positions_.take(entry, event);
-    if (const auto* found = std::get_if<DriftDetected>(&event)) note_drift(entry, *found);
-    if (const auto* resolved = std::get_if<DriftResolved>(&event)) note_assignment(*resolved);
+    if (const auto* detected = std::get_if<DriftDetected>(&event)) on_drift_detected(entry, *detected);
+    if (const auto* resolved = std::get_if<DriftResolved>(&event)) on_drift_assigned(*resolved);
   }
 
   std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
@@ -44,13 +46,13 @@ class DriftTrail {
         for (const auto& [subscription, position] : positions)
           if (position != Quantity{}) difference.part.holders.push_back({subscription, position});
       }
-      append(all, std::move(difference.part));
+      append_or_merge(all, std::move(difference.part));
     }
     return all;
   }
 
  private:
-  static void append(std::vector<DriftPart>& all, DriftPart part) {
+  static void append_or_merge(std::vector<DriftPart>& all, DriftPart part) {
     const auto same = [](const DriftHolder& a, const DriftHolder& b) {
       return a.subscription == b.subscription && a.position == b.position;
     };
@@ -62,7 +64,7 @@ class DriftTrail {
 
   // An assignment is journaled as one event for the whole drift, which carries the command's key, followed by one event per
   // share.
-  void note_assignment(const DriftResolved& resolved) {
+  void on_drift_assigned(const DriftResolved& resolved) {
     if (resolved.kind != DriftKind::position) return;
     if (resolved.reverses != 0) return void(reversed_.insert(resolved.reverses));
     if (resolved.subscription && !reversed_.contains(resolved.drift))
@@ -71,34 +73,35 @@ class DriftTrail {
   }
 
   // The fee of a trade placed directly at the broker belongs to the subscriptions to which that trade was assigned.
-  void note_assigned_trade(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
+  void assign_external_trade_fee(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
     auto assignees = assignees_.extract(drift);
     if (!assignees) return;
-    if (drift + 1 == last_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
+    if (drift + 1 == last_drift_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
       differences_.back().part.holders = assignees.mapped();
     assignees_[origin.replaces] = std::move(assignees.mapped());
   }
 
-  void note_drift(const Entry& entry, const DriftDetected& found) {
-    const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
-    if (found.drift != wanted_) return note_assigned_trade(entry, found.drift, origin);
-    last_found_ = found.drift;
+  void on_drift_detected(const Entry& entry, const DriftDetected& detected) {
+    const DriftOrigin origin = detected.origin.value_or(DriftOrigin{0, detected.at, detected.at, {}, {}, {}});
+    if (detected.drift != next_drift_to_find_) return assign_external_trade_fee(entry, detected.drift, origin);
+    last_drift_found_ = detected.drift;
     if (!differences_.empty()) {  // each DriftDetected carries the running total
-      differences_.back().part.quantity -= found.difference;
-      differences_.back().part.amount -= found.amount;
+      differences_.back().part.quantity -= detected.difference;
+      differences_.back().part.amount -= detected.amount;
     }
-    const std::string cause = found.cause.substr(0, found.cause.find(':'));  // without the quantity and price that may follow
-    const ExecutionId fee_of = found.kind == DriftKind::cash ? origin.trade : ExecutionId{};
-    differences_.push_back({{origin.last_at, entry.offset}, fee_of, {found.difference, found.amount, cause, {}}});
+    const std::string cause =
+        detected.cause.substr(0, detected.cause.find(':'));  // without the quantity and price that may follow
+    const ExecutionId fee_execution = detected.kind == DriftKind::cash ? origin.trade : ExecutionId{};
+    differences_.push_back({{origin.last_at, entry.offset}, fee_execution, {detected.difference, detected.amount, cause, {}}});
     if (differences_.size() == 1) oldest_ = origin.first_at;
-    wanted_ = origin.replaces;
+    next_drift_to_find_ = origin.replaces;
   }
 
-  std::uint64_t wanted_;  // the next drift to find in the chain of replacements, or 0 when done
+  std::uint64_t next_drift_to_find_;  // the next drift to find in the chain of replacements, or 0 when done
   PositionTrail positions_;
   Time oldest_;
   std::vector<DatedDriftPart> differences_;
-  std::uint64_t last_found_ = 0;
+  std::uint64_t last_drift_found_ = 0;
   std::map<std::uint64_t, std::vector<DriftHolder>> assignees_;  // keyed by the number of a position drift
   std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
   std::set<std::uint64_t> reversed_;
@@ -108,13 +111,13 @@ class DriftTrail {
 
 std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product) {
   LedgerPositions current = ledger_positions(context);
-  DriftTrail trail(drift, PositionTrail(product, std::move(current.drifts)));
+  DriftPartCollector collector(drift, PositionTrail(product, std::move(current.drifts)));
   for_each_entry_backwards(context, [&](const Entry& entry) {
-    if (!trail.needs(entry)) return false;
-    for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) trail.take(entry, event->body);
+    if (!collector.needs(entry)) return false;
+    for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) collector.take(entry, event->body);
     return true;
   });
-  return std::move(trail).parts(std::move(current.positions[product]));
+  return std::move(collector).parts(std::move(current.positions[product]));
 }
 
 std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,

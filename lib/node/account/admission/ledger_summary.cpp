@@ -1,5 +1,5 @@
-// Cached summaries of the ledger changes and prices in a prefix of the journal, so that a backdated booking need not read all of
-// it. A fact is a corporate action or a non-trade payment. `kept_fold` is the cache of state derived from the journal.
+// Cached summaries of the ledger changes and prices in a prefix of the journal, so that booking a backdated payment or corporate
+// action need not read all of it. The summaries are stored in the journal's cache of derived state (`kept_fold`).
 #include "node/account/admission/ledger_summary.hpp"
 
 #include <algorithm>
@@ -22,7 +22,7 @@ namespace {
 
 constexpr Offset summary_stride = kept_fold::worth_keeping;
 
-void follow_dates(DatedLedger& ledger, const Message& event) {
+void track_splits_and_booking_dates(DatedLedger& ledger, const Message& event) {
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) note_split(ledger.splits, *converted);
   if (const auto* recorded = std::get_if<FactRecorded>(&event);
       recorded && ledger.pay_dates[recorded->number] != accounting::paid_when_booked)
@@ -37,7 +37,8 @@ void follow_dates(DatedLedger& ledger, const Message& event) {
     ledger.day_end = set->at;
 }
 
-// Undoes the host's split adjustment. A captured price from before the latest booked split is adjusted but keeps its timestamp.
+// Returns the price as the venue quoted it. A price from before the latest booked stock split is journaled split-adjusted with
+// its original timestamp, so that adjustment is undone.
 PeriodMark mark_as_quoted(PeriodMark mark, const SplitHistory& booked) {
   if (!booked.empty() && mark.at <= booked.back().effective_at)
     mark.price = price_after_split(mark.price, booked.back().old_shares, booked.back().new_shares);
@@ -68,15 +69,15 @@ LedgerSummary extended_summary(const LedgerSummary& earlier, const Journal& jour
   const LedgerVisitor visit{add, on_mark};
   earlier.replay(visit);
   for_each_entry(journal, account, earlier.ledger.sums.through + 1, end,
-                 [&](const Entry& entry) { summary.ledger.take(entry, visit); });
-  for (const auto& [place, sum] : sums) summary.changes.emplace_back(sum, cutoff);
+                 [&](const Entry& entry) { summary.ledger.apply(entry, visit); });
+  for (const auto& [key, sum] : sums) summary.changes.emplace_back(sum, cutoff);
   for (const auto& [product, mark] : newest) summary.marks.push_back(mark);
   return summary;
 }
 
 // Summary n ends at journal entry n * summary_stride. For each power of two, the two newest odd multiples are kept, so summaries
 // are dense near the end of the journal and sparser further back.
-bool is_kept_summary(Offset number, Offset newest) { return newest - number < Offset{4} << std::countr_zero(number); }
+bool is_summary_retained(Offset number, Offset newest) { return newest - number < Offset{4} << std::countr_zero(number); }
 
 std::string summary_row_name(Offset number) {
   const int level = std::countr_zero(number);
@@ -94,11 +95,11 @@ std::optional<LedgerSummary> cached_summary(const Journal& journal, Symbol accou
 
 }  // namespace
 
-void DatedLedger::take(const Entry& entry, const LedgerVisitor& visit) {
+void DatedLedger::apply(const Entry& entry, const LedgerVisitor& visit) {
   sums.through = entry.offset;
   for (const Event& event : entry.events) {
-    sums.fold(event.body);
-    follow_dates(*this, event.body);
+    sums.apply(event.body);
+    track_splits_and_booking_dates(*this, event.body);
     for_each_mark(event.body, [&](const PeriodMark& mark) {
       visit.mark(std::holds_alternative<ClosingMarksRecorded>(event.body) ? mark : mark_as_quoted(mark, splits[mark.product]));
     });
@@ -123,7 +124,7 @@ void LedgerSummary::replay(const LedgerVisitor& visit) const {
 LedgerSummary ledger_summary(const Journal& journal, Symbol account, Offset end, Time before) {
   const Offset newest = journal.committed(account) / summary_stride;
   for (Offset number = std::min(newest, end / summary_stride); number > 0; --number) {
-    if (!is_kept_summary(number, newest)) continue;
+    if (!is_summary_retained(number, newest)) continue;
     const Offset last = number * summary_stride;
     const Time cutoff = journal.read(account, last, 1).at(0)->at;
     if (cutoff >= before) continue;

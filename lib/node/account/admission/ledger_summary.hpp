@@ -24,7 +24,7 @@ struct DatedLedger {
   Time day_end{};
   std::set<Time> waiting{};  // days without their closing marks
 
-  void take(const Entry& entry, const LedgerVisitor& visit);
+  void apply(const Entry& entry, const LedgerVisitor& visit);
 };
 
 // A summary of the entries up to `ledger.sums.through`. For any period that starts after those entries, replaying the summary is

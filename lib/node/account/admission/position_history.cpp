@@ -26,7 +26,7 @@ std::vector<FactHolder> PositionHistory::holders_at(Time at) const {
   return holders;
 }
 
-void LedgerPositions::fold(const Message& event) {
+void LedgerPositions::apply(const Message& event) {
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners.try_emplace(added->subscription, added->investor);
   if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(drifts, *found);
   if (const auto* resolved = std::get_if<DriftResolved>(&event)) accounting::record_drift(drifts, *resolved);
@@ -41,14 +41,14 @@ void LedgerPositions::fold(const Message& event) {
 }
 
 LedgerPositions ledger_positions(AdmissionContext& context) {
-  const auto fold = [](LedgerPositions& sums, const Entry& entry) {
+  const auto apply = [](LedgerPositions& sums, const Entry& entry) {
     sums.through = entry.offset;
-    for (const Event& event : entry.events) sums.fold(event.body);
+    for (const Event& event : entry.events) sums.apply(event.body);
   };
   LedgerPositions totals = ledger_summary(*context.journal, context.account, context.history_end(), Time{INT64_MAX}).ledger.sums;
   for_each_entry(*context.journal, context.account, totals.through + 1, context.history_end(),
-                 [&](const Entry& entry) { fold(totals, entry); });
-  for (const Entry& entry : context.unrecorded) fold(totals, entry);
+                 [&](const Entry& entry) { apply(totals, entry); });
+  for (const Entry& entry : context.unrecorded) apply(totals, entry);
   return totals;
 }
 

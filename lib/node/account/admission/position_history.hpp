@@ -24,7 +24,7 @@ struct LedgerPositions {
   std::map<ProductId, std::map<SubscriptionId, Quantity>> positions{};  // without zeros
   accounting::DriftDates drifts{};
 
-  void fold(const Message& event);
+  void apply(const Message& event);
 };
 BOOST_DESCRIBE_STRUCT(LedgerPositions, (), (through, owners, positions, drifts))
 

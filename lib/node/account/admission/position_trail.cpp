@@ -1,5 +1,5 @@
-// Collects the changes of one product's positions. take() receives the account's events from the newest to the oldest. A drift is
-// a reconciliation break.
+// Collects the changes of one product's positions from the account's events, read from the newest to the oldest. A busted fill is
+// skipped. If the assignment of a drift (a reconciliation break) has no date, it gets one from the earlier DriftDetected event.
 #include "node/account/admission/position_trail.hpp"
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-constexpr Offset history_piece = 1'024;  // entries read at once
+constexpr Offset backward_read_batch_size = 1'024;  // entries read at once
 
 }  // namespace
 
@@ -38,9 +38,9 @@ void PositionTrail::take(const Entry& entry, const Message& event) {
     if (change.product != product_ || change.quantity == Quantity{}) continue;
     const EffectiveTime when{change.at, entry.offset};
     if (!is_undated && (changes_.empty() || changes_.back().when != when)) changes_.push_back({when, {}});
-    PositionChange& listed = is_undated ? assigned_[drift->drift] : changes_.back();
-    listed.when = when;
-    listed.rows.push_back({change.subscription, change.quantity});
+    PositionChange& position_change = is_undated ? assigned_[drift->drift] : changes_.back();
+    position_change.when = when;
+    position_change.rows.push_back({change.subscription, change.quantity});
   }
 }
 
@@ -58,7 +58,7 @@ const std::vector<DriftHolder>* PositionTrail::trade(const ExecutionId& executio
 void for_each_entry_backwards(const Journal& journal, Symbol account, Offset end,
                               const std::function<bool(const Entry&)>& visit) {
   for (Offset to = end; to > 0;) {
-    const Offset from = to - std::min(to, history_piece) + 1;
+    const Offset from = to - std::min(to, backward_read_batch_size) + 1;
     std::vector<Entry> entries;
     for_each_entry(journal, account, from, to, [&](const Entry& entry) { entries.push_back(entry); });
     if (!std::all_of(entries.rbegin(), entries.rend(), std::cref(visit))) return;

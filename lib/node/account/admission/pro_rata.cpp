@@ -15,7 +15,7 @@
 namespace tally {
 namespace {
 
-Quantity held_by(const std::vector<DriftHolder>& holders) {
+Quantity net_position_of_holders(const std::vector<DriftHolder>& holders) {
   Quantity sum;
   for (const DriftHolder& holder : holders) sum += holder.position;
   return sum;
@@ -24,22 +24,23 @@ Quantity held_by(const std::vector<DriftHolder>& holders) {
 // Each holder's position in whole lots, and their total.
 struct HeldLots {
   std::vector<Share> rows;
-  std::vector<std::int64_t> each;
-  std::int64_t all = 0;
+  std::vector<std::int64_t> lots_per_holder;
+  std::int64_t total_lots = 0;
 
   HeldLots(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot) {
-    const std::string occasion = std::to_string(drift.first_seen.ns);
+    const std::string tie_break_seed = std::to_string(drift.first_seen.ns);
     for (const DriftHolder& holder : holders) {
-      all += each.emplace_back(static_cast<std::int64_t>(abs(holder.position).units() / lot.units()));
-      rows.push_back({each.back(), 0, tie_of(occasion, holder.subscription.text())});
+      total_lots += lots_per_holder.emplace_back(static_cast<std::int64_t>(abs(holder.position).units() / lot.units()));
+      rows.push_back({lots_per_holder.back(), 0, tie_of(tie_break_seed, holder.subscription.text())});
     }
   }
 };
 
-std::vector<Quantity> sizes_by_lots(Quantity whole, const std::vector<DriftHolder>& holders, const HeldLots& held, Quantity lot) {
+std::vector<Quantity> allocate_drift_in_whole_lots(Quantity whole, const std::vector<DriftHolder>& holders, const HeldLots& held,
+                                                   Quantity lot) {
   std::vector<std::int64_t> lots(holders.size());
-  allot(held.rows, held.all, static_cast<std::int64_t>(whole.units() / lot.units()), lots);
-  const bool is_entire_position = whole == abs(held_by(holders));
+  allot(held.rows, held.total_lots, static_cast<std::int64_t>(whole.units() / lot.units()), lots);
+  const bool is_entire_position = whole == abs(net_position_of_holders(holders));
   std::vector<Quantity> sizes;
   std::size_t largest_remaining = 0;
   const auto remaining_position = [&](std::size_t i) { return abs(holders[i].position) - sizes[i]; };
@@ -54,20 +55,20 @@ std::vector<Quantity> sizes_by_lots(Quantity whole, const std::vector<DriftHolde
 }  // namespace
 
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder> holders, Quantity lot) {
-  const int side = sign(held_by(holders));
+  const int side = sign(net_position_of_holders(holders));
   std::erase_if(holders, [&](const DriftHolder& holder) { return sign(holder.position) != side; });
-  if (std::max(abs(held_by(holders)), abs(drift.difference)).units() / lot.units() > INT64_MAX / 2) return {};
+  if (std::max(abs(net_position_of_holders(holders)), abs(drift.difference)).units() / lot.units() > INT64_MAX / 2) return {};
   const HeldLots held(drift, holders, lot);
   std::vector<DriftShare> shares;
-  if (held.all == 0) return shares;
+  if (held.total_lots == 0) return shares;
   if (drift.kind == DriftKind::cash) {
     std::vector<Money> amounts(holders.size());
-    share_out(drift.amount, held.each, held.all, held.rows, amounts);
+    share_out(drift.amount, held.lots_per_holder, held.total_lots, held.rows, amounts);
     for (std::size_t i = 0; i < holders.size(); ++i)
       if (amounts[i] != Money{}) shares.push_back({holders[i].subscription, {}, amounts[i]});
     return shares;
   }
-  const std::vector<Quantity> sizes = sizes_by_lots(abs(drift.difference), holders, held, lot);
+  const std::vector<Quantity> sizes = allocate_drift_in_whole_lots(abs(drift.difference), holders, held, lot);
   for (std::size_t i = 0; i < holders.size(); ++i)
     if (sizes[i] != Quantity{})
       shares.push_back({holders[i].subscription, drift.difference > Quantity{} ? sizes[i] : -sizes[i], {}});
@@ -78,14 +79,14 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder
 // share grows by that amount.
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
                                  ProRataBasis basis) {
-  const Quantity net = held_by(holders);
+  const Quantity net = net_position_of_holders(holders);
   std::vector<DriftHolder> opposite = holders;
   std::erase_if(opposite, [&](const DriftHolder& holder) { return sign(holder.position) * sign(net) >= 0; });
   if (basis == ProRataBasis::net_side || opposite.empty()) return pro_rata(drift, holders, lot);
 
   const auto as_money = [](Quantity quantity) { return Money::from_units(quantity.units()); };
   const auto opposite_part = [&](Money whole) {
-    const Money size = proportion_of(abs(whole), abs(held_by(opposite)).units(), abs(net).units());
+    const Money size = proportion_of(abs(whole), abs(net_position_of_holders(opposite)).units(), abs(net).units());
     return whole < Money{} ? size : -size;
   };
   if (boundary::beyond_measure([&] { return opposite_part(drift.amount) + opposite_part(as_money(drift.difference)); }))

@@ -16,7 +16,7 @@ struct TradeIndex {
   Offset through = 0;
   std::vector<std::pair<std::uint32_t, Offset>> entries{};
 
-  void fold(const Entry& entry) {
+  void apply(const Entry& entry) {
     through = entry.offset;
     for (const Event& event : entry.events) {
       if (const auto* filled = std::get_if<OrderFilled>(&event.body))
@@ -31,8 +31,9 @@ BOOST_DESCRIBE_STRUCT(TradeIndex, (), (through, entries))
 }  // namespace
 
 std::vector<EntryPtr> entries_with_trade(const Journal& journal, Symbol account, const ExecutionId& execution, Offset end) {
-  auto index = folded<TradeIndex>(journal, account, "trades/1", [](TradeIndex& known, const Entry& entry) { known.fold(entry); });
-  for_each_entry(journal, account, index.through + 1, end, [&](const Entry& entry) { index.fold(entry); });
+  auto index =
+      folded<TradeIndex>(journal, account, "trades/1", [](TradeIndex& known, const Entry& entry) { known.apply(entry); });
+  for_each_entry(journal, account, index.through + 1, end, [&](const Entry& entry) { index.apply(entry); });
   const std::uint32_t wanted = execution_hash(execution);
   std::vector<EntryPtr> found;
   for (const auto& [hash, offset] : index.entries)

@@ -13,19 +13,19 @@
 namespace tally {
 namespace {
 
-std::string unpriced_refusal(ProductId product) {
+std::string stale_mark_error(ProductId product) {
   return "PRICE_UNKNOWN: the price of " + std::string(product.text()) +
          " is stale, and the broker has not delivered a current one. Check `tally status`, then retry";
 }
 
-std::string equity_in_doubt(ShardReading& reading, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
-                            const std::set<ProductId>& unpriced) {
+std::string uncertain_equity_error(ShardReading& reading, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
+                                   const std::set<ProductId>& unpriced) {
   const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
   if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // a retry gets the original outcome
   if (investor.withdrawal && investor.withdrawal->key == withdrawal.key) return "";
   for (const auto& [name, holding] : investor.holdings)
     if (prices_known && holding.stake.position != Quantity{} && unpriced.contains(holding.product))
-      return unpriced_refusal(holding.product);
+      return stale_mark_error(holding.product);
   const auto& drifts = reading.state<Reconciliation>(account).drifts;
   const auto unvalued = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
     const auto affects_holding = [&](const auto& drift) {
@@ -42,14 +42,14 @@ std::string equity_in_doubt(ShardReading& reading, Symbol account, const Withdra
          " may be overstated. Resolve the drift (see tally drift list), then retry";
 }
 
-std::string refusal_of_charge(const ChargeFees& charge, const std::set<ProductId>& unpriced, AdmissionContext& context) {
+std::string check_fee_charge_prices(const ChargeFees& charge, const std::set<ProductId>& unpriced, AdmissionContext& context) {
   if (unpriced.empty()) return "";
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
   if (treasury.fees.keys.find(fingerprint_of(charge.key.text()))) return "";  // a retry
-  const auto named = treasury.account_index.find(charge.investor);
+  const auto investor_index = treasury.account_index.find(charge.investor);
   for (const ProductId product : unpriced)
-    if (named == treasury.account_index.end() || treasury.accounts[named->second].positions.contains(product))
-      return unpriced_refusal(product);
+    if (investor_index == treasury.account_index.end() || treasury.accounts[investor_index->second].positions.contains(product))
+      return stale_mark_error(product);
   return "";
 }
 
@@ -58,12 +58,13 @@ std::string refusal_of_charge(const ChargeFees& charge, const std::set<ProductId
 std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
                            const std::set<ProductId>& unpriced) {
   ShardReading reading(journal, account);
-  return equity_in_doubt(reading, account, withdrawal, prices_known, unpriced);
+  return uncertain_equity_error(reading, account, withdrawal, prices_known, unpriced);
 }
 
 std::string refusal_by_valuation(Message& command, AdmissionContext& context) {
   const auto condition = [&] { return context.venue ? context.venue() : VenueCondition{}; };
-  if (const auto* charge = std::get_if<ChargeFees>(&command)) return refusal_of_charge(*charge, condition().unpriced, context);
+  if (const auto* charge = std::get_if<ChargeFees>(&command))
+    return check_fee_charge_prices(*charge, condition().unpriced, context);
   Boxed<WithdrawFunds> withdrawal;
   if (const auto* requested = std::get_if<WithdrawFunds>(&command)) withdrawal = *requested;
   if (const auto* closing = std::get_if<CloseInvestor>(&command)) {
@@ -78,7 +79,7 @@ std::string refusal_by_valuation(Message& command, AdmissionContext& context) {
   if (!withdrawal) return "";
   const VenueCondition venue = condition();
   if (!venue.withdrawal_refusal.empty()) return venue.withdrawal_refusal;
-  return equity_in_doubt(context.reading(), context.account, *withdrawal, venue.reachable, venue.unpriced);
+  return uncertain_equity_error(context.reading(), context.account, *withdrawal, venue.reachable, venue.unpriced);
 }
 
 }  // namespace tally

@@ -22,7 +22,7 @@ class FeedQuotes {
   void take(const Message& record, Time received_at) {
     if (std::holds_alternative<DepthUpdate>(record)) return;
     for (auto& [product, series] : series_) {
-      series.take(record);
+      series.add_record(record);
       series.forget_before(received_at + -bars_kept * series.length_ns());
     }
   }

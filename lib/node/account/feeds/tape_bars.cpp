@@ -89,7 +89,7 @@ TapeBars read_tape_bars(const std::filesystem::path& tape, const std::string& sy
     throw TextFileError("cannot build bars longer than one day from the tape " + tape.string() + ". Use a shorter timeframe");
   const TapeSymbol found = find_tape_symbol(tape, symbol, product);
   TapeSeries series(found.symbol, length_ns, negative_prices);
-  visit_tape(tape, [&](const Message& message) { series.take(message); });
+  visit_tape(tape, [&](const Message& message) { series.add_record(message); });
 
   const std::vector<BarObserved> bids = series.bars(BarOf::bid), asks = series.bars(BarOf::ask);
   TapeBars result{series.bars(BarOf::trades), {}};

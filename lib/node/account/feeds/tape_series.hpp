@@ -58,11 +58,11 @@ class TapeSeries {
         negative_prices_(negative_prices),
         feed_(market::TickFeed::stale_after_default_ns, negative_prices) {}
 
-  void take(const Message& message) {
-    if (const auto* bar = std::get_if<MarketBar>(&message); bar && bar->product == symbol_) take(*bar);
+  void add_record(const Message& message) {
+    if (const auto* bar = std::get_if<MarketBar>(&message); bar && bar->product == symbol_) add_record(*bar);
     if (const auto* trade = std::get_if<TradeTick>(&message); trade && trade->product == symbol_ && feed_.take(*trade))
       ticks(BarOf::trades).add(trade->at, trade->price, trade->size);
-    if (const auto* quote = std::get_if<QuoteTick>(&message); quote && quote->product == symbol_) take(*quote);
+    if (const auto* quote = std::get_if<QuoteTick>(&message); quote && quote->product == symbol_) add_record(*quote);
     const auto* report = std::get_if<FeedReported>(&message);
     if (!report || (!report->product.empty() && report->product != symbol_)) return;
     if (report->event == FeedEvent::started || report->event == FeedEvent::disconnected) feed_.restart();
@@ -90,16 +90,16 @@ class TapeSeries {
   BucketedBars& ticks(BarOf of) { return ticks_.try_emplace(of, length_ns_).first->second; }
 
   // A bar that is recorded again replaces the earlier record. An invalid bar is skipped, as in live trading.
-  void take(const MarketBar& bar) {
+  void add_record(const MarketBar& bar) {
     const std::int64_t length_ns = bar.closed_at - bar.opened_at;
-    const bool possible = bar.low <= std::min(bar.open, bar.close) && bar.high >= std::max(bar.open, bar.close) &&
+    const bool is_valid = bar.low <= std::min(bar.open, bar.close) && bar.high >= std::max(bar.open, bar.close) &&
                           (negative_prices_ || bar.low > Price{}) && bar.volume >= Quantity{};
-    if (!bar.final || !possible || length_ns <= 0 || length_ns_ % length_ns != 0) return;
+    if (!bar.final || !is_valid || length_ns <= 0 || length_ns_ % length_ns != 0) return;
     recorded_[{bar.of, length_ns}][bar.opened_at] = {symbol_,   bar.open,   bar.high,      bar.low,
                                                      bar.close, bar.volume, bar.opened_at, bar.closed_at};
   }
 
-  void take(const QuoteTick& quote) {
+  void add_record(const QuoteTick& quote) {
     const std::optional<Price> mid = feed_.take(quote) ? feed_.mid() : std::nullopt;
     if (!mid || !feed_.bid() || !feed_.ask()) return;
     const Time at = quote.at == Time{} ? quote.received_at : quote.at;

@@ -1,5 +1,5 @@
-// A worker that records each day's closing prices (marks) in the account's journal. Bars come from the venue's recording (the
-// tape), or else from the broker's history. "Awaited" days are those whose marks the treasury is waiting for.
+// A worker that records each day's closing prices (marks) in the account's journal. The treasury needs them to accrue the day's
+// fees. Bars come from the venue's recording (the tape), or else from the broker's history.
 #include "node/account/marks/closing_recorder.hpp"
 
 #include <future>
@@ -20,12 +20,12 @@ constexpr std::int64_t fine_history_ns_max = 10 * ns_per_day;
 
 }  // namespace
 
-void ClosingRecorder::start(Time sealed_until, const std::set<Time>& awaited) {
-  for (const Time day_end : awaited) await(day_end);
+void ClosingRecorder::start(Time last_period_end, const std::set<Time>& pending_days) {
+  for (const Time day_end : pending_days) add_pending_day(day_end);
   started_ = true;
   worker_.start({.name = "closing-marks",
                  .account = std::string(ports_.account().text()),
-                 .step = [this, sealed_until] { step(sealed_until); },
+                 .step = [this, last_period_end] { step(last_period_end); },
                  .interval = std::chrono::seconds(10),
                  .consequence = "closing prices are not recorded, and daily fees wait"});
 }
@@ -37,9 +37,9 @@ void ClosingRecorder::stop() {
   download_.reset();
 }
 
-void ClosingRecorder::await(Time day_end) {
+void ClosingRecorder::add_pending_day(Time day_end) {
   const std::lock_guard lock(mutex_);
-  awaited_.insert(day_end);
+  pending_days_.insert(day_end);
   worker_.wake();
 }
 
@@ -49,19 +49,19 @@ void ClosingRecorder::set_reconciling(bool reconciling) {
 }
 
 void ClosingRecorder::flush(std::chrono::milliseconds timeout) {
-  if (const std::lock_guard lock(mutex_); awaited_.empty()) return;
+  if (const std::lock_guard lock(mutex_); pending_days_.empty()) return;
   worker_.flush(timeout);
 }
 
-void ClosingRecorder::step(Time sealed_until) {
+void ClosingRecorder::step(Time last_period_end) {
   if (const Time now = ports_.now(); last_pass_ - now > ns_per_s) {  // the clock was set back
     start_over();
     last_pass_ = now;
     const std::lock_guard lock(mutex_);
-    awaited_.erase(awaited_.upper_bound(now), awaited_.end());
+    pending_days_.erase(pending_days_.upper_bound(now), pending_days_.end());
   }
   if (!ports_.can_record(ClosingMarksRecorded{})) return worker_.wake_after(std::chrono::seconds(1));
-  if (!closes_) load(sealed_until);
+  if (!closes_) load(last_period_end);
   record_due_days();
   const std::int64_t until_due = next_day_end() - ports_.now();
   worker_.wake_after(std::chrono::nanoseconds(download_ ? 50 * ns_per_ms : until_due > 0 ? until_due : ns_per_s));
@@ -69,17 +69,17 @@ void ClosingRecorder::step(Time sealed_until) {
 
 void ClosingRecorder::start_over() {
   closes_.reset();
-  next_ = 0;
+  next_tape_offset_ = 0;
   first_bars_.clear();
   download_.reset();
   downloaded_ = false;
-  waited_ns_ = waited_live_ns_ = 0;
+  waited_ns_ = waited_caught_up_ns_ = 0;
 }
 
-void ClosingRecorder::load(Time sealed_until) {
+void ClosingRecorder::load(Time last_period_end) {
   const std::string& zone = ports_.profile.account.time_zone;
   const Time created = std::min(ports_.journal.read(ports_.account(), 1, 1).at(0)->recorded_at, ports_.now());
-  DailyCloses closes(Zone(zone.empty() ? "UTC" : zone), std::max(created, sealed_until), ports_.profile.products);
+  DailyCloses closes(Zone(zone.empty() ? "UTC" : zone), std::max(created, last_period_end), ports_.profile.products);
   for_each_closing_in_force(ports_.journal, ports_.account(), ports_.now(),
                             [&](const ClosingMarksRecorded& recorded) { closes.take(recorded); });
   closes_ = std::move(closes);
@@ -87,24 +87,24 @@ void ClosingRecorder::load(Time sealed_until) {
 
 Time ClosingRecorder::next_day_end() {
   const std::lock_guard lock(mutex_);
-  return awaited_.empty() ? closes_->next_day_end() : std::min(*awaited_.begin(), closes_->next_day_end());
+  return pending_days_.empty() ? closes_->next_day_end() : std::min(*pending_days_.begin(), closes_->next_day_end());
 }
 
 void ClosingRecorder::record_due_days() {
   const Time now = ports_.now();
   const std::int64_t elapsed = std::min(now - std::exchange(last_pass_, now), pass_gap_ns_max);
-  const bool is_live = read_bars();
+  const bool tape_caught_up = read_bars();
   if (download_) download_missing_days();  // a download may still be running after its day timed out
   if (next_day_end() > now) return;
   waited_ns_ += elapsed;
-  if (is_live) waited_live_ns_ += elapsed;
-  const bool has_bars = is_live && download_missing_days();
-  const bool timed_out = waited_ns_ > venue_wait_ns || (is_live && waited_live_ns_ > late_close_wait_ns);
+  if (tape_caught_up) waited_caught_up_ns_ += elapsed;
+  const bool has_bars = tape_caught_up && download_missing_days();
+  const bool timed_out = waited_ns_ > venue_wait_ns || (tape_caught_up && waited_caught_up_ns_ > late_close_wait_ns);
   for (Time day_end = next_day_end(); day_end <= now; day_end = next_day_end()) {
     const bool complete = has_bars && !reconciling_ && has_all_bars(day_end);
     if ((!complete && !timed_out) || !record(day_end)) return;
   }
-  waited_ns_ = waited_live_ns_ = 0;
+  waited_ns_ = waited_caught_up_ns_ = 0;
   if (ports_.tape->progress().interval.empty()) {  // the venue fetches no bars itself, so each day may need a download
     downloaded_ = false;
     first_bars_.clear();
@@ -115,17 +115,17 @@ void ClosingRecorder::record_due_days() {
 bool ClosingRecorder::read_bars() {
   BarTape& tape = *ports_.tape;
   if (const std::uint64_t generation = tape.generation(); std::exchange(generation_, generation) != generation) {
-    next_ = 0;
+    next_tape_offset_ = 0;
     downloaded_ = false;
     first_bars_.clear();
   }
   const std::optional<Offset> end = tape.end();
   if (!end || !ports_.connected()) return false;
   try {
-    if (next_ == 0) next_ = tape_offset_at(tape, closes_->recorded_through() + -ns_per_day, *end);
-    while (next_ <= *end && !worker_.stopping()) {
-      const BarTape::Piece piece = tape.read(next_);
-      if (tape.generation() != generation_ || piece.through < next_) return false;
+    if (next_tape_offset_ == 0) next_tape_offset_ = tape_offset_at(tape, closes_->recorded_through() + -ns_per_day, *end);
+    while (next_tape_offset_ <= *end && !worker_.stopping()) {
+      const BarTape::Piece piece = tape.read(next_tape_offset_);
+      if (tape.generation() != generation_ || piece.through < next_tape_offset_) return false;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events) {
           const auto* bar = std::get_if<BarObserved>(&event.body);
@@ -133,13 +133,13 @@ bool ClosingRecorder::read_bars() {
           first_bars_.try_emplace(bar->product, bar->closed_at);
           closes_->take(*bar);
         }
-      next_ = piece.through + 1;
+      next_tape_offset_ = piece.through + 1;
       worker_.beat();
     }
   } catch (const TapeUnavailable&) {
     return false;  // the status reports an unreachable venue
   }
-  return tape.is_caught_up(next_ - 1);
+  return tape.is_caught_up(next_tape_offset_ - 1);
 }
 
 // Returns false until the download has ended.
@@ -173,14 +173,14 @@ bool ClosingRecorder::download_missing_days() {
 bool ClosingRecorder::has_all_bars(Time day_end) const {
   return std::ranges::none_of(closes_->last_bars(), [&](const auto& last) {
     return is_bar_due(last.second, day_end, ports_.market.closures(last.first)) &&
-           ports_.tape->closed_through(last.first, next_ - 1) < day_end;
+           ports_.tape->closed_through(last.first, next_tape_offset_ - 1) < day_end;
   });
 }
 
 bool ClosingRecorder::record(Time day_end) {
   const ClosingMarksRecorded close = closes_->marks_at(day_end);
   std::unique_lock lock(mutex_);
-  if (!close.marks.empty() || awaited_.contains(day_end)) {
+  if (!close.marks.empty() || pending_days_.contains(day_end)) {
     lock.unlock();
     const auto outcome = std::make_shared<std::promise<bool>>();
     std::future<bool> committed = outcome->get_future();
@@ -189,7 +189,7 @@ bool ClosingRecorder::record(Time day_end) {
       if (worker_.stopping()) return false;
     if (!committed.get()) return false;
     lock.lock();
-    awaited_.erase(day_end);
+    pending_days_.erase(day_end);
   }
   closes_->take(close);
   worker_.beat();

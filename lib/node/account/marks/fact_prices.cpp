@@ -1,5 +1,5 @@
-// Fetches the last close before a split, merger or spin-off (a "fact"), at which it pays cash in lieu of fractional shares.
-// `ports.see` publishes a price to the account.
+// Fetches the last close before a split, merger or spin-off (an AccountFact). Cash in lieu of fractional shares is paid at that
+// price.
 #include "node/account/marks/fact_prices.hpp"
 
 #include "actors/treasury/fact_booking.hpp"
@@ -37,7 +37,7 @@ void fetch_closes_before(const MarkPorts& ports, const TreasuryState& treasury, 
     if (close.at != Time{} && defined != ports.profile.products.end()) {
       const MarkCaptured mark{product, close.price, "venue:bar-close", close.at, {}};
       const Price half_spread = Price::from_units(defined->tick.units() * ports.profile.venue.half_spread_ticks);
-      ports.see(mark, top_of_quote(mark, close, half_spread), false);
+      ports.publish_price(mark, top_of_quote(mark, close, half_spread), false);
     }
     const auto market = treasury.markets.find(fact.product);
     const bool is_held = market != treasury.markets.end() && !market->second.holders.empty();

@@ -28,7 +28,7 @@ constexpr std::size_t resize_quotes_max = 20;
 constexpr std::chrono::milliseconds entry_price_timeout{2'000}, valuation_price_timeout{3'000};
 constexpr std::int64_t valuation_poll_ns = 30 * ns_per_s;
 
-bool is_price_obstacle(const RuleId& rule) {
+bool is_price_related_denial(const RuleId& rule) {
   return rule.text().starts_with("MARK_") || rule == Code::RATE_MISSING || rule == Code::RATE_STALE;
 }
 
@@ -60,7 +60,7 @@ bool is_manual_booking(const Event& event) {
 }
 
 // Adds the products of each subscription group whose pending entries are waiting for an exit from `exited`.
-void add_rotating_products(const Investor::State& investor, ProductId exited, std::set<ProductId>& products) {
+void add_products_awaiting_exit(const Investor::State& investor, ProductId exited, std::set<ProductId>& products) {
   for (const auto& [name, leaving] : investor.holdings) {
     if (leaving.product != exited || leaving.slot != SlotStatus::exiting || !leaving.group) continue;
     if (investor.groups.at(*leaving.group).requests.empty()) continue;
@@ -79,7 +79,7 @@ std::shared_ptr<void> LiveMarks::start() {
   ShardReading reading(ports_.journal, ports_.account());
   const RiskState& risk = reading.state<RiskAuthority>(ports_.account());
   const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
-  if (ports_.venue_is_remote() && !reading.state<BrokerSession>(ports_.account()).sender.empty()) at_broker_ = true;
+  if (ports_.venue_is_remote() && !reading.state<BrokerSession>(ports_.account()).sender.empty()) trades_at_broker_ = true;
   if (treasury.balance_reported) balance_reported_ = true;
   quotes_.set_mark_age_max(risk.limits.mark_age_ms_max);
   for (const auto& [product, state] : risk.products)
@@ -102,7 +102,7 @@ std::shared_ptr<void> LiveMarks::start() {
 
 void LiveMarks::capture_quotes(const Message& input, std::vector<Message>& captured) const {
   const auto capture_quote = [&](ProductId product) {
-    if (at_broker_ && ports_.can_record(QuoteCaptured{})) captured.emplace_back(quotes_.entry_quote(product));
+    if (trades_at_broker_ && ports_.can_record(QuoteCaptured{})) captured.emplace_back(quotes_.entry_quote(product));
   };
   if (const auto product = product_to_quote(input)) capture_quote(*product);
   if (std::holds_alternative<EnterLate>(input))
@@ -119,22 +119,23 @@ void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
   const bool receives_bars = ports_.venue_is_remote() || !ports_.profile.feeds.empty();
   if (!receives_bars || !ports_.can_record(awaited)) return;
   captured.emplace_back(awaited);
-  closing_recorder_.await(deadline->at);
+  closing_recorder_.add_pending_day(deadline->at);
 }
 
-void LiveMarks::take_committed(const Entry& entry) {
+void LiveMarks::on_committed(const Entry& entry) {
   if (balance_reported_ && std::ranges::any_of(entry.events, is_manual_booking) && !cash_check_queued_.exchange(true))
     ports_.record(RequestReconciliation{fresh_key(), reconciling::booking_cause}, nullptr);
   std::set<ProductId> denied, resized;
   for (const Event& event : entry.events) {
-    take_event(event.body);
-    if (const auto* deferred = std::get_if<EntryDeferred>(&event.body); deferred && is_price_obstacle(deferred->obstacle))
+    on_event(event.body);
+    if (const auto* deferred = std::get_if<EntryDeferred>(&event.body); deferred && is_price_related_denial(deferred->obstacle))
       denied.insert(deferred->product);
     if (const auto* request = std::get_if<ResizeRequested>(&event.body))
       for (const ResizeRow& row : request->rows) resized.insert(row.product);
   }
   if (!resized.empty() && resized.size() <= resize_quotes_max)
-    for (const PriceNeed need : {PriceNeed::entry, PriceNeed::cap}) quotes_.refresh({resized.begin(), resized.end()}, need);
+    for (const PriceNeed need : {PriceNeed::entry, PriceNeed::entry_size_cap})
+      quotes_.refresh({resized.begin(), resized.end()}, need);
   if (denied.empty()) return;
   std::unique_lock lock(mutex_);
   std::vector<ProductId> products(held_.begin(), held_.end());
@@ -144,20 +145,20 @@ void LiveMarks::take_committed(const Entry& entry) {
   quotes_.refresh(products, PriceNeed::entry);
 }
 
-void LiveMarks::take_event(const Message& event) {
-  if (std::holds_alternative<BrokerTermsReported>(event)) at_broker_ = true;
+void LiveMarks::on_event(const Message& event) {
+  if (std::holds_alternative<BrokerTermsReported>(event)) trades_at_broker_ = true;
   if (std::holds_alternative<RequestReconciliation>(event) || std::holds_alternative<ReconciliationCompleted>(event))
     cash_check_queued_ = false;
   if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && needs_new_quote(*deferred))
-    return quotes_.refresh({deferred->product}, PriceNeed::cap);
+    return quotes_.refresh({deferred->product}, PriceNeed::entry_size_cap);
   if (const auto* limits = std::get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
   if (std::holds_alternative<InstrumentReported>(event)) return quotes_.expire_hours();
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
     if (completed->cash) balance_reported_ = true;
-    quotes_.take_reconciliation();
+    quotes_.on_reconciled();
     return closing_recorder_.set_reconciling(false);
   }
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) quotes_.take_conversion(*converted);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) quotes_.on_corporate_action(*converted);
   if (const auto* request = std::get_if<RequestReconciliation>(&event); request && request->cause == "reconnect") {
     closing_recorder_.set_reconciling(true);
     return quotes_.expire_hours();
@@ -166,7 +167,8 @@ void LiveMarks::take_event(const Message& event) {
     if (set->target.kind == EntityKind::netting_book && set->name.starts_with("mid:"))
       quotes_.refresh({ProductId(set->target.key)}, PriceNeed::cross);
     if (set->target.kind != EntityKind::risk_authority) return;
-    if (const ProductId jumped = product_of_price_check(set->name); !jumped.empty()) quotes_.refresh({jumped}, PriceNeed::now);
+    if (const ProductId jumped = product_of_price_check(set->name); !jumped.empty())
+      quotes_.refresh({jumped}, PriceNeed::immediate);
     return;
   }
   if (const auto* alert = std::get_if<AlertTriggered>(&event);
@@ -232,7 +234,7 @@ void LiveMarks::prepare(const Message& input) {
 
 void LiveMarks::prepare_entry(ProductId product) {
   if (quotes_.is_supported()) quotes_.refresh(held_products(product), PriceNeed::entry, entry_price_timeout);
-  quotes_.refresh({product}, PriceNeed::cap, entry_price_timeout);
+  quotes_.refresh({product}, PriceNeed::entry_size_cap, entry_price_timeout);
   closing_recorder_.flush(entry_price_timeout);
 }
 
@@ -245,9 +247,9 @@ void LiveMarks::prepare_fill(ProductId product) {
   }
   std::set<ProductId> products;
   ShardReading(ports_.journal, ports_.account()).for_each<Investor>([&](Symbol, const Investor::State& investor) {
-    add_rotating_products(investor, product, products);
+    add_products_awaiting_exit(investor, product, products);
   });
-  if (!products.empty()) quotes_.refresh({products.begin(), products.end()}, PriceNeed::now, entry_price_timeout);
+  if (!products.empty()) quotes_.refresh({products.begin(), products.end()}, PriceNeed::immediate, entry_price_timeout);
 }
 
 void LiveMarks::prepare_valuation(bool wait) {

@@ -17,9 +17,9 @@ class LiveMarks {
   [[nodiscard]] std::shared_ptr<void> start();
 
   // These two run on the shard's thread, and do not wait. capture() appends the market data to journal with `input`.
-  // take_committed() reacts to a committed journal entry.
+  // on_committed() reacts to a committed journal entry.
   void capture(const Message& input, std::vector<Message>& captured);
-  void take_committed(const Entry& entry);
+  void on_committed(const Entry& entry);
 
   // Fetches the prices that a command, a signal, a deadline or a broker's report will need. Waits for a few seconds at most.
   void prepare(const Message& input);
@@ -37,10 +37,10 @@ class LiveMarks {
   void capture_quotes(const Message& input, std::vector<Message>& captured) const;
   void prepare_entry(ProductId product);
   void prepare_fill(ProductId product);
-  void take_event(const Message& event);
+  void on_event(const Message& event);
 
   const MarkPorts ports_;
-  std::atomic<bool> at_broker_{false};
+  std::atomic<bool> trades_at_broker_{false};
   std::atomic<bool> balance_reported_{false};
   std::atomic<bool> cash_check_queued_{false};  // ensures that an import with many bookings requests only one reconciliation
 

@@ -19,8 +19,8 @@ struct MarkPorts {
   std::function<bool(const Message&)> can_record{};  // false until every cluster node supports the message
   // Submits a message to the journal without blocking. `done` may be null, and receives whether the message was committed.
   std::function<void(Message, std::function<void(bool)> done)> record{};
-  // Publishes a price. Entities that watch it, for example for a loss limit, are notified only if `wakes` is set.
-  std::function<void(const MarkCaptured&, const MidPriceCaptured&, bool wakes)> see{};
+  // Publishes a price. Entities that watch it, for example for a loss limit, are notified only if `notify_watchers` is set.
+  std::function<void(const MarkCaptured&, const MidPriceCaptured&, bool notify_watchers)> publish_price{};
 
   Symbol account() const { return profile.account.account.symbol(); }
   bool venue_is_remote() const { return !profile.venue_reach.address.empty(); }

@@ -1,5 +1,5 @@
 // Searches for a product's last close up to a past time, in the venue's recorded bars (the tape) and then in the broker's
-// history. `query.known` is the time of the newest price that the caller already has.
+// history.
 #include "node/account/marks/past_close.hpp"
 
 #include <condition_variable>
@@ -21,9 +21,9 @@ class PastCloseSearch {
     for (;;) {
       try {
         if (!search_tape()) search_history();
-        return found_;
+        return newest_close_;
       } catch (const TapeUnavailable& error) {
-        if (!pause_for(0)) return {QueryStatus::try_again, error.what(), 0, found_.price, found_.at};
+        if (!pause_for(0)) return {QueryStatus::try_again, error.what(), 0, newest_close_.price, newest_close_.at};
       }
     }
   }
@@ -50,10 +50,10 @@ class PastCloseSearch {
     tape_.ask_end();
     const Offset end = tape_.end().value_or(0);
     for (const std::int64_t window : {ns_per_day / 24, 4 * ns_per_day, 30 * ns_per_day}) {
-      const Time from = std::max(query_.known, query_.until + -window);
+      const Time from = std::max(query_.after, query_.until + -window);
       const bool is_last = scan_tape(tape_offset_at(tape_, from, end), end);
-      if (found_.at != Time{}) return is_last;
-      if (from == query_.known) break;
+      if (newest_close_.at != Time{}) return is_last;
+      if (from == query_.after) break;
     }
     return false;
   }
@@ -73,9 +73,9 @@ class PastCloseSearch {
   // Returns true if the product's next bar would close after `until`.
   bool consider_bar(const BarObserved& bar) {
     if (bar.product != query_.product) return false;
-    if (std::max(query_.known, found_.at) < bar.closed_at && bar.closed_at <= query_.until) {
-      found_.price = bar.close;
-      found_.at = bar.closed_at;
+    if (std::max(query_.after, newest_close_.at) < bar.closed_at && bar.closed_at <= query_.until) {
+      newest_close_.price = bar.close;
+      newest_close_.at = bar.closed_at;
     }
     return query_.until - bar.closed_at < bar.closed_at - bar.opened_at;
   }
@@ -87,15 +87,15 @@ class PastCloseSearch {
       while (reply.status == QueryStatus::try_again && pause_for(reply.retry_after_ms)) reply = tape_.history(query);
       return reply;
     };
-    const QuoteReply quote =
-        quote_from_history(history, query_.product, std::max(query_.known, found_.at), query_.until, {"", "1m", "1h", "1d"});
+    const QuoteReply quote = quote_from_history(history, query_.product, std::max(query_.after, newest_close_.at), query_.until,
+                                                {"", "1m", "1h", "1d"});
     if (quote.status == QueryStatus::try_again) throw TapeUnavailable(quote.error);
-    if (quote.at != Time{}) found_ = quote;
+    if (quote.at != Time{}) newest_close_ = quote;
   }
 
   RemoteBarTape tape_;
   const PastCloseQuery query_;
-  QuoteReply found_{QueryStatus::ok, {}};
+  QuoteReply newest_close_{QueryStatus::ok, {}};
   std::mutex mutex_;
   std::condition_variable wake_;
   bool stopping_ = false;

@@ -10,11 +10,11 @@ namespace tally {
 
 struct PastCloseQuery {
   ProductId product{};
-  Time known{};  // time of the newest price that the caller has
+  Time after{};  // time of the newest price that the caller has
   Time until{};
 };
 
-// The reply's `at` is zero if no close after `known` was found. Its status is try_again if a later close may have been missed.
+// The reply's `at` is zero if no close after `after` was found. Its status is try_again if a later close may have been missed.
 QuoteReply find_past_close(const std::string& address, Symbol venue, const PastCloseQuery& query,
                            std::chrono::milliseconds timeout);
 

@@ -72,9 +72,10 @@ MarketClosure QuoteFetcher::last_closure(ProductId product) const {
 bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   const auto defined = products_.find(product);
   if (defined == products_.end()) return false;
-  if (need == PriceNeed::cap) return entry_quotes_.needs_request(product, ports_.market.closures(product), ports_.now());
+  if (need == PriceNeed::entry_size_cap)
+    return entry_quotes_.needs_request(product, ports_.market.closures(product), ports_.now());
   const auto mark = ports_.market.mark(product);
-  if (!mark || need == PriceNeed::now) return true;
+  if (!mark || need == PriceNeed::immediate) return true;
   const Time now = ports_.now();
   const MarketClosure closure = last_closure(product);
   if (need == PriceNeed::cross) {
@@ -121,10 +122,10 @@ bool QuoteFetcher::hours_are_due() const { return ports_.now() >= hours_due_; }
 void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout) {
   if (!supported_ || !ports_.connected()) return;
   std::unique_lock lock(mutex_);
-  follow_clock();
+  reset_timers_if_clock_went_back();
   const std::int64_t pause_ns = need == PriceNeed::watch ? watch_pause_ns : quote_pause_ns;
   for (const ProductId product : products) {
-    enqueue({product, need}, need == PriceNeed::now || need == PriceNeed::cap ? 0 : pause_ns);
+    enqueue({product, need}, need == PriceNeed::immediate || need == PriceNeed::entry_size_cap ? 0 : pause_ns);
     if (const auto defined = products_.find(product); defined != products_.end())
       for (const ProductId rate : {defined->second->rate_product, defined->second->conversion_pair})
         enqueue({rate, is_read_only(need) ? need : PriceNeed::entry}, pause_ns);
@@ -139,11 +140,11 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
 }
 
 // Resets the rate limit and backoff timers if the clock was set back. They would otherwise last until the clock had caught up.
-void QuoteFetcher::follow_clock() {
+void QuoteFetcher::reset_timers_if_clock_went_back() {
   if (const Time now = ports_.now(); std::exchange(clock_seen_, now) - now <= ns_per_s) return;
   hours_due_ = paused_until_ = {};
   attempts_.clear();
-  worker_.post([this] { refused_intervals_.clear(); });
+  worker_.post([this] { unsupported_intervals_.clear(); });
 }
 
 bool QuoteFetcher::has_work() const {
@@ -153,7 +154,7 @@ bool QuoteFetcher::has_work() const {
 // Serves one request.
 void QuoteFetcher::step() {
   std::unique_lock lock(mutex_);
-  follow_clock();
+  reset_timers_if_clock_went_back();
   if (!has_work()) {
     busy_since_.reset();
     idle_.notify_all();
@@ -173,7 +174,8 @@ void QuoteFetcher::step() {
   try {
     if (is_stale(request.product, request.need)) fetch_price(request);
   } catch (const std::exception& error) {  // one product's absurd quote must not delay the others
-    if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
+    if (std::exchange(last_logged_error_, error.what()) != error.what())
+      spdlog::warn("cannot use the broker's prices: {}", last_logged_error_);
   }
 }
 
@@ -185,7 +187,7 @@ void QuoteFetcher::fetch_hours() {
   Time due{INT64_MAX};
   for (const MarketSession& session : reply.sessions) {
     if (!products_.contains(session.product)) continue;
-    if (!take_session(session)) complete = false;
+    if (!update_market_hours(session)) complete = false;
     if (!session.next_change) continue;
     if (*session.next_change > ports_.now())
       due = std::min(due, *session.next_change);
@@ -201,7 +203,7 @@ void QuoteFetcher::fetch_hours() {
 }
 
 // Updates a product's market hours. Returns false if they must be fetched again.
-bool QuoteFetcher::take_session(MarketSession session) {
+bool QuoteFetcher::update_market_hours(MarketSession session) {
   const ProductId product = session.product;
   const MarketClosure last_known_closure = last_closure(product);
   const bool was_closed = is_closed(last_known_closure, ports_.now());
@@ -245,27 +247,27 @@ std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   return close == Time{} ? now : close;
 }
 
-void QuoteFetcher::take_conversion(const PositionsConverted& converted) {
+void QuoteFetcher::on_corporate_action(const PositionsConverted& converted) {
   const std::lock_guard lock(mutex_);
   converted_at_[converted.product] = converted.effective_at;
 }
 
-void QuoteFetcher::take_reconciliation() {
+void QuoteFetcher::on_reconciled() {
   const std::lock_guard lock(mutex_);
   for (auto& [product, jump] : jumps_)
     if (!std::exchange(jump.reconciled, true)) enqueue(jump.request, 0);
   worker_.wake();
 }
 
-// Whether to withhold a quote because it may reflect a split that is not booked yet. PriceNeed::now does not wait for the
+// Whether to withhold a quote because it may reflect a split that is not booked yet. PriceNeed::immediate does not wait for the
 // catch-up after an outage, because a group's sale can be booked during it and the purchase must follow at once.
 bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& last_mark, Price quoted) {
-  if (request.need != PriceNeed::now && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
+  if (request.need != PriceNeed::immediate && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
   if (!is_price_jump(last_mark.price, quoted, split_factor_min)) return false;
   {
     const std::lock_guard lock(mutex_);
     if (converted_at_[request.product] >= last_mark.at) return false;
-    Jump& jump = jumps_[request.product];
+    PriceJump& jump = jumps_[request.product];
     if (jump.from == last_mark.at) return !jump.reconciled;
     jump = {request, last_mark.at};
   }
@@ -277,13 +279,15 @@ bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured&
 // the refused requests.
 HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   const Time now = ports_.now();
-  auto &own = refused_intervals_[query.product], &common = refused_intervals_[ProductId{}];
-  if (now < std::max(own[query.interval], common[query.interval])) return {};
+  auto &unsupported_for_product = unsupported_intervals_[query.product],
+       &unsupported_for_all = unsupported_intervals_[ProductId{}];
+  if (now < std::max(unsupported_for_product[query.interval], unsupported_for_all[query.interval])) return {};
   HistoryReply reply = queries_.history(query);
   worker_.beat();
-  if (reply.status == QueryStatus::unsupported) own[query.interval] = now + hours_valid_ns;
+  if (reply.status == QueryStatus::unsupported) unsupported_for_product[query.interval] = now + hours_valid_ns;
   if (reply.status == QueryStatus::ok)  // the product is valid, so the refused intervals are unsupported for all products
-    for (const auto& [interval, until] : own) common[interval] = std::max(common[interval], until);
+    for (const auto& [interval, until] : unsupported_for_product)
+      unsupported_for_all[interval] = std::max(unsupported_for_all[interval], until);
   return reply;
 }
 
@@ -303,7 +307,7 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const Time known_at = last_mark ? last_mark->at : Time{};
   const auto history = [this](const BarQuery& query) { return fetch_history(query); };
   QuoteReply quote = fetch_quote(product);
-  if (request.need == PriceNeed::cap) return std::nullopt;
+  if (request.need == PriceNeed::entry_size_cap) return std::nullopt;
   if (quote.status == QueryStatus::unsupported) quote = quote_from_history(history, product, known_at, ports_.now());
   const Time now = ports_.now();
   const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;
@@ -317,8 +321,9 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     // If a bar arrived during the request, its signals must be sized on its close and not on this quote.
     const bool is_superseded =
         (request.need == PriceNeed::watch || request.need == PriceNeed::entry) && !is_stale(product, request.need);
-    if (at > known_at && !is_superseded) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
-  } else if (quote.status != QueryStatus::ok && std::exchange(logged_, quote.error) != quote.error) {
+    if (at > known_at && !is_superseded)
+      ports_.publish_price(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
+  } else if (quote.status != QueryStatus::ok && std::exchange(last_logged_error_, quote.error) != quote.error) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
   const std::lock_guard lock(mutex_);

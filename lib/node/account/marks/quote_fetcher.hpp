@@ -20,13 +20,13 @@ namespace tally {
 
 // The purpose of a quote, which determines the maximum age of the price.
 enum class PriceNeed : std::uint8_t {
-  entry,      // the risk limit on mark age, counting only market hours
-  cross,      // the netting book's limit for the mid price
-  valuation,  // two minutes, or the last close while the market is closed
-  display,    // same age as `entry`. Like `valuation`, it triggers no loss limit, because viewing must not cause a trade
-  watch,      // renewed before it becomes stale, for a product without bars
-  now,        // always fetch a new quote
-  cap,        // like `now`, but only caps an entry's size and does not become a mark
+  entry,           // the risk limit on mark age, counting only market hours
+  cross,           // the netting book's limit for the mid price
+  valuation,       // two minutes, or the last close while the market is closed
+  display,         // same age as `entry`. Like `valuation`, it triggers no loss limit, because viewing must not cause a trade
+  watch,           // renewed before it becomes stale, for a product without bars
+  immediate,       // always fetch a new quote
+  entry_size_cap,  // like `immediate`, but only caps an entry's size and does not become a mark
 };
 
 class QuoteFetcher {
@@ -50,9 +50,9 @@ class QuoteFetcher {
 
   QuoteCaptured entry_quote(ProductId product) const;
 
-  void take_conversion(const PositionsConverted& converted);  // notes a booked corporate action, such as a split
-  void take_reconciliation();                                 // requests the quotes again that were withheld after a price jump
-  void expire_hours();                                        // makes the worker fetch the market hours again
+  void on_corporate_action(const PositionsConverted& converted);  // notes a booked corporate action, such as a split
+  void on_reconciled();  // requests the quotes again that were withheld after a price jump
+  void expire_hours();   // makes the worker fetch the market hours again
   void set_mark_age_max(std::int64_t ms);
   // False once the venue has shown that it has no adapter to query.
   bool is_supported() const { return supported_; }
@@ -63,7 +63,7 @@ class QuoteFetcher {
     PriceNeed need = PriceNeed::entry;
     bool operator==(const Request&) const = default;
   };
-  struct Jump {
+  struct PriceJump {
     Request request{};
     Time from{};  // time of the mark before the price jump
     bool reconciled = false;
@@ -75,13 +75,13 @@ class QuoteFetcher {
   };
 
   void step();
-  void follow_clock();
+  void reset_timers_if_clock_went_back();
   bool has_work() const;
   void enqueue(const Request& request, std::int64_t pause_ns);
   bool hours_are_due() const;
   void fetch_hours();
   QuoteReply fetch_quote(ProductId product);
-  bool take_session(MarketSession session);
+  bool update_market_hours(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
   std::optional<Time> fetch_price(const Request& request);
   bool may_precede_split(const Request& request, const MarkCaptured& last_mark, Price quoted);
@@ -98,7 +98,7 @@ class QuoteFetcher {
   mutable std::mutex mutex_;   // guards the members below, up to `idle_`
   std::deque<Request> queue_;  // without duplicates
   std::map<ProductId, Attempt> attempts_;
-  std::map<ProductId, Jump> jumps_;
+  std::map<ProductId, PriceJump> jumps_;
   std::map<ProductId, Time> converted_at_;
   Time clock_seen_{};
   Time hours_due_{};
@@ -110,9 +110,9 @@ class QuoteFetcher {
   std::map<ProductId, Time> announced_closes_;
   std::set<ProductId> unrecorded_;  // products whose closure cannot be journaled until the cluster is upgraded
   // For each unsupported bar interval, the time until which it is not requested again. An empty product id means all products.
-  std::map<ProductId, std::map<std::string, Time>> refused_intervals_;
+  std::map<ProductId, std::map<std::string, Time>> unsupported_intervals_;
   int hours_failures_ = 0;
-  std::string logged_;
+  std::string last_logged_error_;
   Worker worker_;
 };
 
