@@ -31,7 +31,7 @@ constexpr std::size_t extracted_orders_max = 1'000'000;
 
 // Calls the adapter and turns an exception into an alert. The order may already have been sent, and other requests must continue.
 template <class Call>
-void guarded(BrokerDesk& desk, const std::string& subject, Call call) {
+void call_adapter_safely(BrokerDesk& desk, const std::string& subject, Call call) {
   try {
     call();
   } catch (const std::exception& error) {
@@ -39,7 +39,7 @@ void guarded(BrokerDesk& desk, const std::string& subject, Call call) {
   }
 }
 
-OrderChangeReported unchanged(const OrderChangeCommanded& change, std::string why) {
+OrderChangeReported order_change_rejection(const OrderChangeCommanded& change, std::string why) {
   OrderChangeReported report;
   report.order = change.order;
   report.number = change.number;
@@ -60,13 +60,13 @@ ExecutionReported report_of(const ClientOrderId& order, ExecutionType type, std:
 BrokerNode::BrokerNode(Options options, std::shared_ptr<Journal> journal, BrokerAdapter& adapter)
     : options_(std::move(options)),
       shard_(venue_shard_of(options_.venue)),
-      broker_("broker:" + std::string(options_.venue.text())),
+      producer_name_("broker:" + std::string(options_.venue.text())),
       journal_(std::move(journal)),
       adapter_(adapter),
       record_(options_.sender) {
   bars_end_ = journal_->committed(shard_);
   recover();
-  since_ = now();
+  connection_changed_at_ = now();
   server_ = std::thread([this] { serve_account(); });
   notifier_ = std::thread([this] { notify_commits(); });
 }
@@ -99,7 +99,7 @@ void BrokerNode::recover() {
     AccountConfigured configured;
     configured.account = options_.account;
     configured.venue = options_.venue;
-    record({configured}, broker_);
+    record({configured}, producer_name_);
   }
   for (const OrderCommanded& order : options_.arrived) {
     if (order.commanded_at + arrived_before_ns < record_ended || order.account != options_.account) continue;
@@ -127,8 +127,8 @@ Offset BrokerNode::record(std::vector<Message> messages, const std::string& prod
   entry->producer = producer;
   for (Message& message : messages) {
     record_.complete(message, entry->at);
-    if (filter == Filter::news && !record_.is_news(message)) continue;
-    record_.take(message, entry->recorded_at);
+    if (filter == Filter::drop_duplicates && !record_.is_new_report(message)) continue;
+    record_.apply(message, entry->recorded_at);
     entry->events.push_back({EntityRef{}, 0, std::move(message)});
   }
   if (entry->events.empty()) return entry->offset - 1;
@@ -151,7 +151,7 @@ Offset BrokerNode::record_note(RuleId rule, Severity severity, std::string subje
                      : severity == Severity::warning ? spdlog::level::warn
                                                      : spdlog::level::err;
   spdlog::log(level, "{} {}: {}", rule.text(), subject, text);
-  return record({AlertTriggered{rule, severity, std::move(subject), std::move(text), now()}}, broker_);
+  return record({AlertTriggered{rule, severity, std::move(subject), std::move(text), now()}}, producer_name_);
 }
 
 void BrokerNode::go_live(const std::string& by, const std::string& reason) {
@@ -174,8 +174,8 @@ std::string BrokerNode::log_in(AccountId account, Time created) {
   if (std::string why = refusal(account); !why.empty()) return why;
   std::lock_guard lock(mutex_);
   const std::string& owner = record_.owner_created();
-  const bool is_younger = record_.last_order() != Time{} && created > record_.last_order();
-  if (created != Time{} && (owner.empty() ? is_younger : owner != exact_iso_time(created)))
+  const bool created_after_last_order = record_.last_order() != Time{} && created > record_.last_order();
+  if (created != Time{} && (owner.empty() ? created_after_last_order : owner != exact_iso_time(created)))
     return "the adapter's data directory belongs to another account named '" + std::string(account.text()) + "', created " +
            (owner.empty() ? "before " + exact_iso_time(record_.last_order()) : owner) + ". This account was created " +
            exact_iso_time(created) + ". Start the adapter with a new --data directory, or start the node on the original account";
@@ -290,7 +290,7 @@ Outcome BrokerNode::preview_order(const OrderCommanded& order) {
 Outcome BrokerNode::handle(const OrderCommanded& order, const std::string& producer) {
   std::unique_lock lock(mutex_);
   if (record_.find(std::string(order.order.text())))
-    return {true, {}, record(record_.story_of(order.order), broker_ + "/again", Filter::none), {}};
+    return {true, {}, record(record_.report_history_of(order.order), producer_name_ + "/again", Filter::none), {}};
   if (order.batch.kind == BatchKind::stop && !(live_ && adapter_.takes_stops())) return refuse_stop(order.order);
   if (!live_) {
     lock.unlock();
@@ -299,7 +299,7 @@ Outcome BrokerNode::handle(const OrderCommanded& order, const std::string& produ
   if (const std::string why = disconnected_reason(); !why.empty()) return refuse(order.order, why);
   std::vector<Message> messages{order};
   if (first_placement_.order == order.order) {
-    if (const std::string why = objection_to(first_placement_.placement); !why.empty()) return refuse(order.order, why);
+    if (const std::string why = placement_refusal(first_placement_.placement); !why.empty()) return refuse(order.order, why);
     messages.emplace_back(first_placement_);
   }
   if (options_.has_room && !options_.has_room() && !record_.only_closes(order))
@@ -309,7 +309,7 @@ Outcome BrokerNode::handle(const OrderCommanded& order, const std::string& produ
                 "this data directory now belongs to the account that was created at this time");
   const Offset offset = record(std::move(messages), producer);
   lock.unlock();
-  guarded(*this, std::string(order.order.text()), [&] {
+  call_adapter_safely(*this, std::string(order.order.text()), [&] {
     if (const auto why = adapter_.place(order)) say({report_of(order.order, ExecutionType::rejected, *why)});
   });
   return {true, {}, offset, {}};
@@ -322,37 +322,38 @@ Outcome BrokerNode::handle(const OrderCancelCommanded& cancel, const std::string
   const DeskOrder* recorded_order = record_.find(std::string(cancel.order.text()));
   if (!recorded_order) {
     const std::string why = "the broker process has no record of this order";
-    return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, why)}, broker_), {}};
+    return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, why)}, producer_name_), {}};
   }
-  if (recorded_order->closed) return {true, {}, record(record_.story_of(cancel.order), broker_ + "/again", Filter::none), {}};
+  if (recorded_order->closed)
+    return {true, {}, record(record_.report_history_of(cancel.order), producer_name_ + "/again", Filter::none), {}};
   if (is_stop && !live_)
-    return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, dry_run_refusal)}, broker_), {}};
+    return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, dry_run_refusal)}, producer_name_), {}};
   const DeskOrder order = *recorded_order;
   const Offset offset = record({cancel}, producer);
   lock.unlock();
-  guarded(*this, std::string(cancel.order.text()), [&] { adapter_.cancel(cancel, order); });
+  call_adapter_safely(*this, std::string(cancel.order.text()), [&] { adapter_.cancel(cancel, order); });
   return {true, {}, offset, {}};
 }
 
 Outcome BrokerNode::handle(const OrderChangeCommanded& change, const std::string& producer) {
   std::unique_lock lock(mutex_);
   const auto respond_with = [&](OrderChangeReported report) -> Outcome {
-    return {true, {}, record({std::move(report)}, broker_), {}};
+    return {true, {}, record({std::move(report)}, producer_name_), {}};
   };
-  if (auto before = record_.answer_to(change)) return respond_with(*std::move(before));
+  if (auto before = record_.response_to(change)) return respond_with(*std::move(before));
   const DeskOrder* recorded_order = record_.find(std::string(change.order.text()));
-  if (!recorded_order) return respond_with(unchanged(change, "the broker process has no record of this order"));
-  if (recorded_order->closed) return respond_with(unchanged(change, "the order has ended"));
-  if (!live_) return respond_with(unchanged(change, dry_run_refusal));
+  if (!recorded_order) return respond_with(order_change_rejection(change, "the broker process has no record of this order"));
+  if (recorded_order->closed) return respond_with(order_change_rejection(change, "the order has ended"));
+  if (!live_) return respond_with(order_change_rejection(change, dry_run_refusal));
   if (const std::string why = disconnected_reason(); !why.empty()) return {false, why, 0, {}};
   const Offset offset = record({change}, producer);
   const DeskOrder order = *record_.find(std::string(change.order.text()));
   lock.unlock();
-  guarded(*this, std::string(change.order.text()), [&] { adapter_.change(change, order); });
+  call_adapter_safely(*this, std::string(change.order.text()), [&] { adapter_.change(change, order); });
   return {true, {}, offset, {}};
 }
 
-std::string BrokerNode::objection_to(const Placement& placement) const {
+std::string BrokerNode::placement_refusal(const Placement& placement) const {
   if (placement.sender != options_.sender)
     return "OTHER_SENDER: the order was created for the broker process " + placement.sender;
   if (now() < placement.deadline) return {};
@@ -372,7 +373,7 @@ Outcome BrokerNode::handle(PlacementDecided decided, const std::string& producer
   if (!live_ || decided.placement.sender != options_.sender) decided.placement.deadline = {};
   const Offset offset = record({decided}, producer);
   lock.unlock();
-  guarded(*this, std::string(decided.order.text()), [&] { adapter_.proceed(decided); });
+  call_adapter_safely(*this, std::string(decided.order.text()), [&] { adapter_.proceed(decided); });
   return {true, {}, offset, {}};
 }
 
@@ -384,13 +385,13 @@ Outcome BrokerNode::handle(const JournalExtracted& page, const std::string& prod
   const JournalExtracted extract = std::exchange(extract_, {});
   account_reconnected_ = true;
   std::unique_lock lock(mutex_);
-  if (JournalExtracted missing = record_.news_in(extract); !missing.orders.empty() || missing.positions) {
+  if (JournalExtracted missing = record_.missing_from_record(extract); !missing.orders.empty() || missing.positions) {
     if (!missing.orders.empty()) spdlog::info("restored {} orders from the account's journal", missing.orders.size());
     record({std::move(missing)}, producer);
   }
-  const Offset offset = record(record_.missed_by(extract), broker_ + "/again", Filter::none);
+  const Offset offset = record(record_.missing_from_account(extract), producer_name_ + "/again", Filter::none);
   lock.unlock();
-  guarded(*this, "journal extract", [&] { adapter_.restore(extract); });
+  call_adapter_safely(*this, "journal extract", [&] { adapter_.restore(extract); });
   return {true, {}, offset, {}};
 }
 
@@ -398,10 +399,10 @@ Outcome BrokerNode::handle(const JournalExtracted& page, const std::string& prod
 Outcome BrokerNode::handle(const VenueStateRequested& state_request, const std::string& producer) {
   std::unique_lock lock(mutex_);
   if (std::exchange(account_reconnected_, false) || state_request.cause != "schedule")
-    record(record_.told_beside_executions(state_request.executions_from, now()), broker_ + "/again", Filter::none);
+    record(record_.supplementary_reports(state_request.executions_from, now()), producer_name_ + "/again", Filter::none);
   const Offset offset = record({state_request}, producer);
   lock.unlock();
-  guarded(*this, "request " + std::to_string(state_request.request), [&] { adapter_.ask(state_request); });
+  call_adapter_safely(*this, "request " + std::to_string(state_request.request), [&] { adapter_.ask(state_request); });
   return {true, {}, offset, {}};
 }
 
@@ -431,7 +432,7 @@ BrokerStatus BrokerNode::standing_now() const {
   status.running = true;
   status.live = live_;
   status.connected = connected_;
-  status.since = since_;
+  status.since = connection_changed_at_;
   status.why = disconnect_cause_;
   status.last_report = record_.last_report();
   status.orders = standing_orders(record_.open_orders());
@@ -461,11 +462,12 @@ void BrokerNode::say(std::vector<Message> reports) {
   {
     std::lock_guard lock(mutex_);
     if (invalid_count > 0)
-      record_note(Code::ADAPTER_FAILED, Severity::critical, broker_, "the adapter emitted a message that is not a broker report");
+      record_note(Code::ADAPTER_FAILED, Severity::critical, producer_name_,
+                  "the adapter emitted a message that is not a broker report");
     for (const Message& report : reports)
       if (const auto* state = std::get_if<VenueStateReported>(&report); state && state->complete)
         listed_orders_ = state->open_orders;
-    offset = record(std::move(reports), broker_);
+    offset = record(std::move(reports), producer_name_);
   }
   journal_->wait_committed(shard_, offset);  // for duplicates too, because the original may not be durable yet
 }
@@ -506,7 +508,7 @@ void BrokerNode::connected(bool is_connected, const std::string& why) {
     std::lock_guard lock(mutex_);
     disconnect_cause_ = is_connected ? "" : why;
     if (std::exchange(connected_, is_connected) == is_connected) return;
-    since_ = now();
+    connection_changed_at_ = now();
     record_note(is_connected ? desk_note::connected : desk_note::lost, is_connected ? Severity::info : Severity::warning,
                 std::string(options_.venue.text()), why);
   }

@@ -105,10 +105,10 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::string producer;
     Done done;
   };
-  enum class Filter : std::uint8_t { news, none };  // `news` drops duplicate reports
+  enum class Filter : std::uint8_t { drop_duplicates, none };
 
   void recover();
-  Offset record(std::vector<Message> messages, const std::string& producer, Filter filter = Filter::news);
+  Offset record(std::vector<Message> messages, const std::string& producer, Filter filter = Filter::drop_duplicates);
   Offset record_note(RuleId rule, Severity severity, std::string subject, std::string text);
   void serve_account();
   void notify_commits();
@@ -119,7 +119,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Outcome handle(const VenueStateRequested& state_request, const std::string& producer);
   Outcome handle(PlacementDecided decided, const std::string& producer);
   Outcome handle(const JournalExtracted& page, const std::string& producer);
-  std::string objection_to(const Placement& placement) const;
+  std::string placement_refusal(const Placement& placement) const;
   Outcome refuse_stop(const ClientOrderId& stop);
   void adopt_orphan(const ClientOrderId& stop, const std::string& producer);
   Outcome preview_order(const OrderCommanded& order);
@@ -128,7 +128,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
 
   const Options options_;
   const Symbol shard_;
-  const std::string broker_;  // the producer name of its reports
+  const std::string producer_name_;  // the producer name of its reports
   const std::shared_ptr<Journal> journal_;
   BrokerAdapter& adapter_;
   mutable TimeAuthority time_{TimeAuthority::Mode::live};
@@ -145,7 +145,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::string low_margin_;  // not recovered, because the adapter reports it again after a start
   bool connected_ = false;
   std::string disconnect_cause_ = "no connection has been made yet";
-  Time since_;
+  Time connection_changed_at_;
   BarProgress bar_progress_;
   Offset bars_end_ = 0;  // the last journal entry that holds bars from the adapter
 

@@ -37,7 +37,7 @@ void BrokerNode::show(std::vector<BarObserved> bars) {
     return why.has_value();
   });
   std::lock_guard lock(mutex_);
-  if (!bars.empty()) bars_end_ = record({bars.begin(), bars.end()}, broker_ + ":bar-close");
+  if (!bars.empty()) bars_end_ = record({bars.begin(), bars.end()}, producer_name_ + ":bar-close");
 }
 
 void BrokerNode::report_bars(const BarProgress& progress) {

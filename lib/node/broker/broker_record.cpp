@@ -1,6 +1,6 @@
-// The orders, fills and positions of a broker process, rebuilt from its journal. Each take() overload applies one message.
-// `Known` is an order with its reports. A fact is a corporate action or a payment that is not a trade. `kept` is a fee paid in
-// the traded asset, and `whole` is the full report of a fill with a fee in kind or in a third asset.
+// The orders, fills and positions of a broker process, rebuilt by applying the messages of its journal. `Known` is an order with
+// its reports. A fact is a corporate action or a payment that is not a trade. `kept` is a fee paid in the traded asset, and
+// `whole` is the full report of a fill with a fee in kind or in a third asset.
 #include "node/broker/broker_record.hpp"
 
 #include <algorithm>
@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-bool same_bounds(const InstrumentReported& a, const InstrumentReported& b) {
+bool has_same_trading_rules(const InstrumentReported& a, const InstrumentReported& b) {
   return a.lot == b.lot && a.tick == b.tick && a.quantity_min == b.quantity_min && a.quantity_max == b.quantity_max &&
          a.notional_min == b.notional_min && a.notional_max == b.notional_max && a.trades == b.trades && a.status == b.status &&
          a.stop_lot == b.stop_lot && a.stop_blocks_opposite == b.stop_blocks_opposite;
@@ -23,7 +23,7 @@ bool same_trade(const ExecutionReported& a, const ExecutionReported& b) {
   return a.side == b.side && a.last_quantity == b.last_quantity && a.last_price == b.last_price;
 }
 
-bool ends(ExecutionType type) {
+bool is_terminal_execution_type(ExecutionType type) {
   return type == ExecutionType::rejected || type == ExecutionType::canceled || type == ExecutionType::expired;
 }
 
@@ -71,7 +71,7 @@ std::vector<ExecutionReported> BrokerRecord::executions(Time from) const {
 }
 
 // Returns the reports of an order's acceptance, fills and end.
-std::vector<Message> BrokerRecord::story_of(const ClientOrderId& order) const {
+std::vector<Message> BrokerRecord::report_history_of(const ClientOrderId& order) const {
   std::vector<Message> order_reports;
   const auto it = orders_.find(order);
   if (it == orders_.end()) return order_reports;
@@ -88,14 +88,14 @@ std::vector<Message> BrokerRecord::story_of(const ClientOrderId& order) const {
   return order_reports;
 }
 
-std::optional<OrderChangeReported> BrokerRecord::answer_to(const OrderChangeCommanded& change) const {
+std::optional<OrderChangeReported> BrokerRecord::response_to(const OrderChangeCommanded& change) const {
   const auto it = orders_.find(change.order);
   if (it == orders_.end() || !it->second.changed || it->second.changed->number < change.number) return std::nullopt;
   return it->second.changed;
 }
 
 // Returns the recent reports that a list of executions cannot express, such as revisions and facts. `beside_` holds them.
-std::vector<Message> BrokerRecord::told_beside_executions(Time recorded_from, Time now) const {
+std::vector<Message> BrokerRecord::supplementary_reports(Time recorded_from, Time now) const {
   std::vector<Message> reports;
   for (const auto& [at, message] : beside_)
     if (at >= std::max(recorded_from, now + -teller_repeats_ns)) reports.push_back(message);
@@ -148,7 +148,7 @@ void BrokerRecord::fill_in(ExecutionReported& report) const {
   if (report.type != ExecutionType::trade) report.side = order.command.side;
   if (report.cumulative_quantity == Quantity{})
     report.cumulative_quantity = order.filled + (report.type == ExecutionType::trade ? report.last_quantity : Quantity{});
-  if (report.leaves_quantity == Quantity{} && !ends(report.type))
+  if (report.leaves_quantity == Quantity{} && !is_terminal_execution_type(report.type))
     report.leaves_quantity = std::max(order.command.quantity - report.cumulative_quantity, Quantity{});
 }
 
@@ -171,15 +171,15 @@ void BrokerRecord::complete(Message& report, Time now) const {
     trade->execution = trade->trade.execution;
     fill_in(trade->trade);
   }
-  const auto name_order = [&](ClientOrderId& order) {
+  const auto resolve_order_id = [&](ClientOrderId& order) {
     if (const ClientOrderId own_id = id_of(std::string(order.text())); !own_id.empty()) order = own_id;
   };
-  if (auto* revision = std::get_if<TradeRevisionReported>(&report)) name_order(revision->order);
-  if (auto* change = std::get_if<OrderChangeReported>(&report)) name_order(change->order);
+  if (auto* revision = std::get_if<TradeRevisionReported>(&report)) resolve_order_id(revision->order);
+  if (auto* change = std::get_if<OrderChangeReported>(&report)) resolve_order_id(change->order);
 }
 
 // Returns false for a duplicate. A fill that is repeated with other values counts as new once, and sets `told_otherwise`.
-bool BrokerRecord::is_news(const Message& report) const {
+bool BrokerRecord::is_new_report(const Message& report) const {
   const auto is_new_trade = [&](const ExecutionReported& trade) {
     if (trade.type != ExecutionType::trade) return true;
     const auto tracked = trades_.find({trade.order, known_by(trade)});
@@ -194,17 +194,17 @@ bool BrokerRecord::is_news(const Message& report) const {
   if (const auto* fact = std::get_if<FactReported>(&report)) return !facts_.contains(IdempotencyKey(fact->id.text()));
   if (const auto* instrument = std::get_if<InstrumentReported>(&report)) {
     const auto before = instruments_.find(instrument->product);
-    return before == instruments_.end() || !same_bounds(before->second, *instrument);
+    return before == instruments_.end() || !has_same_trading_rules(before->second, *instrument);
   }
   return true;
 }
 
 // ---- applying journal entries ----
-void BrokerRecord::take(const Entry& entry) {
-  for (const Event& event : entry.events) take(event.body, entry.recorded_at);
+void BrokerRecord::apply(const Entry& entry) {
+  for (const Event& event : entry.events) apply(event.body, entry.recorded_at);
 }
 
-void BrokerRecord::take(const Message& message, Time at) {
+void BrokerRecord::apply(const Message& message, Time at) {
   if (boundary::is_future(newest_, at)) {  // the clock was set back
     if (coverage_.reconciled > at) coverage_.reconciled = coverage_.reconciled + (at - newest_);
     coverage_.began = std::min(coverage_.began, at);
@@ -218,33 +218,33 @@ void BrokerRecord::take(const Message& message, Time at) {
   }
   newest_ = std::max(newest_, at);
   if (coverage_.began == Time{}) coverage_.began = at;
-  forget(newest_);
+  prune(newest_);
   if (from_venue(message)) last_report_ = at;
   if (std::holds_alternative<OrderCommanded>(message)) last_order_ = at;
   if (const auto* order = std::get_if<OrderCommanded>(&message))
-    take(*order);
+    apply(*order);
   else if (const auto* change = std::get_if<OrderChangeCommanded>(&message))
-    take(*change);
+    apply(*change);
   else if (const auto* changed = std::get_if<OrderChangeReported>(&message))
-    take(*changed);
+    apply(*changed);
   else if (const auto* report = std::get_if<ExecutionReported>(&message))
-    take(*report, at);
+    apply(*report, at);
   else if (const auto* trade = std::get_if<TradeReported>(&message))
-    take_trade({trade->trade, *trade, trade->kept}, at);
+    apply_trade({trade->trade, *trade, trade->kept}, at);
   else if (const auto* revision = std::get_if<TradeRevisionReported>(&message))
-    take(*revision, at);
+    apply(*revision, at);
   else if (const auto* fact = std::get_if<VenueFactReported>(&message))
-    take(*fact, at);
+    apply(*fact, at);
   else if (const auto* reported = std::get_if<FactReported>(&message))
-    take(*reported, at);
+    apply(*reported, at);
   else if (const auto* state = std::get_if<VenueStateReported>(&message))
-    take(*state, at);
+    apply(*state, at);
   else if (const auto* note = std::get_if<AlertTriggered>(&message))
-    take(*note);
+    apply(*note);
   else if (const auto* decided = std::get_if<PlacementDecided>(&message))
-    take(*decided);
+    apply(*decided);
   else if (const auto* extract = std::get_if<JournalExtracted>(&message))
-    take(*extract, at);
+    apply(*extract, at);
   else if (const auto* request = std::get_if<VenueStateRequested>(&message))
     last_request_ = request->request;
   else if (const auto* instrument = std::get_if<InstrumentReported>(&message))
@@ -257,21 +257,21 @@ void BrokerRecord::take(const Message& message, Time at) {
   }
 }
 
-void BrokerRecord::take(const OrderCommanded& command) {
+void BrokerRecord::apply(const OrderCommanded& command) {
   const auto [place, added] = orders_.try_emplace(command.order);
   if (!added) return;
   place->second.order.command = command;
   open_.insert(command.order);
 }
 
-void BrokerRecord::take(const OrderChangeCommanded& change) {
+void BrokerRecord::apply(const OrderChangeCommanded& change) {
   const auto match = orders_.find(change.order);
   if (match == orders_.end()) return;
   match->second.order.changes = std::max(match->second.order.changes, change.number);
   match->second.changes[change.number] = change;
 }
 
-void BrokerRecord::take(const OrderChangeReported& report) {
+void BrokerRecord::apply(const OrderChangeReported& report) {
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
   Known& tracked = match->second;
@@ -283,20 +283,20 @@ void BrokerRecord::take(const OrderChangeReported& report) {
   if (!tracked.changed || tracked.changed->number <= report.number) tracked.changed = report;
 }
 
-void BrokerRecord::take(const ExecutionReported& report, Time at) {
-  if (report.type == ExecutionType::trade) return take_trade({report, {}, {}}, at);
+void BrokerRecord::apply(const ExecutionReported& report, Time at) {
+  if (report.type == ExecutionType::trade) return apply_trade({report, {}, {}}, at);
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
   Known& tracked = match->second;
   note_venue_order(tracked, report.venue_order);
   if (report.type != ExecutionType::cancel_rejected) tracked.alert.clear();
   if (report.type == ExecutionType::accepted && !tracked.acceptance) tracked.acceptance = report;
-  if (!ends(report.type)) return;
+  if (!is_terminal_execution_type(report.type)) return;
   if (!tracked.end) tracked.end = report;
   close(tracked, at);
 }
 
-void BrokerRecord::take_trade(const Trade& trade, Time at) {
+void BrokerRecord::apply_trade(const Trade& trade, Time at) {
   const TradeKey key{trade.report.order, known_by(trade.report)};
   const auto [place, added] = trades_.try_emplace(key, trade);
   if (!added) {
@@ -308,8 +308,8 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   }
   const ExecutionReported& report = place->second.report;
   traded_.emplace_back(at, key);
-  if (place->second.whole) remember(at, *place->second.whole);
-  add(report, place->second.kept, 1);
+  if (place->second.whole) add_supplementary_report(at, *place->second.whole);
+  add_to_position(report, place->second.kept, 1);
   const auto match = orders_.find(report.order);
   if (match == orders_.end()) return;
   Known& tracked = match->second;
@@ -320,19 +320,19 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   if (tracked.order.leaves() <= Quantity{}) close(tracked, at);
 }
 
-void BrokerRecord::add(const ExecutionReported& trade, Quantity kept, int sign) {
+void BrokerRecord::add_to_position(const ExecutionReported& trade, Quantity kept, int sign) {
   const Quantity change = (trade.side == Side::buy ? trade.last_quantity : -trade.last_quantity) - kept;
-  move(trade.product, sign > 0 ? change : -change);
+  change_position(trade.product, sign > 0 ? change : -change);
 }
 
-void BrokerRecord::move(ProductId product, Quantity change) {
+void BrokerRecord::change_position(ProductId product, Quantity change) {
   positions_[product] += change;
   held_[product] += change;
 }
 
-void BrokerRecord::take(const TradeRevisionReported& revision, Time at) {
+void BrokerRecord::apply(const TradeRevisionReported& revision, Time at) {
   if (!revisions_.insert(revision.revision).second) return;
-  remember(at, revision);
+  add_supplementary_report(at, revision);
   const auto trade = trades_.find({revision.order, revision.execution});
   if (trade == trades_.end()) return;
   ExecutionReported& report = trade->second.report;
@@ -342,7 +342,7 @@ void BrokerRecord::take(const TradeRevisionReported& revision, Time at) {
     if (trade->second.whole) trade->second.whole->trade.last_price = *revision.price;
     return;
   }
-  add(report, trade->second.kept, -1);
+  add_to_position(report, trade->second.kept, -1);
   if (const auto match = orders_.find(report.order); match != orders_.end()) {
     match->second.order.filled -= report.last_quantity;
     std::erase(match->second.trades, trade->first);
@@ -350,15 +350,15 @@ void BrokerRecord::take(const TradeRevisionReported& revision, Time at) {
   trade->second.busted = true;  // keep the id, so that a repeat of the busted trade is ignored
 }
 
-void BrokerRecord::take(const VenueFactReported& fact, Time at) {
+void BrokerRecord::apply(const VenueFactReported& fact, Time at) {
   if (!facts_.insert(fact_key(fact)).second) return;
-  remember(at, fact);
-  if (!fact.product.empty()) move(fact.product, fact.quantity);
+  add_supplementary_report(at, fact);
+  if (!fact.product.empty()) change_position(fact.product, fact.quantity);
 }
 
-void BrokerRecord::take(const FactReported& reported, Time at) {
+void BrokerRecord::apply(const FactReported& reported, Time at) {
   if (!facts_.emplace(reported.id.text()).second) return;
-  remember(at, reported);
+  add_supplementary_report(at, reported);
   // The next state corrects this estimate. Until then, an exit in new shares must not look like a reversal.
   if (const AccountFact& split = *reported.fact; split.kind == FactKind::split && split.new_shares > 0 && split.old_shares > 0 &&
                                                  coverage_.reconciled != Time{} && instruments_.contains(split.product)) {
@@ -377,9 +377,9 @@ void BrokerRecord::convert_stop(DeskOrder& order, const AccountFact& split) {
     stop.quantity = stop_quantity_after(split, stop.commanded_at, stop.quantity, order.filled);
 }
 
-void BrokerRecord::remember(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }
+void BrokerRecord::add_supplementary_report(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }
 
-void BrokerRecord::take(const VenueStateReported& state, Time at) {
+void BrokerRecord::apply(const VenueStateReported& state, Time at) {
   if (!state.complete) return;
   coverage_.reconciled = at;
   held_.clear();
@@ -394,7 +394,7 @@ void BrokerRecord::take(const VenueStateReported& state, Time at) {
   }
 }
 
-void BrokerRecord::take(const AlertTriggered& note) {
+void BrokerRecord::apply(const AlertTriggered& note) {
   notes_.push_back(note);
   if (notes_.size() > notes_max) notes_.pop_front();
   if (note.rule == desk_note::go_live) go_live_ = note;
@@ -404,7 +404,7 @@ void BrokerRecord::take(const AlertTriggered& note) {
   if (refused_.size() > refusals_max) refused_.pop_front();
   const auto match = orders_.find(id_of(note.subject));
   if (note.rule == desk_note::order_resolved && match != orders_.end() && match->second.end)
-    remember(newest_, *match->second.end);
+    add_supplementary_report(newest_, *match->second.end);
   if (match == orders_.end()) return;
   if (note.severity == Severity::critical) match->second.alert = note.text;
   if (note.rule == desk_note::order_named) add_name(match->second, note.text);
@@ -427,7 +427,7 @@ void BrokerRecord::close(Known& tracked, Time at) {
   if (!std::exchange(tracked.order.closed, true)) closed_.emplace_back(at, tracked.order.command.order);
 }
 
-void BrokerRecord::forget(Time now) {
+void BrokerRecord::prune(Time now) {
   for (; !closed_.empty() && closed_.front().first + kept_ns < now; closed_.pop_front()) {
     const auto match = orders_.find(closed_.front().second);
     if (match == orders_.end() || !match->second.order.closed) continue;

@@ -49,13 +49,13 @@ class BrokerRecord {
   explicit BrokerRecord(std::string sender) : sender_(std::move(sender)) {}  // as in BrokerTermsReported
 
   // Both apply recorded messages to the state.
-  void take(const Entry& entry);
-  void take(const Message& message, Time recorded_at);
+  void apply(const Entry& entry);
+  void apply(const Message& message, Time recorded_at);
 
   // Adds the fields that an adapter may omit: the order id, account, product, quantities and time.
   void complete(Message& report, Time now) const;
   // Returns false for a duplicate.
-  bool is_news(const Message& report) const;
+  bool is_new_report(const Message& report) const;
 
   const DeskOrder* find(const std::string& name) const;
   const DeskOrder* find(ProductId product, const VenueOrderId& venue_order) const;
@@ -63,11 +63,11 @@ class BrokerRecord {
   std::vector<VenuePosition> positions() const;                // omits flat positions
   std::vector<ExecutionReported> executions(Time from) const;  // `from` is broker time; sorted as recorded
   // The reports of an order's acceptance, fills and end.
-  std::vector<Message> story_of(const ClientOrderId& order) const;
-  std::optional<OrderChangeReported> answer_to(const OrderChangeCommanded& change) const;
+  std::vector<Message> report_history_of(const ClientOrderId& order) const;
+  std::optional<OrderChangeReported> response_to(const OrderChangeCommanded& change) const;
   // The reports that a list of executions cannot express: fills with a fee in kind, revisions and facts. It omits those that are
   // too old for the account to recognize as duplicates.
-  std::vector<Message> told_beside_executions(Time recorded_from, Time now) const;
+  std::vector<Message> supplementary_reports(Time recorded_from, Time now) const;
   // Whether the order can only reduce the position, even if the other open orders fill first.
   bool only_closes(const OrderCommanded& order) const { return flags(order).reduce_only; }
   Quantity expected_position(ProductId product) const;
@@ -75,9 +75,9 @@ class BrokerRecord {
   RecordCoverage coverage() const { return coverage_; }
 
   // The part of an extract that this record lacks, to be recorded. It has positions only if the record's own are out of date.
-  JournalExtracted news_in(const JournalExtracted& extract) const;
+  JournalExtracted missing_from_record(const JournalExtracted& extract) const;
   // The reverse: the reports that the account lacks according to its extract.
-  std::vector<Message> missed_by(const JournalExtracted& extract) const;
+  std::vector<Message> missing_from_account(const JournalExtracted& extract) const;
   // The products of open orders that have raised a critical alert since the broker last reported on them.
   std::vector<StuckProduct> stuck_products() const;
 
@@ -91,6 +91,16 @@ class BrokerRecord {
   const std::map<ProductId, BarObserved>& newest_bars() const { return bars_; }
   Time last_report() const { return last_report_; }  // when it was recorded; ns 0: there was none
   Time newest() const { return newest_; }            // when the newest entry was recorded
+
+  // Names of earlier releases.
+  void take(const Entry& entry) { apply(entry); }
+  void take(const Message& message, Time recorded_at) { apply(message, recorded_at); }
+  bool is_news(const Message& report) const { return is_new_report(report); }
+  std::vector<Message> story_of(const ClientOrderId& order) const { return report_history_of(order); }
+  std::optional<OrderChangeReported> answer_to(const OrderChangeCommanded& change) const { return response_to(change); }
+  std::vector<Message> told_beside_executions(Time from, Time now) const { return supplementary_reports(from, now); }
+  JournalExtracted news_in(const JournalExtracted& extract) const { return missing_from_record(extract); }
+  std::vector<Message> missed_by(const JournalExtracted& extract) const { return missing_from_account(extract); }
 
  private:
   using TradeKey = std::pair<ClientOrderId, ExecutionId>;
@@ -120,18 +130,18 @@ class BrokerRecord {
                          ())
   };
 
-  void take(const OrderCommanded& command);
-  void take(const OrderChangeCommanded& change);
-  void take(const OrderChangeReported& report);
-  void take(const ExecutionReported& report, Time at);
-  void take_trade(const Trade& trade, Time at);
-  void take(const TradeRevisionReported& revision, Time at);
-  void take(const VenueFactReported& fact, Time at);
-  void take(const FactReported& reported, Time at);
-  void take(const VenueStateReported& state, Time at);
-  void take(const AlertTriggered& note);
-  void take(const PlacementDecided& decided);
-  void take(const JournalExtracted& extract, Time at);
+  void apply(const OrderCommanded& command);
+  void apply(const OrderChangeCommanded& change);
+  void apply(const OrderChangeReported& report);
+  void apply(const ExecutionReported& report, Time at);
+  void apply_trade(const Trade& trade, Time at);
+  void apply(const TradeRevisionReported& revision, Time at);
+  void apply(const VenueFactReported& fact, Time at);
+  void apply(const FactReported& reported, Time at);
+  void apply(const VenueStateReported& state, Time at);
+  void apply(const AlertTriggered& note);
+  void apply(const PlacementDecided& decided);
+  void apply(const JournalExtracted& extract, Time at);
   void restore(const ExtractedOrder& order, Time at);
   static void convert_stop(DeskOrder& order, const AccountFact& split);
   void add_placement(Known& tracked, const Placement& placement);
@@ -139,12 +149,12 @@ class BrokerRecord {
   std::vector<const Trade*> unbooked_trades(const ExtractedOrder& order) const;
   void note_venue_order(Known& tracked, const VenueOrderId& venue_order);
   void close(Known& tracked, Time at);
-  void forget(Time now);
+  void prune(Time now);
   void fill_in(ExecutionReported& report) const;
-  void add(const ExecutionReported& trade, Quantity kept, int sign);
-  void move(ProductId product, Quantity change);
+  void add_to_position(const ExecutionReported& trade, Quantity kept, int sign);
+  void change_position(ProductId product, Quantity change);
   ClientOrderId id_of(const std::string& name) const;  // empty if the order is unknown
-  void remember(Time at, Message message);
+  void add_supplementary_report(Time at, Message message);
 
   std::string sender_;
   std::uint64_t last_request_ = 0;
@@ -170,7 +180,7 @@ class BrokerRecord {
   Time newest_;
   std::deque<std::pair<Time, ClientOrderId>> closed_;  // this queue and the next two are sorted oldest first
   std::deque<std::pair<Time, TradeKey>> traded_;
-  std::deque<std::pair<Time, Message>> beside_;             // the reports for told_beside_executions()
+  std::deque<std::pair<Time, Message>> beside_;             // the reports for supplementary_reports()
   std::deque<std::pair<Time, FactReported>> booked_facts_;  // accounts deduplicate these at any age
 
   // Every member, for the cache.

@@ -17,7 +17,7 @@ std::vector<const BrokerRecord::Trade*> BrokerRecord::unbooked_trades(const Extr
 }
 
 // Returns the part of the extract that this record lacks.
-JournalExtracted BrokerRecord::news_in(const JournalExtracted& extract) const {
+JournalExtracted BrokerRecord::missing_from_record(const JournalExtracted& extract) const {
   JournalExtracted missing = extract;
   std::erase_if(missing.orders, [&](const ExtractedOrder& order) {
     const DeskOrder* tracked = find(std::string(order.order.text()));
@@ -37,13 +37,13 @@ JournalExtracted BrokerRecord::news_in(const JournalExtracted& extract) const {
 }
 
 // Returns the reports that the account lacks, according to its extract.
-std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract) const {
+std::vector<Message> BrokerRecord::missing_from_account(const JournalExtracted& extract) const {
   std::vector<Message> missed;
   for (const ExtractedOrder& order : extract.orders) {
     if (order.closed) continue;
     const DeskOrder* tracked = find(std::string(order.order.text()));
     if (tracked && (tracked->closed || !unbooked_trades(order).empty()))
-      std::ranges::move(story_of(order.order), std::back_inserter(missed));
+      std::ranges::move(report_history_of(order.order), std::back_inserter(missed));
     if (tracked || !was_refused(order.order)) continue;
     ExecutionReported refusal;
     refusal.order = order.order;
@@ -69,13 +69,13 @@ void BrokerRecord::add_placement(Known& tracked, const Placement& placement) {
   });
 }
 
-void BrokerRecord::take(const PlacementDecided& decided) {
+void BrokerRecord::apply(const PlacementDecided& decided) {
   const auto tracked = orders_.find(decided.order);
   if (tracked != orders_.end() && decided.number == tracked->second.order.placements.size() + 1)
     add_placement(tracked->second, decided.placement);
 }
 
-void BrokerRecord::take(const JournalExtracted& extract, Time at) {
+void BrokerRecord::apply(const JournalExtracted& extract, Time at) {
   for (const ExtractedOrder& order : extract.orders) restore(order, at);
   if (!extract.positions) return;
   held_.clear();

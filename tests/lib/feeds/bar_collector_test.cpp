@@ -32,14 +32,14 @@ struct BarMarket {
   void respond(const BarQuery& query) {
     ++requests;
     const int product = static_cast<int>(std::ranges::find(products, query.product) - products.begin());
-    if (product == silent) return collector->take_timeout(query.product, now);
-    if (const auto failure = fails(product)) return collector->take_reply(query.product, *failure, now);
+    if (product == silent) return collector->on_history_timeout(query.product, now);
+    if (const auto failure = fails(product)) return collector->on_history_reply(query.product, *failure, now);
     HistoryReply page{QueryStatus::ok, {}};
     for (std::int64_t minute = minute_of(query.from) + 1; minute <= minute_of(query.to) && !page.next; ++minute) {
       if (trades(product, minute)) page.bars.push_back(bar(product, minute));
       if (page.bars.size() == page_bars && minute < minute_of(query.to)) page.next = page.bars.back().closed_at;
     }
-    collector->take_reply(query.product, page, now);
+    collector->on_history_reply(query.product, page, now);
   }
 
   void settle() {
@@ -58,7 +58,7 @@ struct BarMarket {
       now = now + ns_per_s;
       if (has_facts) collector->synchronized(now);
       for (int product = 0; now.ns % bar_ns == ns_per_s && product < std::ssize(products); ++product)
-        if (trades(product, minute_of(now)) && publishes()) collector->take_live(bar(product, minute_of(now)), now);
+        if (trades(product, minute_of(now)) && publishes()) collector->on_live_bar(bar(product, minute_of(now)), now);
       settle();
     }
   }
@@ -234,7 +234,7 @@ TEST_CASE("A history request is repeated at once after its first timeout, and af
   market.sleep(2);
   market.run(1);
   const auto restart_adapter = [&] {
-    market.collector->take_reply(market.products[0], *failure_if(true), market.now);
+    market.collector->on_history_reply(market.products[0], *failure_if(true), market.now);
     market.requests = 0;
     market.settle();
   };
