@@ -1,4 +1,4 @@
-// Creates ("founds") accounts on this node from the account directory, the replicated log that lists the cluster's accounts.
+// Creates accounts on this node from the account directory, the replicated log that lists the cluster's accounts.
 #include "node/cluster/account_founding.hpp"
 
 #include <spdlog/spdlog.h>

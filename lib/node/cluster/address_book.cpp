@@ -36,8 +36,7 @@ AddressBook::AddressBook(ClusterSettings settings, DataDirectory data, consensus
       follows_machine_(settings_.announce.empty() && listens_on_every_interface(settings_)),
       announced_(announced_address(settings_)) {}
 
-// Publishes this node's row.
-void AddressBook::enter() {
+void AddressBook::register_self() {
   std::lock_guard lock(mutex_);
   ClusterMember me{self_, settings_.name, settings_.listen, consensus::Duty::voter};
   if (const ClusterMember* stored = settings_.find(self_))
@@ -144,8 +143,7 @@ bool AddressBook::correct_own_address(const std::vector<ClusterMember>& rows) {
   return true;
 }
 
-// Merges a peer's address book.
-void AddressBook::take(const std::string& text) {
+void AddressBook::merge_from_peer(const std::string& text) {
   const std::vector<ClusterMember> rows = book_of(text);
   std::lock_guard lock(mutex_);
   for (const ClusterMember& row : rows) address_of(row.address);
@@ -158,7 +156,7 @@ void AddressBook::take(const std::string& text) {
 }
 
 // Sends the book to all reachable peers, if it has changed or a peer has connected.
-void AddressBook::pass_on(NodeCalls& calls) {
+void AddressBook::broadcast(NodeCalls& calls) {
   std::string text;
   {
     std::lock_guard lock(mutex_);
@@ -170,13 +168,13 @@ void AddressBook::pass_on(NodeCalls& calls) {
       calls.ask(other, {{"op", "book"}, {"text", text}}, address_book_send_timeout);
     } catch (const Failure& failed) {
       spdlog::debug("cannot send the address book to {}: {}", id_text(other), failed.what());
-      if (dynamic_cast<const OutcomeUnknown*>(&failed)) somebody_came();  // schedules another send
+      if (dynamic_cast<const OutcomeUnknown*>(&failed)) schedule_broadcast();
     }
   }
 }
 
 // Called when a peer has connected. Schedules a send of the book.
-void AddressBook::somebody_came() {
+void AddressBook::schedule_broadcast() {
   std::lock_guard lock(mutex_);
   changed_ = true;
 }

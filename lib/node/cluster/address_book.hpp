@@ -31,7 +31,7 @@ class AddressBook {
   const std::optional<std::vector<std::string>>& given() const { return settings_.given; }
 
   // Publishes this node's row. Lock the journal first, or another process in this directory could also write the file.
-  void enter();
+  void register_self();
   // Whether this node announces whichever address its machine has.
   bool follows_machine() const { return follows_machine_; }
   void announce(const std::string& address);
@@ -49,12 +49,18 @@ class AddressBook {
   void change_all(const std::function<void(ClusterMember&)>& change);
   // Only for other nodes, because a node must be stopped to change its own address. Throws Failure.
   void set_address(const std::string& name_or_id, const std::string& address);
-  void take(const std::string& text);  // merges a peer's address book; throws Failure
+  void merge_from_peer(const std::string& text);  // merges a peer's address book; throws Failure
 
-  // pass_on() sends the book to all reachable peers if it has changed or a peer has connected. Call it from one thread.
-  // somebody_came() reports that a peer has connected.
-  void pass_on(NodeCalls& calls);
-  void somebody_came();
+  // broadcast() sends the book to all reachable peers if it has changed, or if schedule_broadcast() was called because a peer has
+  // connected. Call broadcast() from one thread.
+  void broadcast(NodeCalls& calls);
+  void schedule_broadcast();
+
+  // Names of earlier releases.
+  void enter() { register_self(); }
+  void take(const std::string& text) { merge_from_peer(text); }
+  void pass_on(NodeCalls& calls) { broadcast(calls); }
+  void somebody_came() { schedule_broadcast(); }
 
  private:
   // With mutex_ held.

@@ -51,14 +51,14 @@ HealthProblem no_network_problem() { return problem_of(Code::NO_NETWORK, "It has
 AddressWatch::AddressWatch(const ClusterSettings& settings, AddressBook& book, cluster::CafTransport& transport,
                            const NodeCalls& calls)
     : listen_(address_of(settings.listen)),
-      everywhere_(listens_on_every_interface(settings)),
+      on_all_interfaces_(listens_on_every_interface(settings)),
       book_(book),
       transport_(transport),
       calls_(calls) {}
 
 void AddressWatch::start() {
   try {
-    const bool on_loopback = !everywhere_ && !cluster::is_name(listen_) && cluster::is_loopback(listen_);
+    const bool on_loopback = !on_all_interfaces_ && !cluster::is_name(listen_) && cluster::is_loopback(listen_);
     if (on_loopback || !book_.certified()) return transport_.listen_on(listen_);
     hosts_ = network_hosts();
     listen();
@@ -94,11 +94,11 @@ void AddressWatch::check_addresses() {
 std::vector<HealthProblem> AddressWatch::listen() {
   std::string cause;
   try {
-    listen_once(everywhere_ ? cluster::Address{wildcard_host_like(listen_.host), listen_.port} : listen_);
+    listen_once(on_all_interfaces_ ? cluster::Address{wildcard_host_like(listen_.host), listen_.port} : listen_);
     // Debian maps a machine's own name to loopback, whereas the other machines resolve it to its address on their network.
-    const bool own_name = !everywhere_ && address_of(cluster::numeric_text(listen_)).host == debian_own_host;
+    const bool own_name = !on_all_interfaces_ && address_of(cluster::numeric_text(listen_)).host == debian_own_host;
     if (const std::string host = own_name ? host_for_peers("") : ""; !host.empty()) listen_once({host, listen_.port});
-    if (!(everywhere_ || own_name) || !hosts_.empty() || !reachable_.empty()) return {};
+    if (!(on_all_interfaces_ || own_name) || !hosts_.empty() || !reachable_.empty()) return {};
   } catch (const cluster::UnknownName& error) {
     cause = error.what();
   } catch (const cluster::NotLocalAddress&) {
@@ -138,12 +138,12 @@ std::string AddressWatch::host_for_peers(const std::string& current) {
 // Dials unreachable members alternately by host name and at their known address, because either may be out of date. The address
 // book changes only after the member has authenticated and announced its address.
 void AddressWatch::look_up_lost_members() {
-  tries_names_ = !tries_names_;
+  dial_by_name_ = !dial_by_name_;
   for (const ClusterMember& member : book_.members()) {
     if (member.gone || member.id == book_.self() || member.host_name.empty() || calls_.reaches(member.id)) continue;
     std::optional<cluster::Address> found;
     for (const char* domain : {"", ".local"}) {
-      if (found || !tries_names_ || worker_.stopping() || member.host_name == machine_host_name()) break;
+      if (found || !dial_by_name_ || worker_.stopping() || member.host_name == machine_host_name()) break;
       if (const auto host = looked_up_host(member.host_name + domain)) found = {*host, address_of(member.address).port};
     }
     book_.dial(member.id, found);

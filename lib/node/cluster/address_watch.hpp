@@ -28,13 +28,13 @@ class AddressWatch {
   void look_up_lost_members();
 
   const cluster::Address listen_;
-  const bool everywhere_;
+  const bool on_all_interfaces_;
   AddressBook& book_;
   cluster::CafTransport& transport_;
   const NodeCalls& calls_;
 
   std::set<std::string> listening_;
-  bool tries_names_ = true;
+  bool dial_by_name_ = true;
   // The results of the last check. While they are unchanged and there is no problem, no host name is resolved.
   std::set<std::string> hosts_;
   std::set<consensus::NodeId> reachable_;

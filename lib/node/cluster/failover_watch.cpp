@@ -1,5 +1,5 @@
-// Detects problems that would keep a running cluster from trading or failing over. look() is called once a second, and reports a
-// problem only after several consecutive calls have seen it. Slower links are tolerated if all nodes support vote holds (see
+// Detects problems that would keep a running cluster from trading or failing over. The check runs once a second, and reports a
+// problem only after several consecutive checks have seen it. Slower links are tolerated if all nodes support vote holds (see
 // consensus::Links).
 #include "node/cluster/failover_watch.hpp"
 
@@ -73,8 +73,8 @@ std::vector<HealthProblem> FailoverWatch::look(Clock::time_point now, const Node
   add_link_problems(view, links, problems);
   for (const replication::ReplicaStatus& replica : view.accounts) {
     const std::string account(replica.shard.text());
-    CommitMarks& marks = marks_[replica.shard];
-    if (now >= marks.next_at) marks = {marks.next, replica.committed, now + lag_max};
+    CommitHistory& history = commit_histories_[replica.shard];
+    if (now >= history.next_at) history = {history.next, replica.committed, now + lag_max};
     if (replica.role == consensus::Role::stopped)
       problems.push_back(problem_of(Code::NO_FAILOVER, "It has stopped replicating " + account + ", so it cannot take over.",
                                     account, "Read the cause in that node's log, and replace the node."));
@@ -82,12 +82,12 @@ std::vector<HealthProblem> FailoverWatch::look(Clock::time_point now, const Node
     if (!replica.lease)
       problems.push_back(problem_of(
           Code::NO_LEASE, "It leads " + account + " but sends no order, because the others respond too late.", account));
-    if (auto problem = failover_problem(view, replica, marks.expected)) problems.push_back(*std::move(problem));
+    if (auto problem = failover_problem(view, replica, history.expected)) problems.push_back(*std::move(problem));
   }
-  auto before = std::exchange(sightings_, {});
+  auto before = std::exchange(consecutive_counts_, {});
   std::erase_if(problems, [&](const HealthProblem& problem) {
     const std::string key = problem.code + ' ' + problem.subject;
-    return (sightings_[key] = std::min(before[key] + 1, settling_looks)) < settling_looks;
+    return (consecutive_counts_[key] = std::min(before[key] + 1, settling_looks)) < settling_looks;
   });
   return problems;
 }

@@ -25,14 +25,14 @@ class FailoverWatch {
   std::vector<HealthProblem> look(Clock::time_point now, const NodeAlerts::View& view, const Links& links);
 
  private:
-  struct CommitMarks {
+  struct CommitHistory {
     Offset expected = 0;  // an offset that was committed at least lag_max ago
     Offset next = 0;
     Clock::time_point next_at{};
   };
 
-  std::map<Symbol, CommitMarks> marks_;
-  std::map<std::string, int> sightings_;  // by code and subject
+  std::map<Symbol, CommitHistory> commit_histories_;
+  std::map<std::string, int> consecutive_counts_;  // by code and subject
 };
 
 }  // namespace tally

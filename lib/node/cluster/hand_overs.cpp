@@ -1,4 +1,4 @@
-// Leadership transfers in a healthy cluster. spread() rebalances the accounts among the nodes that opt in (`spreads`).
+// Leadership transfers in a healthy cluster. Accounts are rebalanced among the nodes that opt in (`spreads`).
 #include "node/cluster/hand_overs.hpp"
 
 #include <spdlog/spdlog.h>
@@ -17,13 +17,14 @@ namespace {
 
 using replication::NodeId;
 
-constexpr Offset behind_max = 1'024;  // a member that lags by more entries must catch up before a transfer
+constexpr Offset transfer_lag_entries_max = 1'024;  // a member that lags by more entries must catch up before a transfer
 
-std::int64_t elapsed() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
+std::int64_t rebalancing_clock_ns() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
 bool all_members_caught_up(const replication::ReplicaStatus& replica) {
   return std::all_of(replica.members.begin(), replica.members.end(), [&](const replication::MemberStatus& member) {
-    return !member.suspect && member.duty != consensus::Duty::learner && member.match + behind_max >= replica.committed;
+    return !member.suspect && member.duty != consensus::Duty::learner &&
+           member.match + transfer_lag_entries_max >= replica.committed;
   });
 }
 
@@ -31,9 +32,9 @@ bool all_members_caught_up(const replication::ReplicaStatus& replica) {
 
 HandOvers::HandOvers(const SpreadPace& pace, const RocksDbJournal& journal, const AddressBook& book,
                      const ClusterAccounts& accounts, const Fitness& fitness, NodeCalls& calls)
-    : journal_(journal), book_(book), accounts_(accounts), fitness_(fitness), calls_(calls), spread_(book.self(), pace) {}
+    : journal_(journal), book_(book), accounts_(accounts), fitness_(fitness), calls_(calls), balancer_(book.self(), pace) {}
 
-void HandOvers::spread() {
+void HandOvers::rebalance() {
   std::vector<NodeId> nodes;
   bool healthy = fitness_.unfit().empty();
   for (const ClusterMember& member : book_.members()) {
@@ -51,19 +52,19 @@ void HandOvers::spread() {
     led.leader = replica->leader;
     led.may_move = replica->role == consensus::Role::leader && all_members_caught_up(*replica) && accounts_.find(name)->spreads();
   }
-  std::optional<HandOver> wanted;
+  std::optional<HandOver> next_transfer;
   {
     std::lock_guard lock(mutex_);
-    wanted = spread_.look(accounts, nodes, healthy, elapsed());
+    next_transfer = balancer_.look(accounts, nodes, healthy, rebalancing_clock_ns());
   }
-  if (!wanted) return;
-  spdlog::info("{}: rebalancing, transferring leadership to {}", wanted->account.text(), id_text(wanted->to));
-  accounts_.find(wanted->account)->transfer(wanted->to);
+  if (!next_transfer) return;
+  spdlog::info("{}: rebalancing, transferring leadership to {}", next_transfer->account.text(), id_text(next_transfer->to));
+  accounts_.find(next_transfer->account)->transfer(next_transfer->to);
 }
 
 // Transfers the account at an operator's request. The target is notified first, so that rebalancing does not undo it.
-void HandOvers::put(Symbol account, NodeId target) {
-  if (target == book_.self()) return was_put_here(account);
+void HandOvers::transfer_by_operator(Symbol account, NodeId target) {
+  if (target == book_.self()) return note_operator_assignment(account);
   if (calls_.reaches(target)) {
     try {
       calls_.ask(target, {{"op", "placed"}, {"account", account.text()}});
@@ -75,9 +76,9 @@ void HandOvers::put(Symbol account, NodeId target) {
 }
 
 // Notes that an operator assigned the account to this node.
-void HandOvers::was_put_here(Symbol account) {
+void HandOvers::note_operator_assignment(Symbol account) {
   std::lock_guard lock(mutex_);
-  spread_.placed(account, elapsed());
+  balancer_.placed(account, rebalancing_clock_ns());
 }
 
 }  // namespace tally

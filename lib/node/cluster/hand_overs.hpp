@@ -22,12 +22,17 @@ class HandOvers {
             const Fitness& fitness, NodeCalls& calls);
 
   // Transfers one account if this node leads more than its share.
-  void spread();
+  void rebalance();
 
   // An operator's transfer, called on the leader. The target is notified first, so that rebalancing does not undo it.
   // Throws as HostedAccount::transfer does.
-  void put(Symbol account, consensus::NodeId target);
-  void was_put_here(Symbol account);  // notes that an operator assigned the account to this node
+  void transfer_by_operator(Symbol account, consensus::NodeId target);
+  void note_operator_assignment(Symbol account);  // notes that an operator assigned the account to this node
+
+  // Names of earlier releases.
+  void spread() { rebalance(); }
+  void put(Symbol account, consensus::NodeId target) { transfer_by_operator(account, target); }
+  void was_put_here(Symbol account) { note_operator_assignment(account); }
 
  private:
   const RocksDbJournal& journal_;
@@ -36,7 +41,7 @@ class HandOvers {
   const Fitness& fitness_;
   NodeCalls& calls_;
   std::mutex mutex_;
-  LeadershipSpread spread_;
+  LeadershipSpread balancer_;
 };
 
 }  // namespace tally

@@ -26,33 +26,34 @@ constexpr auto leader_call_timeout = 10s;
 constexpr auto leader_wait_timeout = 10s;
 constexpr auto read_timeout = 3s;
 
-bool has_key(const json::object& request) {
+bool has_idempotency_key(const json::object& request) {
   const json::value* message = request.if_contains("message");
   return message && !key_of(message_from_json(*message)).empty();
 }
 
 // Whether the request is idempotent, so that it can be retried after an unknown outcome.
-bool repeatable(const std::string& name, const json::object& request) {
-  return name == "account_add" || name == "change_members" || name == "read_index" || (name == "submit" && has_key(request));
+bool is_idempotent_request(const std::string& name, const json::object& request) {
+  return name == "account_add" || name == "change_members" || name == "read_index" ||
+         (name == "submit" && has_idempotency_key(request));
 }
 
 }  // namespace
 
 json::object LeaderCalls::run(Symbol shard, const std::string& name, const json::object& request) const {
-  const auto until = std::chrono::steady_clock::now() + leader_wait_timeout;
-  std::optional<OutcomeUnknown> unknown;  // an earlier attempt may have succeeded, even if a later one is refused
+  const auto deadline = std::chrono::steady_clock::now() + leader_wait_timeout;
+  std::optional<OutcomeUnknown> unknown_outcome;  // an earlier attempt may have succeeded, even if a later one is refused
   for (auto pause = 2ms;; pause = std::min(2 * pause, 50ms)) {  // a transfer takes tens of ms, an election hundreds
     try {
       NodeId leader = leader_of(shard);
       if (leader == consensus::nobody) leader = leader_reported_by_peers(shard);
       return run_at(leader, shard, name, request, leader_call_timeout, true);
     } catch (const Refused& refused) {
-      const bool retry = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
-      if (!retry && unknown) throw *unknown;
+      const bool retry = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= deadline;
+      if (!retry && unknown_outcome) throw *unknown_outcome;
       if (!retry) throw;
     } catch (const OutcomeUnknown& failure) {
-      if (!repeatable(name, request) || std::chrono::steady_clock::now() > until) throw;
-      unknown = failure;
+      if (!is_idempotent_request(name, request) || std::chrono::steady_clock::now() > deadline) throw;
+      unknown_outcome = failure;
     }
     std::this_thread::sleep_for(pause);
   }

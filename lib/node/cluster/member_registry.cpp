@@ -51,7 +51,7 @@ bool belongs_to_a_log(const RocksDbJournal& journal, NodeId node) {
   });
 }
 
-bool comes_true_within(std::chrono::seconds timeout, const std::function<bool()>& condition) {
+bool poll_until_true(std::chrono::seconds timeout, const std::function<bool()>& condition) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (!condition()) {
     if (std::chrono::steady_clock::now() > deadline) return false;
@@ -127,7 +127,7 @@ void MemberRegistry::remove(const std::string& node) {
     propose({{"change", "remove"}, {"member", state_json(listed_from(member))}});
   else
     let_leave(node, book_, journal_);
-  if (!comes_true_within(3 * leaving_time_max, [&] { return access_.revoked(member.id); }))
+  if (!poll_until_true(3 * leaving_time_max, [&] { return access_.revoked(member.id); }))
     throw OutcomeUnknown("'" + member.name + "' was removed, but may still be connected. Check with `tally cluster status`");
 }
 
@@ -136,7 +136,7 @@ bool MemberRegistry::uses_member_list() const { return book_.certified() && dire
 void MemberRegistry::require_member_list() const {
   refuse_if_removed(book_.self());
   if (!book_.certified()) throw Refused("this cluster has no certificates. Add them first with `tally cluster certify`");
-  if (!comes_true_within(directory_start_timeout, [this] { return directory_.format() != 0; }))
+  if (!poll_until_true(directory_start_timeout, [this] { return directory_.format() != 0; }))
     throw TryAgain("NO_LEADER: this node has not reached the cluster yet. Check `tally cluster status`, and try again");
   if (!uses_member_list()) throw Refused("NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first");
 }
@@ -231,7 +231,7 @@ void MemberRegistry::update_address_book() {
     rows.push_back(existing != book.end() ? *existing : ClusterMember{member.id, member.name, member.address, duty});
     rows.back().gone = member.removed;
   }
-  if (!rows.empty()) book_.take(book_text(rows));
+  if (!rows.empty()) book_.merge_from_peer(book_text(rows));
 }
 
 void MemberRegistry::revoke_removed() {

@@ -1,5 +1,4 @@
-// OpenSSL helpers for creating certificates. need() throws OpenSSL's error if a step failed, and drafted() returns a certificate
-// that is not signed yet.
+// OpenSSL helpers for creating certificates.
 #include "node/cluster/certificates/drafting.hpp"
 
 #include <openssl/ec.h>
@@ -20,25 +19,25 @@ using cluster::Freed;
 // Sets a positive, random 16-byte serial number.
 void set_random_serial(X509* certificate) {
   unsigned char bytes[16];
-  need(RAND_bytes(bytes, sizeof bytes) == 1, "generating random bytes");
+  require_openssl(RAND_bytes(bytes, sizeof bytes) == 1, "generating random bytes");
   bytes[0] = (bytes[0] & 0x7F) | 0x40;
   const std::unique_ptr<BIGNUM, Freed<BN_free>> number(BN_bin2bn(bytes, sizeof bytes, nullptr));
-  need(number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr,
-       "setting the certificate serial number");
+  require_openssl(number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr,
+                  "setting the certificate serial number");
 }
 
 void add_entry(X509_NAME* name, const char* field, const std::string& text) {
-  need(X509_NAME_add_entry_by_txt(name, field, MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(text.data()),
-                                  static_cast<int>(text.size()), -1, 0) == 1,
-       "setting the certificate name");
+  require_openssl(X509_NAME_add_entry_by_txt(name, field, MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(text.data()),
+                                             static_cast<int>(text.size()), -1, 0) == 1,
+                  "setting the certificate name");
 }
 
 Bio pem_input_bio(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
 
 }  // namespace
 
-void need(bool done, const char* what) {
-  if (done) return;
+void require_openssl(bool succeeded, const char* what) {
+  if (succeeded) return;
   char reason[256] = "unknown";
   if (const unsigned long code = ERR_get_error()) ERR_error_string_n(code, reason, sizeof reason);
   ERR_clear_error();
@@ -47,19 +46,20 @@ void need(bool done, const char* what) {
 
 std::string pem_of(X509* certificate) {
   const Bio bio(BIO_new(BIO_s_mem()));
-  need(bio && PEM_write_bio_X509(bio.get(), certificate) == 1, "writing a certificate");
+  require_openssl(bio && PEM_write_bio_X509(bio.get(), certificate) == 1, "writing a certificate");
   return cluster::contents_of(bio);
 }
 
 std::string pem_of(EVP_PKEY* key) {
   const Bio bio(BIO_new(BIO_s_mem()));
-  need(bio && PEM_write_bio_PKCS8PrivateKey(bio.get(), key, nullptr, nullptr, 0, nullptr, nullptr) == 1, "writing a key");
+  require_openssl(bio && PEM_write_bio_PKCS8PrivateKey(bio.get(), key, nullptr, nullptr, 0, nullptr, nullptr) == 1,
+                  "writing a key");
   return cluster::contents_of(bio);
 }
 
 Key new_key() {
   Key key(EVP_EC_gen("P-256"));
-  need(key != nullptr, "generating a key");
+  require_openssl(key != nullptr, "generating a key");
   return key;
 }
 
@@ -67,22 +67,26 @@ void add_extension(X509* certificate, X509* issuer, int nid, const char* value) 
   X509V3_CTX context;
   X509V3_set_ctx(&context, issuer, certificate, nullptr, nullptr, 0);
   const std::unique_ptr<X509_EXTENSION, Freed<X509_EXTENSION_free>> extension(X509V3_EXT_conf_nid(nullptr, &context, nid, value));
-  need(extension && X509_add_ext(certificate, extension.get(), -1) == 1, "adding a certificate extension");
+  require_openssl(extension && X509_add_ext(certificate, extension.get(), -1) == 1, "adding a certificate extension");
 }
 
-Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& common_name, const Validity& validity) {
+Certificate unsigned_certificate(EVP_PKEY* key, const std::string& organization, const std::string& common_name,
+                                 const Validity& validity) {
   Certificate certificate(X509_new());
-  need(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1 && X509_set_pubkey(certificate.get(), key) == 1 &&
-           ASN1_TIME_set(X509_getm_notBefore(certificate.get()), validity.not_before_s) != nullptr &&
-           ASN1_TIME_set(X509_getm_notAfter(certificate.get()), validity.not_after_s) != nullptr,
-       "creating a certificate");
+  require_openssl(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1 &&
+                      X509_set_pubkey(certificate.get(), key) == 1 &&
+                      ASN1_TIME_set(X509_getm_notBefore(certificate.get()), validity.not_before_s) != nullptr &&
+                      ASN1_TIME_set(X509_getm_notAfter(certificate.get()), validity.not_after_s) != nullptr,
+                  "creating a certificate");
   set_random_serial(certificate.get());
   add_entry(X509_get_subject_name(certificate.get()), "O", organization);
   add_entry(X509_get_subject_name(certificate.get()), "CN", common_name);
   return certificate;
 }
 
-void sign(X509* certificate, EVP_PKEY* key) { need(X509_sign(certificate, key, EVP_sha256()) > 0, "signing a certificate"); }
+void sign(X509* certificate, EVP_PKEY* key) {
+  require_openssl(X509_sign(certificate, key, EVP_sha256()) > 0, "signing a certificate");
+}
 
 Certificate certificate_in(const std::string& pem) {
   Certificate certificate(PEM_read_bio_X509(pem_input_bio(pem).get(), nullptr, nullptr, nullptr));

@@ -13,11 +13,12 @@ namespace tally::drafting {
 using cluster::Certificate;
 using cluster::Key;
 
-void need(bool done, const char* what);  // if `done` is false, throws OpenSSL's error for the step `what`
+void require_openssl(bool succeeded, const char* what);  // if `succeeded` is false, throws OpenSSL's error for the step `what`
 
 Key new_key();  // EC P-256
 // Returns a certificate with a random serial number, and without an issuer or a signature.
-Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& common_name, const Validity& validity);
+Certificate unsigned_certificate(EVP_PKEY* key, const std::string& organization, const std::string& common_name,
+                                 const Validity& validity);
 void add_extension(X509* certificate, X509* issuer, int nid, const char* value);
 void sign(X509* certificate, EVP_PKEY* key);
 
@@ -26,5 +27,11 @@ std::string pem_of(EVP_PKEY* key);
 // Return the first certificate or key in a PEM text, or null if there is none. An encrypted key also gives null.
 Certificate certificate_in(const std::string& pem);
 Key key_in(const std::string& pem);
+
+// Names of earlier releases.
+inline void need(bool succeeded, const char* what) { require_openssl(succeeded, what); }
+inline Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& name, const Validity& validity) {
+  return unsigned_certificate(key, organization, name, validity);
+}
 
 }  // namespace tally::drafting
