@@ -1,5 +1,4 @@
-// Updates a chart's state from the journal (a fold) on a background thread, so that the update can outlast a request. with()
-// starts or joins an update, waits briefly, and then calls `read` or throws TryAgain. A caller without `may_wait` is polling.
+// Updates a chart's state from the journal on a background thread, so that the update can outlast a request.
 #include "app/gateway/charts/background_fold.hpp"
 
 #include <utility>
@@ -10,22 +9,23 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::seconds fold_timeout{2};
-constexpr std::chrono::milliseconds fold_poll_timeout{50}, fold_poll_age_max{500};
+constexpr std::chrono::seconds chart_update_timeout{2};
+constexpr std::chrono::milliseconds chart_poll_timeout{50}, chart_poll_age_max{500};
 constexpr const char* chart_is_loading = "the chart is still being computed from the history. Try again in a moment";
 
 }  // namespace
 
+// Starts or joins an update, waits briefly, and then calls `read` or throws TryAgain. Polling callers clear `may_wait`.
 void BackgroundFold::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
-  const Clock::time_point start = Clock::now(), deadline = may_wait ? start + fold_timeout : start + fold_poll_timeout;
+  const Clock::time_point start = Clock::now(), deadline = may_wait ? start + chart_update_timeout : start + chart_poll_timeout;
   const std::unique_lock lock(mutex_, deadline);
   if (!lock) throw TryAgain(chart_is_loading);
   if (job_.valid()) {
-    stale_ = !finish(deadline);
+    stale_ = !await_update(deadline);
     served_at_ = Clock::now();
     // Serve the update that has just finished. If every update outlasts the timeout, starting another would never give a result.
-    if (finished_at_ + fold_timeout > start && (!may_wait || job_was_awaited_)) return read(stale_);
-  } else if (!may_wait && loaded_ && served_at_ + fold_poll_age_max > start) {
+    if (finished_at_ + chart_update_timeout > start && (!may_wait || job_was_awaited_)) return read(stale_);
+  } else if (!may_wait && loaded_ && served_at_ + chart_poll_age_max > start) {
     return read(stale_);
   }
   job_was_awaited_ = may_wait;
@@ -41,13 +41,13 @@ void BackgroundFold::with(Update update, const std::function<void(bool stale)>& 
     running_ = false;
     if (failure) std::rethrow_exception(failure);
   });
-  stale_ = !finish(deadline);
+  stale_ = !await_update(deadline);
   served_at_ = Clock::now();
   read(stale_);
 }
 
 // Returns false if the node or the venue was unreachable.
-bool BackgroundFold::finish(Clock::time_point deadline) {
+bool BackgroundFold::await_update(Clock::time_point deadline) {
   if (job_.wait_until(deadline) != std::future_status::ready) throw TryAgain(chart_is_loading);
   try {
     job_.get();

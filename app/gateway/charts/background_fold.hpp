@@ -26,7 +26,7 @@ class BackgroundFold {
  private:
   using Clock = std::chrono::steady_clock;
 
-  bool finish(Clock::time_point deadline);
+  bool await_update(Clock::time_point deadline);
 
   std::timed_mutex mutex_;
   std::atomic<bool> cancelled_{false};

@@ -1,5 +1,4 @@
-// Builds a price chart's candles by merging a strategy's warm-up bars (`history_`) with the venue's recorded bars (the tape). The
-// anchor is the strategy's base timeframe.
+// Builds a price chart's candles by merging a strategy's warm-up bars with the venue's recorded bars (the tape).
 #include "app/gateway/charts/candle_series.hpp"
 
 #include <algorithm>
@@ -10,11 +9,11 @@ namespace tally {
 
 CandleSeries::CandleSeries(ProductId product, const std::optional<bars::Timeframe>& timeframe,
                            std::optional<StrategyIndicators> indicators, std::shared_ptr<const ChartHistory> history)
-    : product_(product), timeframe_(timeframe), indicators_(std::move(indicators)), history_(std::move(history)) {
+    : product_(product), timeframe_(timeframe), indicators_(std::move(indicators)), warm_up_(std::move(history)) {
   if (!timeframe) return;
   resampler_.emplace(*timeframe);
   const bars::Bucket bucket = timeframe->bucket_of(0);
-  is_finer_than_anchor_ = bucket.end - bucket.start < history_->anchor_ns;
+  is_finer_than_strategy_ = bucket.end - bucket.start < warm_up_->anchor_ns;
 }
 
 void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
@@ -26,20 +25,20 @@ void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
   const Offset end = tape.end().value_or(0);
   // The tape has changed, so start over. Bars that were already read are skipped by their timestamps.
   if (!still_holds(tape, last_entry_)) next_offset_ = 1;
-  const std::vector<BarObserved>& past = history_->bars;
+  const std::vector<BarObserved>& warm_up_bars = warm_up_->bars;
   while (!to || candles_.empty() || candles_.back().bar.bucket.start <= to->ns) {
-    if (pending_bars_.empty() && next_offset_ <= end && read_piece(tape)) continue;
-    if (history_taken_ < past.size() &&
-        (pending_bars_.empty() || past[history_taken_].closed_at <= pending_bars_.front().closed_at))
-      take_history(annotate);
+    if (pending_bars_.empty() && next_offset_ <= end && read_next_batch(tape)) continue;
+    if (next_warm_up_bar_ < warm_up_bars.size() &&
+        (pending_bars_.empty() || warm_up_bars[next_warm_up_bar_].closed_at <= pending_bars_.front().closed_at))
+      process_warm_up_bar(annotate);
     else if (!pending_bars_.empty())
-      take_recorded(annotate);
+      process_recorded_bar(annotate);
     else
       return;
   }
 }
 
-bool CandleSeries::read_piece(BarTape& tape) {
+bool CandleSeries::read_next_batch(BarTape& tape) {
   const BarTape::Piece piece = tape.read(next_offset_);
   if (piece.through < next_offset_) return false;
   next_offset_ = piece.through + 1;
@@ -50,24 +49,24 @@ bool CandleSeries::read_piece(BarTape& tape) {
   return true;
 }
 
-void CandleSeries::take_history(const StrategyIndicators::Visit& annotate) {
-  const BarObserved& bar = history_->bars[history_taken_++];
-  if (bar.product == product_ && (!is_finer_than_anchor_ || bar.opened_at >= last_close_)) take(bar);
-  indicators_->take(bar, annotate);
-  if (history_taken_ == history_->bars.size()) indicators_->end_history(history_->until, annotate);
+void CandleSeries::process_warm_up_bar(const StrategyIndicators::Visit& annotate) {
+  const BarObserved& bar = warm_up_->bars[next_warm_up_bar_++];
+  if (bar.product == product_ && (!is_finer_than_strategy_ || bar.opened_at >= last_close_)) add_to_candles(bar);
+  indicators_->add_bar(bar, annotate);
+  if (next_warm_up_bar_ == warm_up_->bars.size()) indicators_->end_history(warm_up_->until, annotate);
 }
 
 // Warm-up bars replace the recorded bars of the same period. A chart with a shorter timeframe than the strategy's still takes its
 // candles from the recorded bars.
-void CandleSeries::take_recorded(const StrategyIndicators::Visit& annotate) {
+void CandleSeries::process_recorded_bar(const StrategyIndicators::Visit& annotate) {
   const BarObserved& bar = pending_bars_.front();
-  const bool is_replaced = history_taken_ > 0 && bar.closed_at <= history_->bars.back().closed_at;
-  if (bar.product == product_ && (!is_replaced || is_finer_than_anchor_)) take(bar);
-  if (indicators_ && !is_replaced) indicators_->take(bar, annotate);
+  const bool is_replaced = next_warm_up_bar_ > 0 && bar.closed_at <= warm_up_->bars.back().closed_at;
+  if (bar.product == product_ && (!is_replaced || is_finer_than_strategy_)) add_to_candles(bar);
+  if (indicators_ && !is_replaced) indicators_->add_bar(bar, annotate);
   pending_bars_.pop_front();
 }
 
-void CandleSeries::take(const BarObserved& bar) {
+void CandleSeries::add_to_candles(const BarObserved& bar) {
   if (bar.closed_at <= last_close_) return;  // late or repeated
   last_close_ = bar.closed_at;
   StoredCandle candle{{{bar.opened_at.ns, bar.closed_at.ns}, bar.open, bar.high, bar.low, bar.close, bar.volume}};
@@ -85,20 +84,22 @@ void CandleSeries::take(const BarObserved& bar) {
   candles_.push_back(std::move(candle));
   if (candles_.size() <= candles_max) return;
   candles_.pop_front();
-  dropped_ = true;
+  has_dropped_candles_ = true;
 }
 
-std::size_t CandleSeries::closed_by(std::optional<Time> to) const {
+std::size_t CandleSeries::count_closed_by(std::optional<Time> to) const {
   if (!to || *to >= last_close_) return candles_.size();
   const auto later = std::ranges::upper_bound(candles_, to->ns, {}, [](const StoredCandle& one) { return one.bar.bucket.end; });
   return static_cast<std::size_t>(later - candles_.begin());
 }
 
-bool CandleSeries::can_serve(std::optional<Time> to, std::size_t count) const { return !dropped_ || closed_by(to) >= count; }
+bool CandleSeries::can_serve(std::optional<Time> to, std::size_t count) const {
+  return !has_dropped_candles_ || count_closed_by(to) >= count;
+}
 
 CandleChart CandleSeries::chart(std::optional<Time> to, std::size_t count) const {
-  const std::size_t end = closed_by(to), begin = end - std::min(end, count);
-  CandleChart chart{{}, indicators_ ? indicators_->names() : std::vector<std::string>(), dropped_ || begin > 0};
+  const std::size_t end = count_closed_by(to), begin = end - std::min(end, count);
+  CandleChart chart{{}, indicators_ ? indicators_->names() : std::vector<std::string>(), has_dropped_candles_ || begin > 0};
   for (std::size_t i = begin; i < end; ++i) {
     const auto& [bar, values] = candles_[i];
     ChartCandle candle{{bar.bucket.start}, {bar.bucket.end}, bar.open, bar.high, bar.low, bar.close, bar.volume};

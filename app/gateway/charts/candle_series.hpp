@@ -31,22 +31,22 @@ class CandleSeries {
     std::vector<double> values{};  // the indicators at its close
   };
 
-  bool read_piece(BarTape& tape);
-  void take_history(const StrategyIndicators::Visit& annotate);
-  void take_recorded(const StrategyIndicators::Visit& annotate);
-  void take(const BarObserved& bar);
-  std::size_t closed_by(std::optional<Time> to) const;
+  bool read_next_batch(BarTape& tape);
+  void process_warm_up_bar(const StrategyIndicators::Visit& annotate);
+  void process_recorded_bar(const StrategyIndicators::Visit& annotate);
+  void add_to_candles(const BarObserved& bar);
+  std::size_t count_closed_by(std::optional<Time> to) const;
 
   ProductId product_;
   std::optional<bars::Timeframe> timeframe_;
   std::optional<bars::Resampler<Price, Quantity>> resampler_;
   std::optional<StrategyIndicators> indicators_;
-  std::shared_ptr<const ChartHistory> history_;  // not null; empty without indicators
-  std::size_t history_taken_ = 0;
-  bool is_finer_than_anchor_ = false;     // the chart's timeframe is shorter than the strategy's base timeframe
+  std::shared_ptr<const ChartHistory> warm_up_;  // not null; empty without indicators
+  std::size_t next_warm_up_bar_ = 0;
+  bool is_finer_than_strategy_ = false;   // the chart's timeframe is shorter than the strategy's base timeframe
   std::deque<BarObserved> pending_bars_;  // bars that were read from the tape but not processed yet
   std::deque<StoredCandle> candles_;
-  bool dropped_ = false;
+  bool has_dropped_candles_ = false;
   Time last_close_;
   Offset next_offset_ = 1;
   EntryPtr last_entry_;  // the last entry read from the tape

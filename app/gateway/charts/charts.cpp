@@ -1,5 +1,5 @@
-// Computes and caches the console's equity and price charts. Each cache entry has a BackgroundFold, which updates it on its own
-// thread from the journal and the venue's recorded bars (the tape).
+// Computes and caches the console's equity and price charts. Each cache entry is updated on its own thread, from the journal and
+// the venue's recorded bars.
 #include "app/gateway/charts/charts.hpp"
 
 #include <algorithm>
@@ -40,7 +40,7 @@ struct ChartSource {
 
 struct AccountEquity {
   std::unique_ptr<EquityHistory> history = std::make_unique<EquityHistory>();
-  BackgroundFold fold;
+  BackgroundFold updater;
 };
 
 // The inputs of a candle series.
@@ -63,8 +63,8 @@ struct CachedCandles {
   const CandleRecipe recipe;
   CandleSeries series;
   std::optional<ChartWarmUp> warm_up;
-  std::optional<Time> followed_to;
-  BackgroundFold fold;
+  std::optional<Time> loaded_until;
+  BackgroundFold updater;
 };
 
 void add_chart_strategy(CandleRecipe& recipe, const EquityHistory& history, const std::string& name) {
@@ -96,7 +96,7 @@ class Charts::State {
 
   void with_history(Symbol account, const std::function<void(const EquityHistory&, bool stale)>& read, bool may_wait = true) {
     AccountEquity& equity = equity_of(account);
-    equity.fold.with(
+    equity.updater.with(
         [this, account, &equity](const std::atomic<bool>& cancelled) {
           const ChartSource source(data_, account, cancelled);
           if (equity.history->is_outdated(source.report)) equity.history = std::make_unique<EquityHistory>();
@@ -108,7 +108,7 @@ class Charts::State {
   CandleChart candles(Symbol account, CandleRecipe recipe, std::optional<Time> to, std::size_t count) {
     const std::shared_ptr<CachedCandles> cached = series_of(std::move(recipe));
     std::optional<CandleChart> chart;
-    cached->fold.with(
+    cached->updater.with(
         [this, account, to, count, entry = cached.get()](const std::atomic<bool>& cancelled) {
           const ChartSource source(data_, account, cancelled);
           if (!source.report.bars) throw TapeUnavailable("the venue is down, or the profile has no venue.address");
@@ -118,11 +118,11 @@ class Charts::State {
           if (has_new_history || !entry->series.can_serve(to, count))
             entry->series = entry->warm_up ? entry->recipe.series(entry->warm_up->history()) : entry->recipe.series();
           entry->series.follow(*source.report.bars, to);
-          entry->followed_to = to;
+          entry->loaded_until = to;
         },
         [&](bool stale) {
           // The update covered another request's range.
-          if (cached->followed_to < to || !cached->series.can_serve(to, count)) return;
+          if (cached->loaded_until < to || !cached->series.can_serve(to, count)) return;
           chart = cached->series.chart(to, count);
           chart->stale = stale;
         });
@@ -144,7 +144,7 @@ class Charts::State {
       series_.splice(series_.begin(), series_, found);
       return series_.front();
     }
-    if (std::ranges::count_if(series_, [](const auto& one) { return one->fold.running(); }) >= candle_series_loading_max)
+    if (std::ranges::count_if(series_, [](const auto& one) { return one->updater.running(); }) >= candle_series_loading_max)
       throw TryAgain("other price charts are being computed. Try again in a moment");
     series_.push_front(std::make_shared<CachedCandles>(std::move(recipe)));
     if (series_.size() > candle_series_max) {

@@ -19,7 +19,7 @@ class StrategyIndicators {
   StrategyIndicators(const StrategyVersionAdopted& version, ProductId product, const std::map<ProductId, SplitHistory>& splits);
 
   // Call this for every recorded bar, in order.
-  void take(const BarObserved& bar, const Visit& visit);
+  void add_bar(const BarObserved& bar, const Visit& visit);
   // Call this after the last warm-up bar. Warm-up bars may have a different length than recorded bars.
   void end_history(Time until, const Visit& visit);
   // The indicators that are numbers. Conditions, and those that depend on a position, are left out.
@@ -27,22 +27,22 @@ class StrategyIndicators {
 
  private:
   // A compiled program that evaluates one indicator, and its state.
-  struct Probe {
+  struct Evaluator {
     strategy::ProgramPtr program;
     strategy::Memory memory;
   };
 
-  void take(const AnchorBar& bar, const Visit& visit);
+  void add_bar(const AnchorBar& bar, const Visit& visit);
   void end_step(const Visit& visit);
 
   AnchorBuilder builder_;
   std::uint32_t role_ = 0;  // the product's index among the strategy's roles (its names for products)
   std::vector<std::string> names_;
-  std::vector<Probe> probes_;
+  std::vector<Evaluator> evaluators_;
   // Pending stock splits as (role, scale), by time. Each applies to the bars that close later.
   std::multimap<std::int64_t, std::pair<std::uint32_t, indicators::Scale>> splits_;
-  std::vector<std::int64_t> last_bars_;  // the last close time, by role
-  std::int64_t step_ = INT64_MIN;
+  std::vector<std::int64_t> last_close_by_role_;  // the last close time, by role
+  std::int64_t step_close_ns_ = INT64_MIN;
   std::size_t bars_in_step_ = 0;  // 0 once the current time step is complete
 };
 

@@ -49,7 +49,7 @@ class Console::Components {
         proxy_(data, settings.public_origin),
         mirrors_(data.socket()),
         users_(data,
-               {.record = [this](const AlertTriggered& alert) { record(alert); },
+               {.record = [this](const AlertTriggered& alert) { record_alert(alert); },
                 .candidate_accounts =
                     [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
         watches_(mirrors_, [this](const Principal& who) { return users_.is_still_authorized(who); }),
@@ -63,11 +63,11 @@ class Console::Components {
             [this](const HttpRequest& request, HttpServer::Wake wake) { return router_.upgrade(request, std::move(wake)); })) {
     own_url_ = url_for_other_nodes(settings);
     mirrors_.node().announce_console(own_url_);
-    attempt([&] { save_url(data); });
-    attempt([this] { proxy_.update(*users_.directory(), *server_); });
+    run_and_log_failure([&] { save_url(data); });
+    run_and_log_failure([this] { proxy_.update(*users_.directory(), *server_); });
     users_.on_maintenance([this] {
-      attempt([this] { follow_proxy(); });
-      attempt([this] { report_refused_signals(); });
+      run_and_log_failure([this] { update_proxy_listener(); });
+      run_and_log_failure([this] { report_refused_signals(); });
     });
   }
 
@@ -87,7 +87,7 @@ class Console::Components {
 
  private:
   // Runs `work` and only logs a failure. The node, its leader or the disk may be unavailable, which the status already reports.
-  static void attempt(const std::function<void()>& work) {
+  static void run_and_log_failure(const std::function<void()>& work) {
     try {
       work();
     } catch (const std::exception& error) {
@@ -102,22 +102,23 @@ class Console::Components {
     write_private_file_atomically(console_url_file(data), own_url_);
   }
 
-  void follow_proxy() {
+  void update_proxy_listener() {
     const std::string problem = proxy_.update(*users_.directory(), *server_), origin = proxy_.origin();
     mirrors_.node().announce_console(origin.empty() ? own_url_ : origin + '/');
     if (!problem.empty() && problem != proxy_problem_)
-      record({Code::PROXY_LOST,
-              Severity::warning,
-              node_.empty() ? "console" : node_,
-              fmt::format("{} does not lead to {}, so webhooks may be lost. {}", origin,
-                          node_.empty() ? "the console" : "node " + node_, problem),
-              {}});
+      record_alert({Code::PROXY_LOST,
+                    Severity::warning,
+                    node_.empty() ? "console" : node_,
+                    fmt::format("{} does not lead to {}, so webhooks may be lost. {}", origin,
+                                node_.empty() ? "the console" : "node " + node_, problem),
+                    {}});
     proxy_problem_ = problem;
   }
 
   void report_refused_signals() {
     const Users::Directory users = users_.directory();
-    if (users != settled_ && !raise_delivery_alerts(users_, mirrors_, node_, wall_time())) settled_ = users;
+    if (users != last_fully_alerted_users_ && !raise_delivery_alerts(users_, mirrors_, node_, wall_time()))
+      last_fully_alerted_users_ = users;
   }
 
   // The address that the consoles of other nodes offer to their users.
@@ -131,7 +132,7 @@ class Console::Components {
 
   // Records an alert in every account of the node, because a logged-in user may act on any of them. Throws if no account accepts
   // it, so that the caller retries later.
-  void record(const AlertTriggered& alert) {
+  void record_alert(const AlertTriggered& alert) {
     const std::vector<Symbol> accounts = mirrors_.accounts();
     if (accounts.empty()) throw Unreachable("no account has been loaded from the node yet. Try again in a moment");
     std::size_t failed = 0;
@@ -152,8 +153,8 @@ class Console::Components {
 
   const std::string node_;
   std::string own_url_;
-  std::string proxy_problem_;  // the last problem for which an alert was raised
-  Users::Directory settled_;   // the last user directory in which no signal delivery was waiting for an alert
+  std::string proxy_problem_;                  // the last problem for which an alert was raised
+  Users::Directory last_fully_alerted_users_;  // the last user directory in which no signal delivery was waiting for an alert
   ProxyEndpoint proxy_;
   Mirrors mirrors_;
   Users users_;

@@ -15,13 +15,14 @@ constexpr std::chrono::seconds metrics_listen_retry_interval{2};
 }  // namespace
 
 RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources,
-                                             const Missing& on_failure, MetricsEndpoint::Health health)
+                                             const OnFailure& on_failure, MetricsEndpoint::Health health)
     : address_(std::move(address)), sources_(std::move(sources)), health_(std::move(health)) {
   is_name(address_);  // throws if the address is not HOST:PORT
-  const std::string why = listen();
-  if (why.empty()) return;
-  spdlog::error("{}. The node runs without metrics until the address is free. Give each node its own metrics address", why);
-  if (on_failure) on_failure(why);
+  const std::string listen_error = listen();
+  if (listen_error.empty()) return;
+  spdlog::error("{}. The node runs without metrics until the address is free. Give each node its own metrics address",
+                listen_error);
+  if (on_failure) on_failure(listen_error);
   retry_worker_.start({.name = "metrics-port", .step = [this] { retry(); }, .consequence = "no metrics are served"});
 }
 

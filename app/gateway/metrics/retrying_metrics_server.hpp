@@ -11,10 +11,10 @@ namespace tally {
 
 class RetryingMetricsServer {
  public:
-  using Missing = std::function<void(const std::string& why)>;  // called by the constructor if the first attempt fails
+  using OnFailure = std::function<void(const std::string& listen_error)>;  // called by the constructor if the first attempt fails
 
   // Throws SocketError if `address` is not HOST:PORT.
-  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& on_failure = nullptr,
+  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const OnFailure& on_failure = nullptr,
                         MetricsEndpoint::Health health = nullptr);
 
   int port() const;  // 0 until it is listening

@@ -1,5 +1,5 @@
-// An account mirror is the console's read-only copy of an account. It is built by applying (folding) journal entries, starting
-// from the nearest snapshot.
+// An account mirror is the console's read-only copy of an account. It is built by applying journal entries to the nearest
+// snapshot.
 #include "app/gateway/mirror/account_mirror.hpp"
 
 #include <algorithm>

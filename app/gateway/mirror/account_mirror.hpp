@@ -16,8 +16,8 @@ namespace tally {
 class AccountMirror {
  public:
   enum class Purpose : std::uint8_t {
-    present,   // starts from the newest snapshot, and then folds every entry
-    past,      // skips to a snapshot whenever there is a nearer one
+    present,   // starts from the newest snapshot, and then applies every entry
+    past,      // serves historical queries, and skips to the snapshot nearest to the target
     indexing,  // like `present`, and adds its entries and snapshots to the history index
   };
   // The snapshot interval, which bounds the replay after a jump in time. Very large snapshots are taken less often, because
@@ -28,8 +28,8 @@ class AccountMirror {
   AccountMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history = nullptr,
                 Purpose purpose = Purpose::present);
 
-  // Moves to `upto`, folding about `entries_max` entries at most. Returns whether it got there. Only a mirror of the past moves
-  // backward. If the journal or the index throws, the mirror stays valid.
+  // Moves to journal offset `upto`, applying about `entries_max` entries at most. Returns whether it reached that offset. It
+  // moves backward only with Purpose::past. If the journal or the index throws, the mirror stays valid.
   bool follow(Offset upto, std::size_t entries_max = SIZE_MAX);
   // Applies prices that are newer than those in the journal.
   void see(const std::vector<MarkCaptured>& prices);

@@ -44,9 +44,9 @@ const std::string& stored_mirror_header() {
 
 std::string MirrorSnapshot::store(MirrorState& state) {
   const RecentActivity& activity = state.activity;
-  const Bytes bytes = store_state(StoredMirror{state.entities.snapshot(), state.books, state.orders.known(),
-                                               activity.open_alerts_.groups(), activity.last_alert_, activity.last_intents_,
-                                               activity.lives_, activity.decisions_, state.first_at, activity.reconciled_at_});
+  const Bytes bytes = store_state(StoredMirror{
+      state.entities.snapshot(), state.books, state.orders.known(), activity.open_alerts_.groups(), activity.last_alert_,
+      activity.last_intents_, activity.actor_histories_, activity.decisions_, state.first_at, activity.reconciled_at_});
   return stored_mirror_header() + std::string(wire::text_of(bytes));
 }
 
@@ -59,7 +59,7 @@ void MirrorSnapshot::restore(std::string_view bytes, MirrorState& state) {
   state.activity.open_alerts_.groups() = std::move(stored.open_alerts);
   state.activity.last_alert_ = std::move(stored.last_alert);
   state.activity.last_intents_ = std::move(stored.last_intents);
-  state.activity.lives_ = std::move(stored.lives);
+  state.activity.actor_histories_ = std::move(stored.lives);
   state.activity.decisions_ = std::move(stored.decisions);
   state.activity.reconciled_at_ = stored.reconciled_at;
   state.first_at = stored.first_at;

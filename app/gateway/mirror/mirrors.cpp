@@ -38,15 +38,15 @@ AsOf as_of(std::string_view text) {
 }
 
 Mirrors::Mirrors(const std::filesystem::path& control_socket)
-    : journal_(control_socket, answer_seconds),
+    : journal_(control_socket, node_timeout_seconds),
       past_(journal_, DataDirectory{control_socket.parent_path()}),
       node_(control_socket),
       charts_(control_socket.parent_path()) {
   journal_.never_wait_for_leader();
 }
 
-Mirrors::ReaderLock::ReaderLock(GuardedMirror& guarded) : guarded_(guarded), queue_lock_(guarded.readers) {
-  while (guarded_.urgent > 0) std::this_thread::sleep_for(lock_poll_interval);
+Mirrors::ReaderLock::ReaderLock(GuardedMirror& guarded) : guarded_(guarded), queue_lock_(guarded.reader_queue) {
+  while (guarded_.priority_waiters > 0) std::this_thread::sleep_for(lock_poll_interval);
   guarded_.mutex.lock();
   guarded_.being_read = true;
 }
@@ -62,10 +62,10 @@ void Mirrors::ReaderLock::release() {
 // briefly.
 std::unique_lock<std::timed_mutex> Mirrors::lock_before_readers(GuardedMirror& guarded, Clock::time_point give_up_at) {
   std::unique_lock lock(guarded.mutex, std::defer_lock);
-  ++guarded.urgent;
+  ++guarded.priority_waiters;
   while (!lock.try_lock_for(lock_poll_interval))
     if (guarded.being_read && Clock::now() >= give_up_at) break;
-  --guarded.urgent;
+  --guarded.priority_waiters;
   return lock;
 }
 
@@ -113,8 +113,8 @@ std::vector<Symbol> Mirrors::follow() {
 void Mirrors::set_barrier(Symbol account) {
   GuardedMirror& guarded = guarded_mirror(account);
   std::unique_lock lock(status_mutex_);
-  if (guarded.barrier || guarded.requested == guarded.served) return;
-  guarded.barrier = Barrier{guarded.requested};
+  if (guarded.barrier || guarded.last_ticket == guarded.last_served_ticket) return;
+  guarded.barrier = Barrier{guarded.last_ticket};
   lock.unlock();
   try {
     const boost::json::object response = journal_.ask({{"op", "current"}}, std::string(account.text()));
@@ -163,10 +163,10 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point polled_at, bool w
   std::lock_guard status_lock(status_mutex_);
   guarded.status = {false, polled_at, trading ? trading : guarded.status.trading};
   if (barrier_reached) {
-    guarded.served = guarded.barrier->ticket;
+    guarded.last_served_ticket = guarded.barrier->ticket;
     guarded.confirmed = guarded.barrier->confirmed && prices.has_value();
     guarded.barrier.reset();
-    if (guarded.requested > guarded.served) wake_follower_();
+    if (guarded.last_ticket > guarded.last_served_ticket) wake_follower_();
     status_changed_.notify_all();
   }
   return changed;
@@ -194,14 +194,14 @@ Freshness Mirrors::synchronize(Symbol account) {
   GuardedMirror& guarded = guarded_mirror(account);
   const NodeStatus node = node_.latest();
   const AccountHealth* health = node.health->find(account.text());
-  const bool cut_off = health && (!node.reachable || health->leader.empty());
+  const bool leader_unreachable = health && (!node.reachable || health->leader.empty());
   std::unique_lock lock(status_mutex_);
-  const std::uint64_t ticket = ++guarded.requested;
+  const std::uint64_t ticket = ++guarded.last_ticket;
   wake_follower_();
-  status_changed_.wait_for(lock, guarded.status.behind || cut_off ? loading_timeout : synchronize_timeout,
-                           [&] { return guarded.served >= ticket || !connected_; });
-  if (guarded.served >= ticket) return guarded.confirmed ? Freshness::current : Freshness::last_known;
-  return !guarded.status.behind && (cut_off || !connected_) ? Freshness::last_known : Freshness::behind;
+  status_changed_.wait_for(lock, guarded.status.behind || leader_unreachable ? loading_timeout : synchronize_timeout,
+                           [&] { return guarded.last_served_ticket >= ticket || !connected_; });
+  if (guarded.last_served_ticket >= ticket) return guarded.confirmed ? Freshness::current : Freshness::last_known;
+  return !guarded.status.behind && (leader_unreachable || !connected_) ? Freshness::last_known : Freshness::behind;
 }
 
 Freshness Mirrors::require_loaded(Symbol account) {

@@ -41,7 +41,7 @@ struct MirrorStatus {
 
 class Mirrors {
  public:
-  static constexpr int answer_seconds = 20;  // the timeout of requests to the node
+  static constexpr int node_timeout_seconds = 20;  // the timeout of requests to the node
   static constexpr std::size_t entries_at_once = 4'096;
 
   explicit Mirrors(const std::filesystem::path& control_socket);
@@ -105,16 +105,16 @@ class Mirrors {
     GuardedMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
         : mirror(journal, account, std::move(history)) {}
 
-    std::mutex readers;          // queues the readers, so that only one of them competes for `mutex`
-    std::atomic<int> urgent{0};  // the number of waiting threads that have priority over readers
+    std::mutex reader_queue;               // queues the readers, so that only one of them competes for `mutex`
+    std::atomic<int> priority_waiters{0};  // the number of waiting threads that have priority over readers
     std::atomic<bool> being_read{false};
     std::timed_mutex mutex;
     AccountMirror mirror;
 
     // Guarded by status_mutex_.
     MirrorStatus status{};
-    std::uint64_t requested = 0, served = 0;  // the last ticket that synchronize() took, and the last one served
-    bool confirmed = true;                    // the leader confirmed the barrier that was served last
+    std::uint64_t last_ticket = 0, last_served_ticket = 0;  // the last ticket that synchronize() took, and the last one served
+    bool confirmed = true;                                  // the leader confirmed the barrier that was served last
 
     // Used only by the follower thread.
     std::optional<Barrier> barrier{};

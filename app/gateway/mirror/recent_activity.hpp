@@ -29,18 +29,18 @@ class RecentActivity {
   const AlertGroups& open_alerts() const { return open_alerts_; }
   const std::optional<AlertRow>& last_alert() const { return last_alert_; }
   const std::map<SubscriptionId, IntentRow>& last_intents() const { return last_intents_; }
-  const std::map<EntityRef, Life>& lives() const { return lives_; }
+  const std::map<EntityRef, Life>& lives() const { return actor_histories_; }
   const Decisions& decisions() const { return decisions_; }
   std::optional<Time> reconciled_at() const { return reconciled_at_; }
 
  private:
-  class EventFolder;
+  class EventApplier;
   friend struct MirrorSnapshot;
 
   AlertGroups open_alerts_;
   std::optional<AlertRow> last_alert_;
   std::map<SubscriptionId, IntentRow> last_intents_;
-  std::map<EntityRef, Life> lives_;
+  std::map<EntityRef, Life> actor_histories_;
   Decisions decisions_;
   std::optional<Time> reconciled_at_;
 };

@@ -1,3 +1,4 @@
+// Generates the configuration of Caddy, the reverse proxy in front of the consoles. Words in <angle brackets> are placeholders.
 #include "app/gateway/proxy/caddyfile.hpp"
 
 #include <boost/algorithm/string/replace.hpp>

@@ -11,14 +11,14 @@
 namespace tally {
 namespace {
 
-// The address on which the console listens for the proxy. It covers no more interfaces than the node's explicit --listen, unless
-// the user chose the address.
+// Returns the address on which the console listens for the proxy. Unless the user chose an address, the console binds to the same
+// interfaces as the node's --listen option.
 std::string proxy_listen_address(const ProxiedNode& node, const std::optional<ClusterSettings>& cluster) {
   const std::string host = host_part(node.address), port = ':' + port_part(node.address);
   if (is_loopback_host(host)) return is_name(node.address) ? "127.0.0.1" + port : node.address;
-  const bool follows_node = cluster && !node.is_chosen;
-  if (follows_node && !cluster->any_interface) return numeric_address(host_part(cluster->listen) + port);
-  if (follows_node || is_name(node.address)) return (host.starts_with('[') ? "[::]" : "0.0.0.0") + port;
+  const bool uses_node_interfaces = cluster && !node.is_chosen;
+  if (uses_node_interfaces && !cluster->any_interface) return numeric_address(host_part(cluster->listen) + port);
+  if (uses_node_interfaces || is_name(node.address)) return (host.starts_with('[') ? "[::]" : "0.0.0.0") + port;
   return node.address;
 }
 
@@ -51,7 +51,7 @@ bool ProxyEndpoint::admit(HttpRequest& request) {
   if (request.on_second_address) {
     const auto settings = settings_.get();
     if (settings->secret.empty() || hash_of_secret(request.proxy_secret) != hash_of_secret(settings->secret)) return false;
-    silent_updates_ = 0;
+    updates_without_contact_ = 0;
     request.is_forwarded = true;
     restore_relayed_webhook(request);
   }
@@ -79,13 +79,13 @@ std::string ProxyEndpoint::listen(const ProxySettings& settings, HttpServer& ser
 }
 
 std::string ProxyEndpoint::update(const UserDirectory& users, HttpServer& server) {
-  if (const std::string newest = users.proxy() ? users.proxy()->id : ""; newest != applied_) {
+  if (const std::string newest = users.proxy() ? users.proxy()->id : ""; newest != applied_settings_id_) {
     settings_.set(proxy_settings(users));
     if (std::string failure = listen(*settings_.get(), server); !failure.empty()) return failure;
-    applied_ = newest;
-    silent_updates_ = 0;
+    applied_settings_id_ = newest;
+    updates_without_contact_ = 0;
   }
-  if (!is_listening_ || ++silent_updates_ <= silent_updates_max) return {};
+  if (!is_listening_ || ++updates_without_contact_ <= silent_updates_max) return {};
   return "The proxy has not contacted it for five minutes. Check that Caddy runs and can reach this machine. If an address has "
          "changed, run `tally proxy`, and install the new Caddyfile.";
 }

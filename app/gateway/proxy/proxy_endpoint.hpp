@@ -12,7 +12,7 @@ class ProxyEndpoint {
   // Five minutes without contact from the proxy. Counting update() calls instead of time excludes a laptop's sleep.
   static constexpr int silent_updates_max = 150;
 
-  // `own_origin` is that of another reverse proxy on this machine (console.publicOrigin), or empty.
+  // `own_origin` is the origin of a reverse proxy that the user runs on this machine (console.publicOrigin), or empty.
   ProxyEndpoint(DataDirectory data, std::string own_origin) : data_(std::move(data)), own_origin_(std::move(own_origin)) {}
 
   // These three are thread-safe.
@@ -30,9 +30,9 @@ class ProxyEndpoint {
   const DataDirectory data_;
   const std::string own_origin_;
   Published<ProxySettings> settings_;
-  std::string applied_;  // the id of the settings record that is in effect
+  std::string applied_settings_id_;  // the id of the settings record that is in effect
   bool is_listening_ = false;
-  std::atomic<int> silent_updates_{0};
+  std::atomic<int> updates_without_contact_{0};
 };
 
 }  // namespace tally

@@ -45,8 +45,9 @@ RunKind kind_of(const RunAsked& request) {
 
 std::string checked_title(const RunAsked& request, const std::vector<DrillOffered>& drills) {
   const RunKind kind = kind_of(request);
-  const auto only_for_kind = [&](const char* field, bool is_set, RunKind to) {
-    if (is_set && kind != to) throw BadRequest("$." + std::string(field) + ": does not apply to a run of kind " + request.kind);
+  const auto only_for_kind = [&](const char* field, bool is_set, RunKind required_kind) {
+    if (is_set && kind != required_kind)
+      throw BadRequest("$." + std::string(field) + ": does not apply to a run of kind " + request.kind);
   };
   only_for_kind("config", request.config.has_value(), RunKind::backtest);
   only_for_kind("drill", request.drill.has_value(), RunKind::drill);

@@ -19,7 +19,7 @@ constexpr int run_succeeded = 0, run_found_mismatch = 6, run_interrupted = 8, ru
 
 constexpr const char* listed_run_statistics[] = {"total_return", "sharpe", "max_drawdown_daily_close", "trades"};
 
-std::optional<std::int32_t> percent_of(std::string_view line) {
+std::optional<std::int32_t> parse_progress_line(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
   std::int32_t percent = 0;
   const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), percent);
@@ -102,15 +102,17 @@ void summarize_drill_run(const json::value& result, RunOutcome& outcome) {
     outcome = {RunState::failed, "The drill was skipped: " + skipped, {}};
     return;
   }
-  std::size_t held = 0;
-  std::string broken;
+  std::size_t passed_checks = 0;
+  std::string failed_checks_text;
   for (const json::value& verdict : rows_in(result_member(result, "verdicts"))) {
     const std::string finding = text_in(verdict, "finding");
-    held += finding == "held";
-    if (finding == "broken") broken += (broken.empty() ? "Safety checks that failed: " : "; ") + text_in(verdict, "claim");
+    passed_checks += finding == "held";
+    if (finding == "broken")
+      failed_checks_text += (failed_checks_text.empty() ? "Safety checks that failed: " : "; ") + text_in(verdict, "claim");
   }
-  outcome.sentence =
-      broken.empty() ? std::to_string(held) + (held == 1 ? " safety check passed" : " safety checks passed") : broken;
+  outcome.sentence = failed_checks_text.empty()
+                         ? std::to_string(passed_checks) + (passed_checks == 1 ? " safety check passed" : " safety checks passed")
+                         : failed_checks_text;
 }
 
 void summarize_replay_run(const json::value& result, RunOutcome& outcome) {
@@ -131,7 +133,7 @@ void summarize_journal_run(const json::value& result, RunOutcome& outcome) {
 std::optional<std::int32_t> percent_in(std::string_view output) {
   std::optional<std::int32_t> percent;
   each_line(output, [&](std::string_view line) {
-    if (const auto parsed = percent_of(line)) percent = parsed;
+    if (const auto parsed = parse_progress_line(line)) percent = parsed;
   });
   return percent;
 }
@@ -139,22 +141,22 @@ std::optional<std::int32_t> percent_in(std::string_view output) {
 std::vector<std::string> lines_in(std::string_view output, std::size_t max) {
   std::vector<std::string> lines;
   each_line(output, [&](std::string_view line) {
-    if (!percent_of(line)) lines.push_back(as_utf8(line));
+    if (!parse_progress_line(line)) lines.push_back(as_utf8(line));
   });
   if (lines.size() > max) lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(max));
   return lines;
 }
 
 RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
-  boost::system::error_code unreadable;
-  const json::value result = json::parse(end.result_json, unreadable);
+  boost::system::error_code parse_error;
+  const json::value result = json::parse(end.result_json, parse_error);
   RunOutcome outcome;
   if (end.code != run_succeeded && end.code != run_found_mismatch && end.code != run_interrupted) {
     if (end.was_stopped) return {RunState::stopped, "The run was stopped", {}};
     return {RunState::failed, run_failure_reason(end), {}};
   }
   if (end.code == run_found_mismatch) outcome.state = RunState::found;
-  if (unreadable) return {end.was_stopped ? RunState::stopped : RunState::failed, run_failure_reason(end), {}};
+  if (parse_error) return {end.was_stopped ? RunState::stopped : RunState::failed, run_failure_reason(end), {}};
   switch (kind) {
     case RunKind::backtest:
       summarize_backtest_run(result, outcome);

@@ -82,7 +82,7 @@ void write_run_inputs(const PreparedRun& prepared, const RunFolder& folder) {
   }
 }
 
-RunPlaces places_of(const fs::path& data, const RunSettings& settings) {
+RunPlaces resolve_run_paths(const fs::path& data, const RunSettings& settings) {
   RunPlaces places{settings.program, data, {}, {}};
   if (places.program.empty()) places.program = fs::read_symlink("/proc/self/exe").replace_filename("tally");
   for (const fs::path& folder : settings.data_files) places.data_files.push_back(fs::canonical(folder));
@@ -99,7 +99,7 @@ RunPlaces places_of(const fs::path& data, const RunSettings& settings) {
 Runs::Runs(const DataDirectory& data, const RunSettings& settings)
     : directory_(fs::absolute(data.path) / "console" / "runs"),
       data_(fs::absolute(data.path)),
-      places_(places_of(data_, settings)),
+      paths_(resolve_run_paths(data_, settings)),
       on_failure_(settings.on_failure) {
   const AsOwnerOf owner(data_);
   make_private_directory(directory_.parent_path());
@@ -108,7 +108,7 @@ Runs::Runs(const DataDirectory& data, const RunSettings& settings)
   owns_directory_ = lock_file_.try_lock();
   if (!owns_directory_) return;
   load_saved_runs();
-  worker_ = std::thread([this] { work(); });
+  worker_ = std::thread([this] { process_queue(); });
 }
 
 Runs::~Runs() {
@@ -154,22 +154,24 @@ const std::vector<DrillOffered>& Runs::drills() {
   if (!drills_.empty()) return drills_;
   const RunFolder scratch{directory_ / "drills"};
   make_owner_only_directory(scratch.path);
-  RunProcess list({places_.program.string(), "drill", "list", "--json"}, scratch.path, {scratch.json_output(), scratch.output()});
-  for (const auto until = std::chrono::steady_clock::now() + run_process_timeout; !list.ended(); std::this_thread::sleep_for(2ms))
-    if (std::chrono::steady_clock::now() > until) throw TryAgain("cannot list the drills: tally drill list timed out. Try again");
+  RunProcess list({paths_.program.string(), "drill", "list", "--json"}, scratch.path, {scratch.json_output(), scratch.output()});
+  for (const auto deadline = std::chrono::steady_clock::now() + run_process_timeout; !list.ended();
+       std::this_thread::sleep_for(2ms))
+    if (std::chrono::steady_clock::now() > deadline)
+      throw TryAgain("cannot list the drills: tally drill list timed out. Try again");
   if (list.code() != 0) throw Failure("cannot list the drills: " + read_output_tail(scratch.output()));
   drills_ = drills_in(read_file(scratch.json_output()));
   return drills_;
 }
 
 RunChoices Runs::choices() {
-  return {configs_in(places_.examples), files_below(places_.data_files), !places_.data_files.empty(), drills()};
+  return {configs_in(paths_.examples), files_below(paths_.data_files), !paths_.data_files.empty(), drills()};
 }
 
 Run Runs::start(const RunAsked& request, const std::string& by, const std::string& key) {
   const std::string title = checked_title(request, request.drill ? drills() : std::vector<DrillOffered>());
   const Lock lock = locked();
-  const QueuedRun* queued = with_key(by, key);
+  const QueuedRun* queued = find_by_idempotency_key(by, key);
   if (queued && queued->stored.asked != request)
     throw Denied("this idempotency key was already used for a different request (run " + queued->stored.run.id +
                  "). Use a new key");
@@ -178,11 +180,11 @@ Run Runs::start(const RunAsked& request, const std::string& by, const std::strin
 
 Run Runs::start_prepared(const PreparedRun& prepared, const std::string& by, const std::string& key) {
   const Lock lock = locked();
-  const QueuedRun* queued = with_key(by, key);
+  const QueuedRun* queued = find_by_idempotency_key(by, key);
   return queued ? with_progress(*queued) : enqueue(prepared, by, key);
 }
 
-const Runs::QueuedRun* Runs::with_key(const std::string& by, const std::string& key) const {
+const Runs::QueuedRun* Runs::find_by_idempotency_key(const std::string& by, const std::string& key) const {
   for (const auto& [number, queued] : runs_)
     if (!key.empty() && queued.stored.key == key && queued.stored.run.by == by) return &queued;
   return nullptr;
@@ -190,8 +192,8 @@ const Runs::QueuedRun* Runs::with_key(const std::string& by, const std::string& 
 
 Run Runs::enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key) {
   const RunAsked& asked = prepared.request;
-  const auto waits = [](const auto& each) { return each.second.stored.run.state == RunState::waiting; };
-  if (static_cast<std::size_t>(std::ranges::count_if(runs_, waits)) >= waiting_max)
+  const auto is_waiting = [](const auto& each) { return each.second.stored.run.state == RunState::waiting; };
+  if (static_cast<std::size_t>(std::ranges::count_if(runs_, is_waiting)) >= waiting_max)
     throw TryAgain(std::to_string(waiting_max) + " runs are already queued. Wait for one to finish, or stop one");
   const AsOwnerOf owner(data_);
   const int number = last_number_ + 1;
@@ -214,7 +216,7 @@ Run Runs::enqueue(const PreparedRun& prepared, const std::string& by, const std:
   return with_progress(queued);
 }
 
-void Runs::work() {
+void Runs::process_queue() {
   const AsOwnerOf owner(data_);
   Lock lock(mutex_);
   while (!shutting_down_) {
@@ -259,7 +261,7 @@ RunOutcome Runs::run_process(int number, const RunAsked& request, const std::ato
   const RunKind kind = kind_of(request);
   if (const auto plan = read_if_there(run_folder.inputs() / PreparedRun::export_file))
     export_bars(parse_run_input<BarExport>(*plan), data_, run_folder.inputs(), [&] { return stop_requested || shutting_down_; });
-  std::vector<std::string> command = command_of(request, places_, run_folder);
+  std::vector<std::string> command = command_of(request, paths_, run_folder);
   if (const auto arguments = read_if_there(run_folder.inputs() / PreparedRun::arguments_file))
     std::ranges::copy(parse_run_input<std::vector<std::string>>(*arguments), std::back_inserter(command));
   RunProcess process(command, run_folder.path,

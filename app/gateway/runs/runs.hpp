@@ -58,7 +58,7 @@ class Runs {
   std::string content(const std::string& id, const std::string& name);
   // One of the files of a PreparedRun.
   std::string input(const std::string& id, const std::string& name);
-  const RunPlaces& places() const { return places_; }
+  const RunPlaces& places() const { return paths_; }
 
  private:
   struct QueuedRun {
@@ -70,9 +70,9 @@ class Runs {
 
   Lock locked();  // throws Refused if another console owns the folder
   void load_saved_runs();
-  const QueuedRun* with_key(const std::string& by, const std::string& key) const;
+  const QueuedRun* find_by_idempotency_key(const std::string& by, const std::string& key) const;
   Run enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key);
-  void work();
+  void process_queue();
   void execute(int number, QueuedRun& queued, Lock& lock);
   RunOutcome run_process(int number, const RunAsked& request, const std::atomic<bool>& stop_requested);
   void save(const QueuedRun& queued) const;
@@ -85,7 +85,7 @@ class Runs {
 
   const std::filesystem::path directory_;
   const std::filesystem::path data_;
-  RunPlaces places_;
+  RunPlaces paths_;
   const std::function<void(const Run&)> on_failure_;
   OpenFile lock_file_;
   bool owns_directory_ = false;

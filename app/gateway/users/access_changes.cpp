@@ -27,7 +27,7 @@ struct AccessDraft {
 };
 
 // Whether a second approval applies. Removing an investor's login only takes access away, and must not have to wait.
-bool is_guarded_change(const UserDirectory& users, const AccessChange& change) {
+bool is_subject_to_second_approval(const UserDirectory& users, const AccessChange& change) {
   using enum AccessChangeKind;
   if (change.kind == require_second_factor) return false;
   if (change.kind == waive_second_factor) return true;
@@ -70,13 +70,14 @@ std::string draft_invitation(const AccessDraft& draft) {
 
 std::string draft_reset(const AccessDraft& draft, const StoredUser& user) {
   UserRecord& record = draft.record;
-  const bool both = draft.change.kind == AccessChangeKind::reset_password_and_second_factor;
-  std::string action = (both ? "reset the password and the second factor of user " : "reset the password of user ") + user.name;
+  const bool resets_second_factor = draft.change.kind == AccessChangeKind::reset_password_and_second_factor;
+  std::string action =
+      (resets_second_factor ? "reset the password and the second factor of user " : "reset the password of user ") + user.name;
   if (draft.change.token == all_tokens) action += " and revoke their API tokens";
   record.event = AuditEvent::link_created;
   record.target = draft.change.token;
   record.extension.link = StoredLink{.expires = record.at + (user.password ? reset_lifetime_ns : invitation_lifetime_ns),
-                                     .removes_second_factor = both};
+                                     .removes_second_factor = resets_second_factor};
   record.text = "A link to " + action + " was created by " + draft.by + ".";
   return action;
 }
@@ -86,13 +87,13 @@ std::string draft_role_change(const AccessDraft& draft, const StoredUser& user) 
   const std::string scope = draft_scope(draft);
   const Role role = role_named(record.role);
   // The requester may know the old password, because one operator alone can add an auditor.
-  const bool new_login = draft.needs_approval && can_move_money(role);
-  if (role == Role::operator_ && !user.password && !new_login)
+  const bool needs_new_password = draft.needs_approval && can_move_money(role);
+  if (role == Role::operator_ && !user.password && !needs_new_password)
     throw Denied("an operator must have a password. First send the user a reset link, or run `tally user password " + user.name +
                  "`");
-  if (role != Role::operator_ || new_login) refuse_loss_of_operator(draft, user);
+  if (role != Role::operator_ || needs_new_password) refuse_loss_of_operator(draft, user);
   record.event = AuditEvent::role_changed;
-  if (new_login) record.extension.link = StoredLink{.expires = record.at + invitation_lifetime_ns};
+  if (needs_new_password) record.extension.link = StoredLink{.expires = record.at + invitation_lifetime_ns};
   record.text = "The role of user " + user.name + " was changed by " + draft.by + " to " + scope + ".";
   return "change the role of user " + user.name + " to " + scope;
 }
@@ -190,7 +191,7 @@ Users::ChangeResult Users::submit(const AccessChange& change, const Requester& b
   ChangeResult result;
   const std::string link = fresh_secret(), link_hash = hash_of_secret(link);
   commit(new_record(AuditEvent::change_requested, change.user, ""), by, [&](const UserDirectory& users, UserRecord& record) {
-    const bool needs_approval = is_guarded_change(users, change) && policy.required();
+    const bool needs_approval = is_subject_to_second_approval(users, change) && policy.required();
     UserRecord effect = record;
     const std::string action = draft_access_change({users, change, effect, by.name, needs_approval});
     if (effect.extension.link) {

@@ -51,7 +51,7 @@ void refuse_unless_host(const std::string& name) {
     throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address. Correct --name or console.names");
 }
 
-std::string permitted(const std::string& name) {
+std::string permitted_name_constraint(const std::string& name) {
   switch (kind_of_name(name)) {
     case NameKind::ip_4:
       return "permitted;IP:" + name + "/255.255.255.255";
@@ -95,12 +95,12 @@ ConsoleAuthority make_console_authority(const ConsoleTlsPaths& paths, const std:
                                        {now_s - certificate_skew_s, now_s + authority_days * day_s});
   X509* self = made.certificate.get();
   drafting::need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
-  std::string limits = std::string("critical,") + private_networks;
-  for (const std::string& name : names) limits += ',' + permitted(name);
+  std::string name_constraints = std::string("critical,") + private_networks;
+  for (const std::string& name : names) name_constraints += ',' + permitted_name_constraint(name);
   drafting::add_extension(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   drafting::add_extension(self, self, NID_key_usage, "critical,keyCertSign,cRLSign");
   drafting::add_extension(self, self, NID_ext_key_usage, "serverAuth");
-  drafting::add_extension(self, self, NID_name_constraints, limits.c_str());
+  drafting::add_extension(self, self, NID_name_constraints, name_constraints.c_str());
   drafting::add_extension(self, self, NID_subject_key_identifier, "hash");
   drafting::add_extension(self, self, NID_authority_key_identifier, "keyid:always");
   drafting::sign(self, made.key.get());
@@ -109,26 +109,28 @@ ConsoleAuthority make_console_authority(const ConsoleTlsPaths& paths, const std:
   return made;
 }
 
-struct Issued {
+struct IssuedServerCertificate {
   Certificate certificate;
   Key key;
 };
 
-Issued issue(const ConsoleAuthority& authority, const std::vector<std::string>& names, std::int64_t now_s) {
-  const std::int64_t until = std::min(now_s + valid_days * day_s, certificate_expiry_s(authority.certificate.get()));
-  Issued issued{nullptr, drafting::new_key()};
+IssuedServerCertificate issue_server_certificate(const ConsoleAuthority& authority, const std::vector<std::string>& names,
+                                                 std::int64_t now_s) {
+  const std::int64_t not_after_s = std::min(now_s + valid_days * day_s, certificate_expiry_s(authority.certificate.get()));
+  IssuedServerCertificate issued{nullptr, drafting::new_key()};
   issued.certificate =
-      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - certificate_skew_s, until});
+      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - certificate_skew_s, not_after_s});
   X509* certificate = issued.certificate.get();
   X509* issuer = authority.certificate.get();
   drafting::need(X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1, "naming the issuer");
-  std::string alternatives;
+  std::string subject_alt_names;
   for (const std::string& name : names)
-    alternatives += (alternatives.empty() ? "" : ",") + std::string(kind_of_name(name) == NameKind::dns ? "DNS:" : "IP:") + name;
+    subject_alt_names +=
+        (subject_alt_names.empty() ? "" : ",") + std::string(kind_of_name(name) == NameKind::dns ? "DNS:" : "IP:") + name;
   drafting::add_extension(certificate, issuer, NID_basic_constraints, "critical,CA:FALSE");
   drafting::add_extension(certificate, issuer, NID_key_usage, "critical,digitalSignature");
   drafting::add_extension(certificate, issuer, NID_ext_key_usage, "serverAuth");
-  drafting::add_extension(certificate, issuer, NID_subject_alt_name, alternatives.c_str());
+  drafting::add_extension(certificate, issuer, NID_subject_alt_name, subject_alt_names.c_str());
   drafting::add_extension(certificate, issuer, NID_subject_key_identifier, "hash");
   drafting::add_extension(certificate, issuer, NID_authority_key_identifier, "keyid:always");
   drafting::sign(certificate, authority.key.get());
@@ -201,21 +203,22 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
   const AsOwnerOf owner(data.path);
   const ConsoleTlsPaths paths{data.path / "console"};
   make_private_directory(paths.directory);
-  const std::int64_t now_s = now.ns / ns_per_s, soon_s = now_s + renew_before_days * day_s;
+  const std::int64_t now_s = now.ns / ns_per_s, renewal_horizon_s = now_s + renew_before_days * day_s;
   TlsFiles files{paths.console(), paths.console()};
   ConsoleAuthority authority = read_console_authority(paths);
-  if (authority.certificate && is_usable_server_pem(authority, read_if_there(paths.console()).value_or(""), names, soon_s))
+  if (authority.certificate &&
+      is_usable_server_pem(authority, read_if_there(paths.console()).value_or(""), names, renewal_horizon_s))
     return files;
-  Issued issued;
-  if (authority.certificate) issued = issue(authority, names, now_s);
-  if (!issued.certificate || !is_trusted_for_names(authority, issued.certificate.get(), names, soon_s)) {
+  IssuedServerCertificate issued;
+  if (authority.certificate) issued = issue_server_certificate(authority, names, now_s);
+  if (!issued.certificate || !is_trusted_for_names(authority, issued.certificate.get(), names, renewal_horizon_s)) {
     if (fs::exists(paths.authority()))
       spdlog::warn(
           "console: created a new certificate authority because the old one expired or does not cover {}. "
           "Import {} into your browsers again",
           names.back(), paths.authority().string());
     authority = make_console_authority(paths, names, now_s);
-    issued = issue(authority, names, now_s);
+    issued = issue_server_certificate(authority, names, now_s);
   }
   write_private_file_atomically(paths.console(), drafting::pem_of(issued.certificate.get()) + drafting::pem_of(issued.key.get()));
   return files;

@@ -37,7 +37,7 @@ void Users::use_link(std::string_view link, std::string_view code, std::string_v
     throw Denied("this link was created before a second approval became required. Ask an operator for a new link");
   UserRecord change = new_record(AuditEvent::password_changed, user.name, "User " + user.name + " set a password with a link.");
   change.address = address;
-  change.password = hashed(password);
+  change.password = validate_and_hash(password);
   change.extension.used_link = user.link->hash;
   // Another request may have used the link while the password was being hashed.
   commit(std::move(change), user.name,

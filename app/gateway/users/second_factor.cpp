@@ -14,7 +14,7 @@ constexpr int code_attempts_before_pause = 5;
 constexpr std::size_t recovery_code_count = 10;
 
 // The pause starts at a minute, and doubles up to an hour.
-void refuse_in_code_pause(const SecondFactor& factor, Time now) {
+void refuse_if_codes_throttled(const SecondFactor& factor, Time now) {
   if (factor.failures < code_attempts_before_pause) return;
   const std::int64_t pause_s = std::min(3'600, 60 << std::min(factor.failures - code_attempts_before_pause, 6));
   const std::int64_t left_s = pause_s - (now - factor.last_failure) / ns_per_s;
@@ -33,7 +33,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
   commit(new_record(AuditEvent::login_failed, name, ""), name, [&](const UserDirectory& users, UserRecord& record) {
     const std::optional<SecondFactor>& factor = existing_user(users, name).second_factor;
     if (!factor) throw AuthenticationFailed("the second factor was removed by another request. Log in again");
-    refuse_in_code_pause(*factor, record.at);
+    refuse_if_codes_throttled(*factor, record.at);
     record.address = address;
     record.extension.checked_factor = id = factor->id;
     const std::string hash = hash_of_typed_code(code);

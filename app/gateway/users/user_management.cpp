@@ -75,8 +75,8 @@ void Users::commit(UserRecord record, const Requester& by, const Decide& decide)
   });
 }
 
-void Users::add_note(const char* kind, const std::string& content, const std::string& by, const std::string& sentence) {
-  UserRecord note = new_record(sentence.empty() ? AuditEvent::session_used : AuditEvent::imported, "", sentence);
+void Users::add_note(const char* kind, const std::string& content, const std::string& by, const std::string& audit_text) {
+  UserRecord note = new_record(audit_text.empty() ? AuditEvent::session_used : AuditEvent::imported, "", audit_text);
   note.role = kind;
   note.target = content;
   commit(std::move(note), by, [](const UserDirectory&, UserRecord&) {});
@@ -115,14 +115,14 @@ void Users::add(const std::string& name, Role role, const std::string& of, std::
   added.role = text_of(role);
   added.of = of;
   if (!account.empty()) added.extension.account = account;
-  if (password) added.password = hashed(*password);
+  if (password) added.password = validate_and_hash(*password);
   add_user(std::move(added), by, false);
 }
 
 void Users::set_password(const std::string& name, std::string_view password, const Requester& by) {
   UserRecord change =
       new_record(AuditEvent::password_changed, name, "The password of user " + name + " was changed by " + by.name + ".");
-  change.password = hashed(password);
+  change.password = validate_and_hash(password);
   commit(std::move(change), by, [&](const UserDirectory& users, UserRecord&) { existing_user(users, name); });
 }
 

@@ -22,7 +22,7 @@ UsersSettings with_clock(UsersSettings settings) {
   return settings;
 }
 
-void refuse_unless_password(std::string_view password) {
+void validate_password_length(std::string_view password) {
   if (password.size() < Users::password_min) throw BadRequest("the password must have at least 8 characters");
   if (password.size() > Users::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
 }
@@ -133,9 +133,9 @@ void Users::record_failed_logins() {
   lock.unlock();
   log_users_failure("record failed logins", [&] {
     log_.append(settings_.now(), [&](const UserLog::Contents&) {
-      std::string sentence = due->text + '.';
-      sentence.front() = static_cast<char>(std::toupper(sentence.front()));
-      return std::vector{new_record(AuditEvent::login_failed, "", std::move(sentence))};
+      std::string audit_text = due->text + '.';
+      audit_text.front() = static_cast<char>(std::toupper(audit_text.front()));
+      return std::vector{new_record(AuditEvent::login_failed, "", std::move(audit_text))};
     });
   });
 }
@@ -157,11 +157,11 @@ void Users::raise_alerts() {
   }
 }
 
-// Records each use that is at least `unrecorded_ns` later than the one in the log, so that the session survives a restart or a
-// failover. Forgets the sessions that have ended.
+// Writes each session's last use to the log if it is at least `unrecorded_ns` newer than the logged time, so that the session
+// survives a restart or a failover. Also forgets the sessions that have ended.
 void Users::record_session_use(std::int64_t unrecorded_ns) {
   std::unique_lock lock(mutex_);
-  std::map<std::string, Time, std::less<>> ended = used_;
+  std::map<std::string, Time, std::less<>> ended = session_last_use_;
   lock.unlock();
   if (ended.empty()) return;
   const Directory users = directory();
@@ -176,19 +176,19 @@ void Users::record_session_use(std::int64_t unrecorded_ns) {
     }
   if (!records.empty()) log_.append(settings_.now(), [&](const UserLog::Contents&) { return records; });
   lock.lock();
-  for (const auto& entry : ended) used_.erase(entry.first);
+  for (const auto& entry : ended) session_last_use_.erase(entry.first);
 }
 
 // ---- Sessions and tokens
 
 Time Users::expiry_of(const StoredSession& session) {
   const std::scoped_lock lock(mutex_);
-  const auto used = used_.find(session.hash);
-  const Time last = used == used_.end() ? session.used : std::max(session.used, used->second);
+  const auto used = session_last_use_.find(session.hash);
+  const Time last = used == session_last_use_.end() ? session.used : std::max(session.used, used->second);
   return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
 }
 
-Users::LoginResult Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+Users::LoginResult Users::begin_session(const std::string& name, const PasswordHash& verified_hash, const std::string& address,
                                         const std::optional<std::string>& checked_factor) {
   const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
   UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
@@ -198,7 +198,8 @@ Users::LoginResult Users::begin_session(const std::string& name, const PasswordH
   Principal who;
   commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
     const StoredUser* user = users.find(name);
-    if (!user || user->password != proven) throw AuthenticationFailed("the password was changed during login. Log in again");
+    if (!user || user->password != verified_hash)
+      throw AuthenticationFailed("the password was changed during login. Log in again");
     if (!passes_second_factor(*user, record))
       throw AuthenticationFailed("the second factor was changed during login. Log in again");
     record.version = user->version();
@@ -215,7 +216,7 @@ std::optional<Principal> Users::by_session(std::string_view cookie) {
       if (session.hash != hash) continue;
       if (expiry_of(session) <= now()) return std::nullopt;
       std::unique_lock lock(mutex_);
-      used_[hash] = now();
+      session_last_use_[hash] = now();
       lock.unlock();
       return with_account(session_principal(*users, user, hash, session.made + settings_.session_ns));
     }
@@ -261,14 +262,14 @@ void Users::log_out(const Principal& who, const std::string& address) {
 
 void Users::refuse_if_throttled(const std::string& name, const std::string& address) {
   const std::scoped_lock lock(mutex_);
-  const std::int64_t pause_s = pauses_.pause_s(name, address, now());
+  const std::int64_t pause_s = throttle_.pause_s(name, address, now());
   if (pause_s > 0)
     throw TooManyLogins(
         "too many failed logins. Try again in " + std::to_string(pause_s) + (pause_s == 1 ? " second" : " seconds"), pause_s);
 }
 
-PasswordHash Users::hashed(std::string_view password) {
-  refuse_unless_password(password);
+PasswordHash Users::validate_and_hash(std::string_view password) {
+  validate_password_length(password);
   const HashingLock hashing(*this);
   return hash_password(password, settings_.cost);
 }
@@ -285,10 +286,10 @@ PasswordHash Users::verify_password(const std::string& name, std::string_view pa
     const bool matches = is_password(password, password_hash);
     const std::scoped_lock lock(mutex_);
     if (matches) {
-      pauses_.succeeded(name, address);
+      throttle_.succeeded(name, address);
       return password_hash;
     }
-    pauses_.failed(name, address, now());
+    throttle_.failed(name, address, now());
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
   }
   record_failed_logins();
@@ -298,18 +299,19 @@ PasswordHash Users::verify_password(const std::string& name, std::string_view pa
 Users::LoginResult Users::log_in(const std::string& name, std::string_view password, const std::string& address,
                                  std::string_view code) {
   const std::string bounded = name.substr(0, Symbol::length_max + 1);  // one extra byte keeps an overlong name invalid
-  const PasswordHash proven = verify_password(bounded, password, address);
-  return begin_session(bounded, proven, address, check_code(bounded, code, address));
+  const PasswordHash verified_hash = verify_password(bounded, password, address);
+  return begin_session(bounded, verified_hash, address, check_code(bounded, code, address));
 }
 
-void Users::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
-  refuse_unless_password(fresh);
-  const PasswordHash proven = verify_password(who.name, old, address), next = hashed(fresh);
+void Users::change_password(const Principal& who, std::string_view old_password, std::string_view new_password,
+                            const std::string& address) {
+  validate_password_length(new_password);
+  const PasswordHash verified_hash = verify_password(who.name, old_password, address), new_hash = validate_and_hash(new_password);
   UserRecord change = new_record(AuditEvent::password_changed, who.name, "User " + who.name + " changed their password.");
-  change.password = next;
+  change.password = new_hash;
   change.target = who.session;
   commit(std::move(change), {who, address}, [&](const UserDirectory& users, UserRecord&) {
-    if (users.find(who.name)->password != proven)
+    if (users.find(who.name)->password != verified_hash)
       throw AuthenticationFailed("the password was changed by another request. Log in again");
   });
 }
@@ -333,7 +335,7 @@ Users::LoginResult Users::first(std::string_view token, const std::string& name,
     if (setup_token_hash_.empty() || setup_token_hash_ != hash_of_secret(token))
       throw AuthenticationFailed("this setup link was already used or is out of date. Restart the console to get a new link");
   }
-  const PasswordHash password_hash = hashed(password);
+  const PasswordHash password_hash = validate_and_hash(password);
   UserRecord added = new_record(AuditEvent::user_added, name, "User " + name + " was added as the first operator.");
   added.address = address;
   added.role = text_of(Role::operator_);

@@ -88,9 +88,9 @@ class Users {
   using Directory = std::shared_ptr<const UserDirectory>;
   Directory directory();
 
-  // Appends a note (user_record.hpp). If `sentence` is given, the note is permanent and appears in the audit log. Otherwise it is
-  // stored as an activity record.
-  void add_note(const char* kind, const std::string& content, const std::string& by, const std::string& sentence = {});
+  // Appends application data of the given `kind` to the user log (see user_record.hpp). If `audit_text` is given, the record is
+  // permanent and appears in the audit log. Otherwise it is stored as an activity record.
+  void add_note(const char* kind, const std::string& content, const std::string& by, const std::string& audit_text = {});
   // Runs `task` every two seconds on the worker that raises the alerts. Waits for a running call of the previous task.
   void on_maintenance(std::function<void()> task);
 
@@ -117,7 +117,8 @@ class Users {
     verify_password(who.name, password, address);
   }
   // Ends the user's other sessions. Tokens stay valid.
-  void change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address);
+  void change_password(const Principal& who, std::string_view old_password, std::string_view new_password,
+                       const std::string& address);
 
   // ---- The second factor (second_factor.cpp)
 
@@ -232,7 +233,7 @@ class Users {
   void add_user(UserRecord record, const Requester& by, bool first_operator);
 
   Time expiry_of(const StoredSession& session);
-  LoginResult begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+  LoginResult begin_session(const std::string& name, const PasswordHash& verified_hash, const std::string& address,
                             const std::optional<std::string>& checked_factor = {});
   void record_session_use(std::int64_t unrecorded_ns);
   void record_failed_logins();
@@ -249,7 +250,7 @@ class Users {
   void change_second_factor(UserRecord change, const Principal& who, const Reauthentication& proof);
 
   void refuse_if_throttled(const std::string& name, const std::string& address);
-  PasswordHash hashed(std::string_view password);
+  PasswordHash validate_and_hash(std::string_view password);
   PasswordHash verify_password(const std::string& name, std::string_view password, const std::string& address);
 
   const UsersSettings settings_;
@@ -261,11 +262,11 @@ class Users {
   std::mutex hashing_mutex_;  // held while a password is hashed, which takes 32 MB
   std::atomic<int> waiting_ = 0;
   std::mutex mutex_;  // guards the members below
-  LoginPauses pauses_;
+  LoginPauses throttle_;
   FailedLogins failures_;
-  std::map<std::string, AlertTriggered> alerts_;   // for each rule, the newest one that has not been raised yet
-  std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
-  std::string setup_token_hash_;                   // the hash of the setup token
+  std::map<std::string, AlertTriggered> alerts_;               // for each rule, the newest one that has not been raised yet
+  std::map<std::string, Time, std::less<>> session_last_use_;  // the last use of sessions, by hash
+  std::string setup_token_hash_;                               // the hash of the setup token
   // The number of logins that the last migration left without an account. The migration runs again only if that number grows.
   std::size_t left_unassigned_ = 0;
   std::mutex task_mutex_;  // held while task_ runs
