@@ -25,13 +25,14 @@ const std::vector<Action>& actions() {
 }
 
 bool Action::is_list() const {
-  return verb == "GET" && gives && std::ranges::find(gives->members, "rows", &api::Member::name) != gives->members.end();
+  return verb == "GET" && response_type &&
+         std::ranges::find(response_type->members, "rows", &api::Member::name) != response_type->members.end();
 }
 
 HttpAnswer run_action(const Action& action, const RequestContext& context) {
-  Named named = context.named;
+  RequestParameters named = context.named;
   if (action.is_list() || !action.parameters.empty()) {
-    const Named query = query_parameters(context.request.query);
+    const RequestParameters query = query_parameters(context.request.query);
     for (const Parameter& parameter : action.parameters) named.set(parameter.name, query.text(parameter.name));
     for (const char* name : {"limit", "cursor"}) named.set(name, query.text(name));
   }

@@ -20,7 +20,7 @@ namespace tally {
 struct RequestContext {
   const HttpRequest& request;
   const boost::json::value& body;  // an empty object if the request has no body
-  const Named& named;              // the path and query parameters
+  const RequestParameters& named;  // the path and query parameters
   const Principal& who;            // has an empty name if the request is unauthenticated
   Mirrors& mirrors;                // read-only copies of the accounts
   Users& users;
@@ -29,20 +29,20 @@ struct RequestContext {
 };
 
 enum class Access : std::uint8_t {
-  anybody,     // no authentication
-  everybody,   // any authenticated user
-  all_seeing,  // operators and auditors
+  no_login,
+  any_user,
+  operators_and_auditors,
   operators,
-  some  // users who may change something: the handler checks ownership
+  operators_and_owners  // the handler must check that an investor or provider changes only their own data
 };
 
 struct Action {
   std::string verb;
-  std::string path;                 // "/v1/people/{name}"
-  std::string what;                 // the description in the API reference
-  Access whom = Access::operators;  // who may call it
-  api::TypePtr takes;               // type of the request body; null if there is none
-  api::TypePtr gives;               // type of the response body; null for {}
+  std::string path;         // "/v1/people/{name}"
+  std::string description;  // for the API reference
+  Access access = Access::operators;
+  api::TypePtr request_type;   // null if the request has no body
+  api::TypePtr response_type;  // null if the response is an empty object
   std::function<HttpAnswer(RequestContext&)> handler;
   std::vector<Parameter> parameters{};  // query parameters, which the handler finds in RequestContext::named
   bool pages_itself = false;            // the handler applies `limit` and `cursor` itself

@@ -27,7 +27,7 @@ std::string script_type(const TypePtr& type) {
   switch (type->kind) {
     case Type::Kind::decimal:
       return "Decimal";
-    case Type::Kind::whole:
+    case Type::Kind::int64_string:
       return "Whole";
     case Type::Kind::time:
       return "Instant";
@@ -35,7 +35,7 @@ std::string script_type(const TypePtr& type) {
       return "string";
     case Type::Kind::number:
       return "number";
-    case Type::Kind::flag:
+    case Type::Kind::boolean:
       return "boolean";
     case Type::Kind::list:
       return script_type(type->element) + "[]";
@@ -48,9 +48,9 @@ std::string script_type(const TypePtr& type) {
 
 std::string script_definition(const Type& type) {
   std::string text = "\nexport ";
-  if (type.kind == Type::Kind::words) {
+  if (type.kind == Type::Kind::enumeration) {
     text += "type " + type.name + " = ";
-    for (const std::string& word : type.words) text += (&word == &type.words.front() ? "\"" : " | \"") + word + '"';
+    for (const std::string& word : type.enumerators) text += (&word == &type.enumerators.front() ? "\"" : " | \"") + word + '"';
     return text + ";\n";
   }
   text += "interface " + type.name + " {\n";
@@ -62,7 +62,7 @@ std::string script_definition(const Type& type) {
 // ---- Markdown ----
 
 const char* roles_of_read(const Read& read) {
-  switch (read.seen) {
+  switch (read.visibility) {
     case Visibility::by_investors:
       return "operator, auditor, investor (own data)";
     case Visibility::by_providers:
@@ -75,14 +75,14 @@ const char* roles_of_read(const Read& read) {
 }
 
 const char* roles_of_action(const Action& action) {
-  switch (action.whom) {
-    case Access::anybody:
+  switch (action.access) {
+    case Access::no_login:
       return "no login required";
-    case Access::everybody:
+    case Access::any_user:
       return "any user";
-    case Access::all_seeing:
+    case Access::operators_and_auditors:
       return "operator, auditor";
-    case Access::some:
+    case Access::operators_and_owners:
       return "operator, investor or provider (own data)";
     default:
       return "operator";
@@ -94,7 +94,7 @@ const char* roles_of_action(const Action& action) {
 std::map<std::string, TypePtr> named_api_types() {
   NamedTypes found;
   for (const Read& read : reads()) collect(read.row, found);
-  for (const Action& action : actions()) collect(action.takes, found), collect(action.gives, found);
+  for (const Action& action : actions()) collect(action.request_type, found), collect(action.response_type, found);
   return found;
 }
 
@@ -128,7 +128,7 @@ std::string markdown_of_api() {
   }
   text += "\n## Commands and other endpoints\n\n| endpoint | description | roles |\n| --- | --- | --- |\n";
   for (const Action& action : actions())
-    text += "| `" + action.verb + ' ' + action.path + "` | " + action.what + " | " + roles_of_action(action) + " |\n";
+    text += "| `" + action.verb + ' ' + action.path + "` | " + action.description + " | " + roles_of_action(action) + " |\n";
   return text;
 }
 

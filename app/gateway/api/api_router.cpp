@@ -1,6 +1,5 @@
 // Routes HTTP requests. It checks the Host and Origin headers, authenticates the caller, and runs the handler on one of three
-// worker pools (lanes): urgent, historical and general. Reads are served from mirrors, which are read-only copies of the
-// accounts.
+// worker pools: urgent, historical and general. Reads are served from read-only copies of the accounts (Mirrors).
 #include "app/gateway/api/api_router.hpp"
 
 #include <spdlog/spdlog.h>
@@ -41,14 +40,15 @@ std::string without_port(std::string host) {
 }
 
 // Matches a path against a pattern and stores each {placeholder} in `named`.
-bool matches(std::string_view pattern, std::string_view path, Named& named) {
+bool matches(std::string_view pattern, std::string_view path, RequestParameters& named) {
   while (!pattern.empty() || !path.empty()) {
-    const std::string_view wanted = pattern.substr(0, pattern.find('/', 1)), given = path.substr(0, path.find('/', 1));
-    pattern.remove_prefix(wanted.size());
-    path.remove_prefix(given.size());
-    if (wanted.starts_with("/{") && given.size() > 1)
-      named.set(std::string(wanted.substr(2, wanted.size() - 3)), unescaped(given.substr(1)));
-    else if (wanted != given)
+    const std::string_view pattern_segment = pattern.substr(0, pattern.find('/', 1)),
+                           path_segment = path.substr(0, path.find('/', 1));
+    pattern.remove_prefix(pattern_segment.size());
+    path.remove_prefix(path_segment.size());
+    if (pattern_segment.starts_with("/{") && path_segment.size() > 1)
+      named.set(std::string(pattern_segment.substr(2, pattern_segment.size() - 3)), unescaped(path_segment.substr(1)));
+    else if (pattern_segment != path_segment)
       return false;
   }
   return true;
@@ -71,7 +71,7 @@ Problem problem_for_api_error(const std::exception& error) {
 
 // The readiness probe for a reverse proxy. Returns the reason if no account is current, and otherwise an empty string. Unlike the
 // plain probe, it ignores the broker, and one unhosted account does not take the others out of service.
-std::string why_not_for_proxy(const Mirrors& mirrors) {
+std::string proxy_not_ready_reason(const Mirrors& mirrors) {
   const ConsoleStatus status = console_status(mirrors, Principal{});
   return std::ranges::any_of(status.accounts, &AccountStatus::current) ? "" : std::string(text_of(Code::NO_LEADER));
 }
@@ -84,20 +84,20 @@ ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& users, 
 ApiRouter::~ApiRouter() { stop(); }
 
 void ApiRouter::stop() {
-  for (Lane* lane : {&urgent_, &past_, &general_}) lane->pool.stop();
-  for (Lane* lane : {&urgent_, &past_, &general_}) lane->pool.join();
+  for (WorkerPool* workers : {&urgent_, &historical_, &general_}) workers->pool.stop();
+  for (WorkerPool* workers : {&urgent_, &historical_, &general_}) workers->pool.join();
 }
 
-ApiRouter::Lane& ApiRouter::lane_of(const HttpRequest& request) {
+ApiRouter::WorkerPool& ApiRouter::workers_for(const HttpRequest& request) {
   const std::string& path = request.path;
   if (path == "/healthz" || path == "/readyz" || path == "/v1/status") return urgent_;
   if (request.method != "POST")
-    return request.query.starts_with("at=") || request.query.find("&at=") != std::string::npos ? past_ : general_;
-  const bool of_account = path.starts_with(accounts_prefix) && std::ranges::count(path, '/') == 4;
-  return of_account && (path.ends_with("/stop") || path.ends_with("/flatten")) ? urgent_ : general_;
+    return request.query.starts_with("at=") || request.query.find("&at=") != std::string::npos ? historical_ : general_;
+  const bool is_account_endpoint = path.starts_with(accounts_prefix) && std::ranges::count(path, '/') == 4;
+  return is_account_endpoint && (path.ends_with("/stop") || path.ends_with("/flatten")) ? urgent_ : general_;
 }
 
-// The leader and the age are those of the account in the path, or of the node's only account.
+// Adds the node's name, and the leader and data age of the account in the path (or of the node's only account).
 void ApiRouter::add_status_headers(const HttpRequest& request, HttpAnswer& answer) const {
   if (!request.path.starts_with("/v1/") || answer.status == 401) return;
   const ConsoleStatus status = console_status(mirrors_, Principal{});
@@ -116,14 +116,14 @@ void ApiRouter::admit(HttpRequest& request) const {
     throw Forbidden("this port serves only the proxy. Use the public address, or install the current output of `tally proxy`");
 }
 
-HttpAnswer ApiRouter::refusal(const HttpRequest& request, const std::exception& error) {
+HttpAnswer ApiRouter::error_response(const HttpRequest& request, const std::exception& error) {
   Problem problem = problem_for_api_error(error);
   const bool is_temporary = problem.status > 500;
   record_delivery(users_, mirrors_, request, problem.status >= 500 ? DeliveryOutcome::failed : DeliveryOutcome::refused,
                   problem.detail);
   if (is_temporary && request.relayed_at_ms != 0) return {HttpAnswer::hang_up, "", ""};  // Caddy retries only without a response
   try {
-    if (const auto caller = who(request); caller && !sees_everything(*caller))
+    if (const auto caller = authenticate(request); caller && !sees_everything(*caller))
       problem.detail = without_command_advice(problem.detail);
   } catch (const std::exception& unreadable) {
     spdlog::debug("console: the caller of a failed request is unknown: {}", unreadable.what());
@@ -137,21 +137,21 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   } catch (const Failure& error) {
     return respond(problem_for_api_error(error).answer());
   }
-  Lane& lane = lane_of(request);
+  WorkerPool& workers = workers_for(request);
   // Senders do not retry webhooks, so their queue is bounded only by the connection limit.
   const bool webhook = request.path.starts_with(webhook_prefix);
-  if (lane.waiting >= waiting_max && !webhook)
+  if (workers.waiting >= waiting_max && !webhook)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
-  if (!webhook) ++lane.waiting;
-  auto handle = [this, &lane, webhook, request = std::move(request), respond = std::move(respond)] {
+  if (!webhook) ++workers.waiting;
+  auto handle = [this, &workers, webhook, request = std::move(request), respond = std::move(respond)] {
     const auto in_use = watches_.use();
     HttpAnswer answer;
     try {
       answer = route_request(request);
     } catch (const std::exception& error) {
-      answer = refusal(request, error);
+      answer = error_response(request, error);
     }
-    if (!webhook) --lane.waiting;
+    if (!webhook) --workers.waiting;
     add_status_headers(request, answer);
     answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
     respond(std::move(answer));
@@ -159,7 +159,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   if (webhook)
     boost::asio::post(webhooks_, std::move(handle));
   else
-    boost::asio::post(lane.pool, std::move(handle));
+    boost::asio::post(workers.pool, std::move(handle));
 }
 
 // DNS rebinding protection: only the configured host names are served.
@@ -186,7 +186,7 @@ void ApiRouter::refuse_foreign_origin(const HttpRequest& request) const {
                   ". If a reverse proxy serves the console, pass the proxy's address to tally console --public-origin");
 }
 
-std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
+std::optional<Principal> ApiRouter::authenticate(const HttpRequest& request) const {
   if (request.authorization.starts_with(bearer))
     return users_.by_token(std::string_view(request.authorization).substr(bearer.size()));
   const std::string secret = secret_in(request.cookie);
@@ -195,7 +195,7 @@ std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
 
 HttpAnswer ApiRouter::route_request(const HttpRequest& request) {
   // A load balancer's probe often names no host.
-  if (request.path == "/readyz" && request.query == "for=proxy") return readiness_response(why_not_for_proxy(mirrors_));
+  if (request.path == "/readyz" && request.query == "for=proxy") return readiness_response(proxy_not_ready_reason(mirrors_));
   if (request.path == "/readyz") return readiness_response(console_not_ready(mirrors_, probed_account(request)));
   refuse_unknown_host(request);
   if (request.path == "/healthz")
@@ -213,14 +213,14 @@ HttpAnswer ApiRouter::route_request(const HttpRequest& request) {
         .answer();
   }
   if (request.path == "/v1/openapi.json") return json_answer(openapi());
-  const std::optional<Principal> caller = who(request);
+  const std::optional<Principal> caller = authenticate(request);
   refuse_without_second_factor(caller, request.path);
   bool path_known = false;
   for (const Action& action : actions()) {
-    Named named;
+    RequestParameters named;
     if (!matches(action.path, request.path, named)) continue;
     path_known = true;
-    if (action.verb == request.method) return act(action, request, named, caller);
+    if (action.verb == request.method) return dispatch_action(action, request, named, caller);
   }
   if (!caller && is_meant_as_webhook(request)) throw AuthenticationFailed(no_webhook_here);
   if (!caller) throw AuthenticationFailed(login_needed);
@@ -233,29 +233,29 @@ HttpAnswer ApiRouter::route_request(const HttpRequest& request) {
       .answer();
 }
 
-HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,
-                          const std::optional<Principal>& who) {
-  if (action.whom != Access::anybody) {
+HttpAnswer ApiRouter::dispatch_action(const Action& action, const HttpRequest& request, const RequestParameters& named,
+                                      const std::optional<Principal>& who) {
+  if (action.access != Access::no_login) {
     if (!who) throw AuthenticationFailed(login_needed);
     const Rights& rights = rights_of(who->role);
-    if ((action.whom == Access::operators && rights.changes != Reach::all) ||
-        (action.whom == Access::all_seeing && rights.sees != Reach::all) ||
-        (action.whom == Access::some && rights.changes == Reach::nothing))
+    if ((action.access == Access::operators && rights.changes != Reach::all) ||
+        (action.access == Access::operators_and_auditors && rights.sees != Reach::all) ||
+        (action.access == Access::operators_and_owners && rights.changes == Reach::nothing))
       throw Forbidden("your role does not permit this request. Ask an operator to make the request for you");
   }
-  const bool changes = request.method != "GET";
+  const bool is_write = request.method != "GET";
   const bool by_browser = !request.authorization.starts_with(bearer);
-  if (changes && by_browser && !request.path.starts_with(webhook_prefix)) refuse_foreign_origin(request);
+  if (is_write && by_browser && !request.path.starts_with(webhook_prefix)) refuse_foreign_origin(request);
   boost::json::value body = boost::json::object{};
   if (!request.body.empty()) body = may_be_signal(request) ? parse_signal_text(request.body) : parse_json_text(request.body);
-  static const Principal nobody;
-  RequestContext context{request, body, named, who ? *who : nobody, mirrors_, users_, data_, runs_};
+  static const Principal anonymous;
+  RequestContext context{request, body, named, who ? *who : anonymous, mirrors_, users_, data_, runs_};
   // Throws if the caller may not access this account, so that no handler has to check.
   if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);
   try {
     return run_action(action, context);
   } catch (const Failure& error) {
-    if (changes && action.whom == Access::operators)
+    if (is_write && action.access == Access::operators)
       audit_refusal(users_, {context.who, request.peer}, request.method + ' ' + request.path, error.what());
     throw;
   }
@@ -283,7 +283,7 @@ std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(H
     admit(request);
     refuse_unknown_host(request);
     if (request.path != "/v1/stream") throw NotFound("no WebSocket at this path. Connect to /v1/stream");
-    const std::optional<Principal> caller = who(request);
+    const std::optional<Principal> caller = authenticate(request);
     if (!caller) throw AuthenticationFailed(login_needed);
     if (!request.authorization.starts_with(bearer)) refuse_foreign_origin(request);
     refuse_without_second_factor(caller, request.path);

@@ -30,22 +30,23 @@ class ApiRouter {
 
  private:
   // A worker pool and the number of its unfinished requests.
-  struct Lane {
-    explicit Lane(std::size_t workers) : pool(workers) {}
+  struct WorkerPool {
+    explicit WorkerPool(std::size_t workers) : pool(workers) {}
     boost::asio::thread_pool pool;
     std::atomic<std::size_t> waiting{0};
   };
 
-  Lane& lane_of(const HttpRequest& request);
+  WorkerPool& workers_for(const HttpRequest& request);
   void add_status_headers(const HttpRequest& request, HttpAnswer& answer) const;
   void admit(HttpRequest& request) const;
-  HttpAnswer refusal(const HttpRequest& request, const std::exception& error);
+  HttpAnswer error_response(const HttpRequest& request, const std::exception& error);
   HttpAnswer route_request(const HttpRequest& request);
-  HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
+  HttpAnswer dispatch_action(const Action& action, const HttpRequest& request, const RequestParameters& named,
+                             const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);
   void refuse_unknown_host(const HttpRequest& request) const;
   void refuse_foreign_origin(const HttpRequest& request) const;
-  std::optional<Principal> who(const HttpRequest& request) const;
+  std::optional<Principal> authenticate(const HttpRequest& request) const;
 
   const DataDirectory data_;
   Mirrors& mirrors_;
@@ -53,9 +54,9 @@ class ApiRouter {
   Watches& watches_;
   Runs& runs_;
   const Settings settings_;
-  Lane urgent_{4};  // stop, flatten, the status and the probes, which must not queue behind anything else
-  Lane past_{2};    // reads of past moments
-  Lane general_{4};
+  WorkerPool urgent_{4};      // stop, flatten, the status and the probes, which must not queue behind anything else
+  WorkerPool historical_{2};  // reads of past moments
+  WorkerPool general_{4};
   // Webhook alerts run one at a time, so that an exit and the entry that follows it keep their order.
   boost::asio::strand<boost::asio::thread_pool::executor_type> webhooks_{general_.pool.get_executor()};
 };

@@ -68,16 +68,16 @@ bool is_subscription_of_investor(Mirrors& mirrors, Symbol account, SubscriptionI
 // Investors may announce, withdraw and convert their own money, and change their own terms. Providers may send signals for their
 // own source. Operators may do anything.
 void refuse_unless_allowed(const RequestContext& context, Symbol account, const Message& command) {
-  const Principal& who = context.who;
-  if (rights_of(who.role).changes == Reach::all) return;
+  const Principal& caller = context.who;
+  if (rights_of(caller.role).changes == Reach::all) return;
   const CommandParties parties = command_parties(command);
-  const bool own =
-      may_change(who, {Role::provider, parties.provider.text()}) ||
-      (may_change(who, {Role::investor, parties.investor.text()}) &&
-       (!parties.subscription || is_subscription_of_investor(context.mirrors, account, *parties.subscription, who.of)));
-  if (!own && who.role == Role::provider && !parties.provider.empty())
-    throw Forbidden("you can send signals only for the source '" + who.of + "'. Correct the field 'source'");
-  if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
+  const bool is_permitted =
+      may_change(caller, {Role::provider, parties.provider.text()}) ||
+      (may_change(caller, {Role::investor, parties.investor.text()}) &&
+       (!parties.subscription || is_subscription_of_investor(context.mirrors, account, *parties.subscription, caller.of)));
+  if (!is_permitted && caller.role == Role::provider && !parties.provider.empty())
+    throw Forbidden("you can send signals only for the source '" + caller.of + "'. Correct the field 'source'");
+  if (!is_permitted) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
 }
 
 bool tracks_transfers(Mirrors& mirrors, Symbol account) {
@@ -101,8 +101,9 @@ CommandTold release_and_withdraw(const RequestContext& context, Symbol account, 
       releases = releases_before(mirror.states(), mirror.statement(), withdrawal);
       for (const InvestorStatement& one : mirror.statement().investors) {
         if (one.investor != withdrawal.investor) continue;
-        const Money most = one.withdrawable_without_sales;
-        if (one.withdrawable < most && most < withdrawal.amount) maximum = recorded_money_text(most);
+        const Money withdrawable_max = one.withdrawable_without_sales;
+        if (one.withdrawable < withdrawable_max && withdrawable_max < withdrawal.amount)
+          maximum = recorded_money_text(withdrawable_max);
       }
     });
   for (const Message& release : releases) submit_command(context, account, release);
@@ -122,14 +123,14 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
       cancel && cancel->investor.empty() && context.who.role == Role::investor)
     cancel->investor = InvestorId(context.who.of);
   refuse_unless_allowed(context, account, command);
-  // Another operator may have created the token, and may still have it.
+  // Tokens cannot approve, because the requesting operator may have created the approver's token and kept a copy.
   if (const auto* step = std::get_if<AdvanceTransfer>(&command);
       step && step->action == TransferAction::approve && context.who.by_token)
     throw Forbidden("an API token cannot approve a request. Log in with your password, in the console or with POST /v1/login");
   if (const auto* change = std::get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
   if (std::holds_alternative<ClosePeriod>(command))
     throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
-  // Ceilings bind everyone but operators, whatever the request claims.
+  // Mark the change as an investor's, whatever the request claims, so that the operator's limits on its terms apply.
   if (rights_of(context.who.role).changes != Reach::all) {
     if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
     if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
@@ -163,11 +164,11 @@ HttpAnswer submit_body(const RequestContext& context, json::value body) {
 
 HttpAnswer command(RequestContext& context) { return submit_body(context, context.body); }
 
-HttpAnswer any_command(RequestContext& context) {
+HttpAnswer submit_with_account_in_body(RequestContext& context) {
   if (!context.body.is_object() || !context.body.get_object().contains("account"))
     throw BadRequest("$.account: required field is missing. GET /v1/accounts lists the accounts");
   json::object body = context.body.get_object();
-  Named named;
+  RequestParameters named;
   named.set("account", std::string(body.at("account").is_string() ? std::string_view(body.at("account").get_string()) : ""));
   body.erase("account");
   const json::value command_body(std::move(body));
@@ -176,7 +177,7 @@ HttpAnswer any_command(RequestContext& context) {
   return command(inner);
 }
 
-HttpAnswer signal(RequestContext& context) {
+HttpAnswer submit_signal_request(RequestContext& context) {
   json::object body = context.body.is_object() ? context.body.get_object() : json::object();
   body["message"] = "SendSignal";
   if (context.who.role == Role::provider && !body.contains("source")) body["source"] = context.who.of;
@@ -198,7 +199,7 @@ Time time_of_fact_date(const std::string& text, const char* field, FactKind kind
   }
 }
 
-Message dated_fact(const RequestContext& context, const std::string& key) {
+Message parse_fact_request(const RequestContext& context, const std::string& key) {
   auto input = parse_body<FactToBook>(context);
   if (!input.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
   const Symbol account = account_in(context);
@@ -214,7 +215,7 @@ Message dated_fact(const RequestContext& context, const std::string& key) {
   return booking;
 }
 
-Message named_reversal(const RequestContext& context, const std::string& key) {
+Message parse_reversal_request(const RequestContext& context, const std::string& key) {
   const auto input = parse_body<BookingToReverse>(context);
   json::object body{{"message", "ReverseBooking"}, {"kind", input.kind}, {"number", input.number}, {"reason", input.reason}};
   if (input.to || input.date) body["message"] = "AmendBooks";
@@ -223,7 +224,7 @@ Message named_reversal(const RequestContext& context, const std::string& key) {
   return command_in(std::move(body), context.who.name, key);
 }
 
-Message drift_assignment(const RequestContext& context, const std::string& key) {
+Message parse_drift_assignment(const RequestContext& context, const std::string& key) {
   json::object body = context.body.is_object() ? context.body.get_object() : json::object();
   body["message"] = "ResolveDrift";
   return command_in(body, context.who.name, key);
@@ -243,7 +244,7 @@ HttpAnswer preview_answer(const RequestContext& context, const Message& booking)
 }
 
 template <auto Read>
-HttpAnswer try_booking(RequestContext& context) {
+HttpAnswer preview_booking_request(RequestContext& context) {
   return preview_answer(context, Read(context, std::string(fresh_key().text())));
 }
 
@@ -297,27 +298,27 @@ std::vector<Action> command_actions() {
   using api::type_of;
   const api::TypePtr any = type_of<json::value>();
   return {
-      {"POST", "/v1/accounts/{account}/commands", "Submit a command (see `tally schema NAME` for its fields)", Access::some, any,
-       type_of<CommandTold>(), command},
-      {"POST", "/v1/commands", "Submit a command, with the account named in the body", Access::some, any, type_of<CommandTold>(),
-       any_command},
-      {"POST", "/v1/accounts/{account}/signals", "Send a signal (the body has the fields of SendSignal)", Access::some, any,
-       type_of<CommandTold>(), signal},
-      {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)", Access::some,
-       type_of<DepositAnnounced>(), nullptr, announce_deposit},
+      {"POST", "/v1/accounts/{account}/commands", "Submit a command (see `tally schema NAME` for its fields)",
+       Access::operators_and_owners, any, type_of<CommandTold>(), command},
+      {"POST", "/v1/commands", "Submit a command, with the account named in the body", Access::operators_and_owners, any,
+       type_of<CommandTold>(), submit_with_account_in_body},
+      {"POST", "/v1/accounts/{account}/signals", "Send a signal (the body has the fields of SendSignal)",
+       Access::operators_and_owners, any, type_of<CommandTold>(), submit_signal_request},
+      {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)",
+       Access::operators_and_owners, type_of<DepositAnnounced>(), nullptr, announce_deposit},
       {"POST", "/v1/accounts/{account}/withdrawals",
-       "Withdraw free cash, and then the idle cash of subscriptions (the body has the fields of WithdrawFunds)", Access::some,
-       any, type_of<CommandTold>(), withdraw_with_idle_cash},
+       "Withdraw free cash, and then the idle cash of subscriptions (the body has the fields of WithdrawFunds)",
+       Access::operators_and_owners, any, type_of<CommandTold>(), withdraw_with_idle_cash},
       {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
-       type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<dated_fact>},
+       type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<parse_fact_request>},
       {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",
-       Access::operators, type_of<FactToBook>(), type_of<BookingPreview>(), try_booking<dated_fact>},
+       Access::operators, type_of<FactToBook>(), type_of<BookingPreview>(), preview_booking_request<parse_fact_request>},
       {"POST", "/v1/accounts/{account}/reversals", "Reverse a booking of any kind", Access::operators,
-       type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<named_reversal>},
+       type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<parse_reversal_request>},
       {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
-       type_of<BookingToReverse>(), type_of<BookingPreview>(), try_booking<named_reversal>},
+       type_of<BookingToReverse>(), type_of<BookingPreview>(), preview_booking_request<parse_reversal_request>},
       {"POST", "/v1/accounts/{account}/drifts/preview", "Show who would bear a drift (the body has the fields of ResolveDrift)",
-       Access::operators, any, type_of<BookingPreview>(), try_booking<drift_assignment>},
+       Access::operators, any, type_of<BookingPreview>(), preview_booking_request<parse_drift_assignment>},
       {"POST", "/v1/accounts/{account}/reconciliations", "Reconcile with the broker, and wait for the result", Access::operators,
        nullptr, type_of<ReconciliationReport>(), reconciliation_response},
   };

@@ -39,7 +39,7 @@ std::uint64_t config_version_in(const RequestContext& context) { return context.
 
 // The API writes 64-bit numbers as strings.
 std::uint64_t config_version_of(const std::string& field, const std::string& digits) {
-  Named value;
+  RequestParameters value;
   value.set(field, digits);
   return value.number(field, 0, INT32_MAX);
 }
@@ -141,16 +141,16 @@ std::vector<Action> config_actions() {
   const Parameter version{"version", "Number of the version (default: the one in force)"};
   const Parameter name{"name", "Name of the file (default: profile.yaml)"};
   std::vector<Action> all{
-      {"GET", "/v1/accounts/{account}/config", "Get the profile and the list of the configuration's files", Access::all_seeing,
-       nullptr, type_of<ConfigListing>(), config_listing, std::vector{version}},
-      {"GET", "/v1/accounts/{account}/config/file", "Get one file of the configuration", Access::all_seeing, nullptr,
+      {"GET", "/v1/accounts/{account}/config", "Get the profile and the list of the configuration's files",
+       Access::operators_and_auditors, nullptr, type_of<ConfigListing>(), config_listing, std::vector{version}},
+      {"GET", "/v1/accounts/{account}/config/file", "Get one file of the configuration", Access::operators_and_auditors, nullptr,
        type_of<ConfigFileContent>(), config_file_content, std::vector{name, version}},
       {"GET", "/v1/accounts/{account}/config/history", "List the versions of the configuration, and who changed what",
-       Access::all_seeing, nullptr, type_of<ConfigHistory>(), config_history},
+       Access::operators_and_auditors, nullptr, type_of<ConfigHistory>(), config_history},
       {"POST", "/v1/accounts/{account}/guarantor", "Choose the investor who bears a shortfall first", Access::operators,
        type_of<GuarantorChange>(), type_of<ConfigResult>(), change_guarantor},
       {"GET", "/v1/accounts/{account}/payment-instructions",
-       "Get the text that tells investors how to deposit (not for providers)", Access::everybody, nullptr,
+       "Get the text that tells investors how to deposit (not for providers)", Access::any_user, nullptr,
        type_of<PaymentInstructions>(), payment_instructions},
       with_input_errors({"POST", "/v1/accounts/{account}/payment-instructions",
                          "Change the text that tells investors how to deposit", Access::operators,

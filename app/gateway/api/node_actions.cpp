@@ -86,7 +86,7 @@ HttpAnswer clock_of_first_account(RequestContext& context) {
   return clock_response(context, all.front());
 }
 
-HttpAnswer accounts(RequestContext& context) {
+HttpAnswer account_list_response(RequestContext& context) {
   AccountsHere response;
   for (const Symbol account : accessible_accounts(context.mirrors, context.who)) {
     const bool caught_up = context.mirrors.caught_up(account);
@@ -101,7 +101,7 @@ HttpAnswer accounts(RequestContext& context) {
 
 HttpAnswer status_response(RequestContext& context) { return json_response(console_status(context.mirrors, context.who)); }
 
-HttpAnswer cluster(RequestContext& context) {
+HttpAnswer cluster_status_response(RequestContext& context) {
   try {
     return json_answer(context.mirrors.journal().ask({{"op", "cluster_status"}}));
   } catch (const BadRequest&) {  // a standalone node does not support this operation
@@ -111,7 +111,7 @@ HttpAnswer cluster(RequestContext& context) {
 }
 
 // Responds immediately. The leader completes the transfer once the status of every order is known.
-HttpAnswer hand_over(RequestContext& context) {
+HttpAnswer leadership_transfer_response(RequestContext& context) {
   const auto transfer = parse_body<HandOver>(context);
   return json_answer(context.mirrors.journal().ask({{"op", "cluster_transfer"}, {"to", transfer.to}, {"all", !transfer.account}},
                                                    transfer.account));
@@ -158,9 +158,9 @@ HttpAnswer confirm_broker(RequestContext& context) {
 }
 
 HttpAnswer resolve_order_in_doubt(RequestContext& context) {
-  const auto given = parse_body<OrderResolution>(context);
-  return change_broker(context,
-                       {{"op", "broker_amend"}, {"action", "resolve"}, {"order", given.order}, {"reason", given.reason}});
+  const auto body_fields = parse_body<OrderResolution>(context);
+  return change_broker(
+      context, {{"op", "broker_amend"}, {"action", "resolve"}, {"order", body_fields.order}, {"reason", body_fields.reason}});
 }
 
 }  // namespace
@@ -169,16 +169,18 @@ std::vector<Action> node_actions() {
   using api::type_of;
   const api::TypePtr any = type_of<json::value>();
   return {
-      {"GET", "/v1/accounts", "List the accounts on this node", Access::everybody, nullptr, type_of<AccountsHere>(), accounts},
-      {"GET", "/v1/status", "Get the serving node, and each account's leader, data age and problems", Access::everybody, nullptr,
+      {"GET", "/v1/accounts", "List the accounts on this node", Access::any_user, nullptr, type_of<AccountsHere>(),
+       account_list_response},
+      {"GET", "/v1/status", "Get the serving node, and each account's leader, data age and problems", Access::any_user, nullptr,
        type_of<ConsoleStatus>(), status_response},
       {"GET", "/v1/time", "Get the account's clock. On a node with several accounts, this is the first account's",
-       Access::everybody, nullptr, type_of<AccountClock>(), clock_of_first_account},
-      {"GET", "/v1/accounts/{account}/time", "Get one account's clock", Access::everybody, nullptr, type_of<AccountClock>(),
+       Access::any_user, nullptr, type_of<AccountClock>(), clock_of_first_account},
+      {"GET", "/v1/accounts/{account}/time", "Get one account's clock", Access::any_user, nullptr, type_of<AccountClock>(),
        clock_of_named_account},
-      {"GET", "/v1/cluster", "Get the cluster's nodes and the leader of each account", Access::all_seeing, nullptr, any, cluster},
+      {"GET", "/v1/cluster", "Get the cluster's nodes and the leader of each account", Access::operators_and_auditors, nullptr,
+       any, cluster_status_response},
       {"POST", "/v1/cluster/leader", "Transfer leadership of one account or all accounts", Access::operators, type_of<HandOver>(),
-       any, hand_over},
+       any, leadership_transfer_response},
       {"POST", "/v1/accounts/{account}/strategies/{strategy}", "Enable or disable a strategy", Access::operators,
        type_of<SwitchAsked>(), any, switch_strategy},
       {"POST", "/v1/accounts/{account}/strategies", "Reload the strategy files", Access::operators, nullptr, any,

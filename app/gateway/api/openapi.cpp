@@ -1,4 +1,5 @@
-// The OpenAPI document, derived from the two endpoint tables: reads (queries of account data) and actions (all others).
+// Generates the OpenAPI document from the two endpoint tables. A Read is a query of account data, and an Action is any other
+// endpoint.
 #include <algorithm>
 #include <boost/json.hpp>
 
@@ -25,13 +26,13 @@ json::object schema_of(const TypePtr& type) {
       return {{"type", "string"}};
     case Type::Kind::decimal:
       return text_schema("An exact decimal number, encoded as a string");
-    case Type::Kind::whole:
+    case Type::Kind::int64_string:
       return text_schema("A 64-bit integer, encoded as a string");
     case Type::Kind::time:
       return {{"type", "string"}, {"format", "date-time"}};
     case Type::Kind::number:
       return {{"type", "integer"}};
-    case Type::Kind::flag:
+    case Type::Kind::boolean:
       return {{"type", "boolean"}};
     case Type::Kind::list:
       return {{"type", "array"}, {"items", schema_of(type->element)}};
@@ -43,7 +44,8 @@ json::object schema_of(const TypePtr& type) {
 }
 
 json::object definition_of(const Type& type) {
-  if (type.kind == Type::Kind::words) return {{"type", "string"}, {"enum", json::array(type.words.begin(), type.words.end())}};
+  if (type.kind == Type::Kind::enumeration)
+    return {{"type", "string"}, {"enum", json::array(type.enumerators.begin(), type.enumerators.end())}};
   json::object properties;
   json::array required;
   for (const api::Member& member : type.members) {
@@ -68,10 +70,10 @@ json::object query_parameter(const std::string& name, const std::string& descrip
 }
 
 void add_paging_parameters(json::array& parameters, bool has_default) {
-  const std::string otherwise = has_default ? "one page" : "all rows";
+  const std::string default_text = has_default ? "one page" : "all rows";
   parameters.push_back(json::object{{"name", "limit"},
                                     {"in", "query"},
-                                    {"description", "Maximum number of rows (default: " + otherwise + ")"},
+                                    {"description", "Maximum number of rows (default: " + default_text + ")"},
                                     {"schema", {{"type", "integer"}, {"minimum", 0}, {"maximum", page_rows_max}}}});
   parameters.push_back(query_parameter("cursor", "Continue after the previous page. Pass the value of its field `next`"));
 }
@@ -120,12 +122,13 @@ json::object operation_of(const Read& read) {
           {"responses", responses_of(200, content_of_type("application/json", std::move(schema)))}};
 }
 
-// The handlers of commands parse their bodies as messages, so the table has no struct for them.
+// Returns the schema of an action's request body. Command endpoints parse their bodies as messages, so the table has no struct
+// for them.
 json::object request_schema_of(const Action& action, const std::string& id) {
   if (id == "submitCommand") return schema_reference("Command");
   if (id == "submitAccountCommand") return schema_reference("AccountCommand");
   if (id == "sendSignal") return schema_reference("SignalRequest");
-  return schema_of(action.takes);
+  return schema_of(action.request_type);
 }
 
 json::object operation_of(const Action& action) {
@@ -133,25 +136,26 @@ json::object operation_of(const Action& action) {
   json::array parameters = path_parameters(action.path);
   if (action.is_list()) add_paging_parameters(parameters, action.pages_itself);
   for (const Parameter& parameter : action.parameters) parameters.push_back(query_parameter(parameter.name, parameter.what));
-  if (action.gives && action.gives->name == "CommandTold" && action.whom != Access::anybody)
+  if (action.response_type && action.response_type->name == "CommandTold" && action.access != Access::no_login)
     parameters.push_back(json::object{{"name", "Idempotency-Key"},
                                       {"in", "header"},
                                       {"description", "A retry with the same key returns the first outcome, and applies nothing"},
                                       {"schema", {{"type", "string"}}}});
-  json::object content =
-      id.starts_with("download")
-          ? content_of_type("*/*", {{"type", "string"}, {"format", "binary"}})
-          : content_of_type("application/json", action.gives ? schema_of(action.gives) : json::object{{"type", "object"}});
+  json::object content = id.starts_with("download")
+                             ? content_of_type("*/*", {{"type", "string"}, {"format", "binary"}})
+                             : content_of_type("application/json", action.response_type ? schema_of(action.response_type)
+                                                                                        : json::object{{"type", "object"}});
   json::object operation{{"operationId", id},
-                         {"summary", action.what},
+                         {"summary", action.description},
                          {"parameters", std::move(parameters)},
                          {"responses", responses_of(action.status, std::move(content))}};
-  if (action.takes) {
-    const bool required = action.takes->members.empty() || !std::ranges::all_of(action.takes->members, &api::Member::optional);
+  if (action.request_type) {
+    const bool required =
+        action.request_type->members.empty() || !std::ranges::all_of(action.request_type->members, &api::Member::optional);
     operation["requestBody"] =
         json::object{{"required", required}, {"content", content_of_type("application/json", request_schema_of(action, id))}};
   }
-  if (action.whom == Access::anybody) operation["security"] = json::array{};
+  if (action.access == Access::no_login) operation["security"] = json::array{};
   return operation;
 }
 
@@ -169,7 +173,7 @@ json::object openapi() {
   json::object schemas;
   for (const auto& [name, type] : named_api_types()) schemas[name] = definition_of(*type);
   for (const Action& action : actions())
-    if (action.is_list()) schemas.at(action.gives->name).at("properties").as_object()["next"] = next_cursor_schema();
+    if (action.is_list()) schemas.at(action.response_type->name).at("properties").as_object()["next"] = next_cursor_schema();
   add_command_schemas(schemas);
   schemas["Problem"] = json::object{{"type", "object"},
                                     {"properties",

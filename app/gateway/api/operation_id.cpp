@@ -8,7 +8,7 @@
 namespace tally {
 namespace {
 
-// Endpoints whose path does not make a good name. "~" is /v1/accounts/{account}.
+// Explicit operation ids for endpoints whose path would give a poor name. "~" abbreviates /v1/accounts/{account}.
 const std::map<std::string, const char*>& chosen_operation_ids() {
   static const std::map<std::string, const char*> ids = {
       {"GET ~", "getAccount"},
@@ -115,22 +115,22 @@ std::string pascal_case(std::string_view segment) {
 
 std::string operation_id(const std::string& verb, std::string_view path, bool list) {
   constexpr std::string_view account = "/v1/accounts/{account}", version = "/v1";
-  const bool of_account = path.starts_with(account);
-  std::string_view rest = path.substr(of_account ? account.size() : version.size());
-  const auto chosen = chosen_operation_ids().find(verb + (of_account ? " ~" : " /v1") + std::string(rest));
+  const bool is_account_path = path.starts_with(account);
+  std::string_view rest = path.substr(is_account_path ? account.size() : version.size());
+  const auto chosen = chosen_operation_ids().find(verb + (is_account_path ? " ~" : " /v1") + std::string(rest));
   if (chosen != chosen_operation_ids().end()) return chosen->second;
-  std::string id = list ? "list" : verb == "GET" ? "get" : verb == "POST" ? "post" : "delete", previous;
+  std::string id = list ? "list" : verb == "GET" ? "get" : verb == "POST" ? "post" : "delete", previous_word;
   while (!rest.empty()) {
     const std::string_view segment = rest.substr(0, rest.find('/', 1));
     rest.remove_prefix(segment.size());
     const std::string word = pascal_case(segment);
     if (!segment.starts_with("/{"))
       id += word;
-    else if (previous.starts_with(word.substr(0, word.size() - 1)))  // singular: "entries/{entry}" becomes "Entry"
-      id.replace(id.size() - previous.size(), previous.size(), word);
+    else if (previous_word.starts_with(word.substr(0, word.size() - 1)))  // singular: "entries/{entry}" becomes "Entry"
+      id.replace(id.size() - previous_word.size(), previous_word.size(), word);
     else
       id.append("By").append(word);
-    previous = word;
+    previous_word = word;
   }
   return id;
 }

@@ -19,7 +19,7 @@ struct PeriodToClose {
   std::string period;
   std::optional<std::string> note;
   std::optional<bool> allow_stale;
-  std::optional<std::string> reason;  // for closing over an open reconciliation break
+  std::optional<std::string> reason;  // required to close the period despite an open reconciliation break
 };
 BOOST_DESCRIBE_STRUCT(PeriodToClose, (), (period, note, allow_stale, reason))
 
@@ -30,7 +30,8 @@ struct ClosedSeal {
 };
 BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated, warning))
 
-// A report values the journal's positions at the venue's prices. Without a leader, the positions could be older than the prices.
+// Locates the account's journal, and throws TryAgain unless it is current. A report values the journal's positions at the venue's
+// prices, and without a leader the positions could be older than the prices.
 Where current_journal_of(const RequestContext& context) {
   if (query_parameters(context.request.query).given("at"))
     throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
@@ -146,8 +147,8 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
   return download_of("text/x-python", std::string(statement_verifier()), "verify_statement.py");
 }
 
-// Closes a period. Only the public seal is returned, because the command contains the secret from which the statements' salts
-// derive.
+// Closes an accounting period. Only its seal (the public root hash of the statements) is returned, because the command also
+// contains the secret from which the statements' salts are derived.
 HttpAnswer close_period_response(RequestContext& context) {
   const auto input = parse_body<PeriodToClose>(context);
   const RunningReport report(context);
@@ -174,19 +175,19 @@ std::vector<Action> report_actions() {
   const api::TypePtr file = type_of<boost::json::value>();
   return {
       {"GET", account + "/returns/{period}",
-       "Time-weighted and money-weighted returns. The period is 2026-03, 2026-Q1, 2026, FIRST..LAST or all", Access::all_seeing,
-       nullptr, type_of<ReturnsReport>(), returns_response},
-      {"GET", investor + "/returns/{period}", "One investor's returns (investors: their own)", Access::everybody, nullptr,
+       "Time-weighted and money-weighted returns. The period is 2026-03, 2026-Q1, 2026, FIRST..LAST or all",
+       Access::operators_and_auditors, nullptr, type_of<ReturnsReport>(), returns_response},
+      {"GET", investor + "/returns/{period}", "One investor's returns (investors: their own)", Access::any_user, nullptr,
        type_of<ReturnsReport>(), returns_response},
       {"GET", investor + "/statements/{period}/{file}",
        "Download statement.html, statement.csv, statement.txt, or a closed period's proof.json (investors: their own)",
-       Access::everybody, nullptr, file, statement_response},
+       Access::any_user, nullptr, file, statement_response},
       {"GET", account + "/gains/{period}/{file}", "Download gains.csv, income.csv or export.json for all investors",
-       Access::all_seeing, nullptr, file, gains_response},
+       Access::operators_and_auditors, nullptr, file, gains_response},
       {"GET", investor + "/gains/{period}/{file}",
-       "Download one investor's gains.csv, income.csv or export.json (investors: their own)", Access::everybody, nullptr, file,
+       "Download one investor's gains.csv, income.csv or export.json (investors: their own)", Access::any_user, nullptr, file,
        gains_response},
-      {"GET", "/v1/verify_statement.py", "Download the script that checks a statement against its proof", Access::everybody,
+      {"GET", "/v1/verify_statement.py", "Download the script that checks a statement against its proof", Access::any_user,
        nullptr, file, verifier_response},
       {"POST", account + "/periods", "Close a period and publish the root hash of its statements", Access::operators,
        type_of<PeriodToClose>(), type_of<ClosedSeal>(), close_period_response},

@@ -1,5 +1,6 @@
-// Logs the webhooks and API signals that were refused, duplicated or lost, and raises alerts about them. Each is stored as a note
-// in the user log, which needs no leader. A note is settled once its alert is raised, or a retry has made that unnecessary.
+// Logs the webhooks and API signals that were refused, duplicated or lost, and raises alerts about them. Each delivery is stored
+// as a note in the replicated user log, which is writable without a leader. A second note marks it as settled once its alert is
+// raised, or a retry has succeeded. `Mirrors` holds the console's read-only copies of the accounts.
 #include "app/gateway/api/signal_deliveries.hpp"
 
 #include <spdlog/spdlog.h>
@@ -23,10 +24,10 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t expired_token_known_ns = 90 * ns_per_day;
-constexpr std::int64_t proxy_gives_up_ns = (webhook_retry_seconds + 20) * ns_per_s;
+constexpr std::int64_t expired_token_retention_ns = 90 * ns_per_day;
+constexpr std::int64_t proxy_retry_window_ns = (webhook_retry_seconds + 20) * ns_per_s;
 // Other nodes raise the alert after this delay, because the console that wrote the note may be down.
-constexpr std::int64_t other_node_alerts_ns = 300 * ns_per_s;
+constexpr std::int64_t other_node_alert_delay_ns = 300 * ns_per_s;
 
 constexpr const char* duplicate_reason =
     "it repeats an earlier signal. If it was meant as a new one, give each signal its own key";
@@ -35,8 +36,9 @@ struct DeliveryNote {
   SignalDelivery delivery{};
   std::string account{};  // empty if unknown. The note then applies to all accounts.
   std::string user{};
-  std::string token{};      // the token's id
-  std::string relay_key{};  // the signal's key, if the proxy repeats the delivery or it is a duplicate transition
+  std::string token{};  // the token's id
+  // The signal's idempotency key, set if the reverse proxy may retry it or if it is a duplicate position change.
+  std::string relay_key{};
   bool is_revoked = false;
   bool has_holders = false;  // whether followers hold positions. Set only if the token is revoked.
 
@@ -44,7 +46,7 @@ struct DeliveryNote {
 };
 BOOST_DESCRIBE_STRUCT(DeliveryNote, (), (delivery, account, user, token, relay_key, is_revoked, has_holders))
 
-DeliveryNote delivery_note_in(const UserRecord& record) {
+DeliveryNote parse_delivery_note(const UserRecord& record) {
   DeliveryNote note;
   json_codec::read(boost::json::parse(record.target), JsonPath(), note);
   note.delivery.id = record.id;
@@ -57,7 +59,7 @@ std::vector<DeliveryNote> delivery_notes_with(const UserDirectory& users, const 
   std::vector<DeliveryNote> notes;
   for (auto record = users.ordered().rbegin(); record != users.ordered().rend() && notes.size() < notes_max; ++record)
     if ((*record)->role == delivery_note && (*record)->target.find(text) != std::string::npos)
-      notes.push_back(delivery_note_in(**record));
+      notes.push_back(parse_delivery_note(**record));
   return notes;
 }
 
@@ -77,18 +79,18 @@ std::optional<DeliveryNote> note_for_token(const UserDirectory& users, const std
   const std::string hash = hash_of_secret(secret), id = id_of_secret(hash);
   const auto creation =
       std::ranges::find_if(users.ordered(), [&](const UserRecord* one) { return one->token && one->token->hash == hash; });
-  if (creation == users.ordered().end() || now - (*creation)->token->expires > expired_token_known_ns) return std::nullopt;
+  if (creation == users.ordered().end() || now - (*creation)->token->expires > expired_token_retention_ns) return std::nullopt;
   const StoredToken& token = *(*creation)->token;
   const StoredUser* user = users.find((*creation)->user);
-  const StoredToken* listed = user ? user->token(id) : nullptr;
+  const StoredToken* active_token = user ? user->token(id) : nullptr;
   DeliveryNote note{{.at = now},
-                    listed ? account_of_token(*user, *listed) : (*creation)->extension.account.value_or(""),
+                    active_token ? account_of_token(*user, *active_token) : (*creation)->extension.account.value_or(""),
                     (*creation)->user,
                     id};
   if (role_of(token.role) == Role::provider) note.delivery.source = token.of;
   // The directory also drops an expired token when its user gets a new one.
   const auto revokes = [&](const UserRecord* one) { return one->event == AuditEvent::token_revoked && one->target == id; };
-  note.is_revoked = !listed && (!user || now < token.expires || std::ranges::any_of(users.ordered(), revokes));
+  note.is_revoked = !active_token && (!user || now < token.expires || std::ranges::any_of(users.ordered(), revokes));
   if (note.is_revoked || token.expires <= now)
     note.delivery.reason = fmt::format("the token '{}' {}. Put a new token into the message", token.what,
                                        note.is_revoked ? "was revoked" : "expired on " + iso_date(token.expires));
@@ -122,7 +124,7 @@ void describe_delivery(const HttpRequest& request, bool is_duplicate, DeliveryNo
   spdlog::debug("console: a delivery is not a complete webhook alert: {}", error.what());
 }
 
-bool is_same_relay(const DeliveryNote& one, const DeliveryNote& other) {
+bool is_same_relayed_signal(const DeliveryNote& one, const DeliveryNote& other) {
   return !one.relay_key.empty() && one.relay_key == other.relay_key && one.token == other.token &&
          one.delivery.product == other.delivery.product;
 }
@@ -130,18 +132,18 @@ bool is_same_relay(const DeliveryNote& one, const DeliveryNote& other) {
 // Rate-limits the notes. An intruder may hold a revoked token, so its use is logged only once a day, for two weeks. One more note
 // is allowed if followers have opened positions since the last one.
 bool should_log_delivery(const UserDirectory& users, const DeliveryNote& note) {
-  std::size_t today = 0;
+  std::size_t notes_today = 0;
   bool is_recent = false;
   for (const DeliveryNote& earlier : delivery_notes_with(users, note.token)) {
     if (earlier.token != note.token || earlier.delivery.outcome != note.delivery.outcome) continue;
-    if (is_same_relay(note, earlier)) return false;
+    if (is_same_relayed_signal(note, earlier)) return false;
     const std::int64_t age = std::abs(note.delivery.at - earlier.delivery.at);
     if (earlier.is_revoked && (age > 14 * ns_per_day || (age < ns_per_day && (earlier.has_holders || !note.has_holders))))
       return false;
-    if (age < ns_per_day) ++today;
+    if (age < ns_per_day) ++notes_today;
     is_recent = is_recent || age < 60 * ns_per_s;
   }
-  return today < daily_delivery_notes || !is_recent;
+  return notes_today < daily_delivery_notes || !is_recent;
 }
 
 std::vector<SignalRow> recorded_signals(Mirrors& mirrors, Symbol account, HistoryQuery query) {
@@ -162,8 +164,9 @@ bool was_retried(const UserDirectory& users, Mirrors& mirrors, Symbol account, c
   if (!may_be_retried(note)) return false;
   for (const SignalRow& signal : recorded_signals(mirrors, account, {.source = note.delivery.source, .name = note.relay_key}))
     if (boost::algorithm::iequals(signal.product.text(), note.delivery.product)) return true;
-  return std::ranges::any_of(delivery_notes_with(users, note.relay_key.substr(note.relay_key.rfind('~'))),
-                             [&](const DeliveryNote& other) { return is_same_relay(note, other) && !may_be_retried(other); });
+  return std::ranges::any_of(
+      delivery_notes_with(users, note.relay_key.substr(note.relay_key.rfind('~'))),
+      [&](const DeliveryNote& other) { return is_same_relayed_signal(note, other) && !may_be_retried(other); });
 }
 
 // Counts the open positions of a source's followers in all products, because the refused message may name the wrong product.
@@ -180,27 +183,27 @@ std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::stri
 void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& note) {
   const SignalDelivery& delivery = note.delivery;
   const bool has_exited = reports_reversal_exit(delivery.reason);
-  const std::size_t open = has_exited ? 0 : follower_positions(mirrors, account, delivery.source);
+  const std::size_t open_positions = has_exited ? 0 : follower_positions(mirrors, account, delivery.source);
   const std::string& sender = delivery.source.empty() ? note.user : delivery.source;
   std::string text =
       fmt::format("A signal from {}{} at {} {}: {}{} ", sender, delivery.product.empty() ? "" : " for " + delivery.product,
                   iso_time(delivery.at), delivery.outcome == DeliveryOutcome::failed ? "may be lost" : "was refused",
                   delivery.reason, delivery.reason.ends_with('.') ? "" : ".");
-  text += open == 0
+  text += open_positions == 0
               ? "Ask " + note.user + " whether to send it again."
               : fmt::format(
                     "Followers hold {} position{}. Ask {} whether it was an exit, and if so, send it on the Strategies screen.",
-                    open, open == 1 ? "" : "s", note.user);
+                    open_positions, open_positions == 1 ? "" : "s", note.user);
   mirrors.journal().ask({{"op", "note"},
                          {"rule", text_of(Code::CONSOLE_SIGNAL_REFUSED)},
-                         {"severity", open == 0 ? "warning" : "critical"},
+                         {"severity", open_positions == 0 ? "warning" : "critical"},
                          {"subject", sender},
                          {"text", text}},
                         std::string(account.text()));
 }
 
 // Raises the alert about a delivery. Returns false if an account cannot record it yet.
-bool settle_delivery(const UserDirectory& users, Mirrors& mirrors, const DeliveryNote& note) try {
+bool try_raise_delivery_alert(const UserDirectory& users, Mirrors& mirrors, const DeliveryNote& note) try {
   std::vector<Symbol> accounts = mirrors.accounts();
   const auto concerned = [&](Symbol account) { return note.concerns(account); };
   if (std::ranges::any_of(accounts, concerned)) std::erase_if(accounts, std::not_fn(concerned));
@@ -246,23 +249,23 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
   try {
     users.add_note(delivery_note, boost::json::serialize(json_codec::write(*note)), note->user);
   } catch (const std::exception&) {  // the disk may be full
-    if (outcome == DeliveryOutcome::duplicate || !settle_delivery(*directory, mirrors, *note)) throw;
+    if (outcome == DeliveryOutcome::duplicate || !try_raise_delivery_alert(*directory, mirrors, *note)) throw;
   }
 } catch (const std::exception& error) {
   spdlog::error("console: cannot log a signal that was not accepted: {}", error.what());
 }
 
 void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal) try {
-  bool differs = false;
+  bool direction_differs = false;
   context.mirrors.synchronize(account);
   context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
       if (state.source != signal.source || state.product != signal.product || !state.heard || state.heard->by_operator) return;
-      differs = differs || state.heard->direction != signal.direction;
+      direction_differs = direction_differs || state.heard->direction != signal.direction;
     });
   });
   record_delivery(context.users, context.mirrors, context.request,
-                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate, duplicate_reason);
+                  direction_differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate, duplicate_reason);
 } catch (const std::exception& error) {
   spdlog::warn("console: cannot check a repeated signal: {}", error.what());
 }
@@ -307,11 +310,13 @@ bool raise_delivery_alerts(Users& users, Mirrors& mirrors, const std::string& no
   bool has_pending = false;
   for (const UserRecord* record : directory->ordered()) {
     if (record->role != delivery_note || settled.contains(record->id)) continue;
-    const DeliveryNote note = delivery_note_in(*record);
+    const DeliveryNote note = parse_delivery_note(*record);
     if (note.delivery.outcome == DeliveryOutcome::duplicate) continue;
-    const std::int64_t delay = record->node != node ? other_node_alerts_ns : may_be_retried(note) ? proxy_gives_up_ns : 0;
+    const std::int64_t delay = record->node != node   ? other_node_alert_delay_ns
+                               : may_be_retried(note) ? proxy_retry_window_ns
+                                                      : 0;
     const bool is_due = std::abs(now - record->at) >= delay && !unreachable.contains(note.account);
-    if (is_due && settle_delivery(*directory, mirrors, note)) {
+    if (is_due && try_raise_delivery_alert(*directory, mirrors, note)) {
       users.add_note(delivery_settled_note, record->id, note.user);
       continue;
     }

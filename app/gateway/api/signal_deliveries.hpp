@@ -44,14 +44,15 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
 // followers' direction differs from the signal's, an exit may have been lost, so it is logged as refused. Never throws.
 void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal);
 
-// The keys of the source's latest duplicate alerts, derived as for position transitions (webhook_transition.hpp).
+// Returns the idempotency keys of the source's latest webhook alerts that were ignored as duplicates (see
+// webhook_transition.hpp).
 std::vector<IdempotencyKey> duplicate_transitions(Users& users, Symbol account, const std::string& source, ProductId product);
 
 // Lists deliveries, newest first. Without `source`, it covers every source that has ever had a provider token.
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
                                               const std::optional<std::string>& source);
 
-// Raises the alerts that are due on this node. Returns false if none is left for a later call.
+// Raises the alerts that are due on this node. Returns true if more alerts are pending.
 bool raise_delivery_alerts(Users& users, Mirrors& mirrors, const std::string& node, Time now);
 
 }  // namespace tally

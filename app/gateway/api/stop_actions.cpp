@@ -1,5 +1,5 @@
-// Endpoints that halt trading, close positions and resume (rearm) trading. The structs named ...Asked are request bodies, and
-// those named ...Told are responses. The API publishes these names.
+// Endpoints that halt trading, close positions and resume (rearm) trading. The names of the request (...Asked) and response
+// (...Told) structs are part of the published API.
 #include <boost/json.hpp>
 #include <thread>
 
@@ -95,14 +95,14 @@ struct RearmTold {
 };
 BOOST_DESCRIBE_STRUCT(RearmTold, (), (scope, remarks))
 
-TradingScope scope_in(const std::optional<ScopeAsked>& input) {
+TradingScope parse_trading_scope(const std::optional<ScopeAsked>& input) {
   if (!input || input->kind == "account") return {};
   TradingScope scope;
-  bool known = false;
+  bool is_valid_kind = false;
   boost::mp11::mp_for_each<boost::describe::describe_enumerators<ScopeKind>>([&](auto e) {
-    if (input->kind == e.name) scope.kind = e.value, known = true;
+    if (input->kind == e.name) scope.kind = e.value, is_valid_kind = true;
   });
-  if (!known) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
+  if (!is_valid_kind) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
   if (!input->name || input->name->empty())
     throw BadRequest("$.scope.name: required field is missing. Send the name of the " + input->kind);
   scope.name = Symbol(*input->name);
@@ -113,8 +113,8 @@ TradingScope scope_in(const std::optional<ScopeAsked>& input) {
 // true or the timeout expires.
 template <class Predicate>
 void poll_mirror_until(Mirrors& mirrors, Symbol account, Offset from, Predicate is_done) {
-  const auto until = std::chrono::steady_clock::now() + outcome_timeout;
-  for (bool done = false; !done && std::chrono::steady_clock::now() < until;) {
+  const auto deadline = std::chrono::steady_clock::now() + outcome_timeout;
+  for (bool done = false; !done && std::chrono::steady_clock::now() < deadline;) {
     done = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && is_done(mirror); });
     if (!done) std::this_thread::sleep_for(outcome_poll_interval);
   }
@@ -136,7 +136,7 @@ bool find_cancelled_orders(Stopped& stopped, Mirrors& mirrors, Symbol account, c
   }
 }
 
-std::uint32_t cancels_in(const CommandAnswer& answer) {
+std::uint32_t count_order_cancels(const CommandAnswer& answer) {
   std::uint32_t count = 0;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) count += std::holds_alternative<OrderCancelCommanded>(event.body) ? 1 : 0;
@@ -148,16 +148,17 @@ std::string status_text(const StoppedOrder& order) {
   return order.outcome == "never worked" ? "rejected" : order.outcome;
 }
 
-OperatorId operator_in(const RequestContext& context) { return OperatorId(context.who.name); }
+OperatorId requesting_operator(const RequestContext& context) { return OperatorId(context.who.name); }
 
-IdempotencyKey key_in(const RequestContext& context) {
+IdempotencyKey request_key_or_fresh(const RequestContext& context) {
   return context.request.idempotency_key.empty() ? fresh_key() : IdempotencyKey(context.request.idempotency_key);
 }
 
 HttpAnswer stop(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto input = parse_body<StopAsked>(context);
-  const HaltTrading halt{key_in(context), operator_in(context), input.reason.value_or("no reason given"), scope_in(input.scope)};
+  const HaltTrading halt{request_key_or_fresh(context), requesting_operator(context), input.reason.value_or("no reason given"),
+                         parse_trading_scope(input.scope)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer answer = node->submit(halt, "console:" + context.who.name);
   Stopped stopped = told_of(halt, answer);
@@ -172,8 +173,12 @@ HttpAnswer stop(RequestContext& context) {
   }
   if (!found) stopped.note += stopped.note.empty() ? "" : " ";
   if (!found) stopped.note += "The console is busy, so it has not listed the orders being cancelled. Check the open orders.";
-  StopTold response{
-      std::string(halt.key.text()), text_of(halt.scope), stopped.note, found ? 0 : cancels_in(answer), {}, stopped.remarks};
+  StopTold response{std::string(halt.key.text()),
+                    text_of(halt.scope),
+                    stopped.note,
+                    found ? 0 : count_order_cancels(answer),
+                    {},
+                    stopped.remarks};
   for (const auto& [id, order] : stopped.orders) {
     response.working += order.outcome.empty() ? 1 : 0;
     response.orders.push_back({id, order.product, order.side, order.quantity, order.filled, status_text(order)});
@@ -211,12 +216,13 @@ HttpAnswer flatten(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto input = parse_body<FlattenAsked>(context);
   if (!input.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
-  const FlattenPositions command{key_in(context), operator_in(context), input.reason.value_or("flatten"), scope_in(input.scope)};
+  const FlattenPositions command{request_key_or_fresh(context), requesting_operator(context), input.reason.value_or("flatten"),
+                                 parse_trading_scope(input.scope)};
   return tally::json_response(close_positions(context, account, command));
 }
 
 // Another investor's subscription gets the same error as an unknown one.
-SubscriptionId own_subscription_in(RequestContext& context, Symbol account) {
+SubscriptionId authorized_subscription(RequestContext& context, Symbol account) {
   const std::string& name = context.named.text("subscription");
   context.mirrors.require_loaded(account);
   return context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
@@ -228,11 +234,11 @@ SubscriptionId own_subscription_in(RequestContext& context, Symbol account) {
 
 HttpAnswer close_one_position(RequestContext& context) {
   const Symbol account = account_in(context);
-  const SubscriptionId subscription = own_subscription_in(context, account);
+  const SubscriptionId subscription = authorized_subscription(context, account);
   const auto input = parse_body<ClosePositionRequest>(context);
   if (!input.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
-  const FlattenPositions command{key_in(context),
-                                 operator_in(context),
+  const FlattenPositions command{request_key_or_fresh(context),
+                                 requesting_operator(context),
                                  input.reason.value_or("close position"),
                                  {ScopeKind::subscription, subscription.symbol()}};
   FlattenTold response = close_positions(context, account, command);
@@ -245,22 +251,22 @@ HttpAnswer rearm(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto input = parse_body<RearmAsked>(context);
   if (input.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
-  const RequestRearm request{key_in(context), operator_in(context), input.reason, scope_in(input.scope),
-                             input.reset_peak.value_or(false)};
+  const RequestRearm request{request_key_or_fresh(context), requesting_operator(context), input.reason,
+                             parse_trading_scope(input.scope), input.reset_peak.value_or(false)};
   const auto node = access_running_node(context.data, std::string(account.text()));
-  const CommandAnswer first = node->submit(request, "console:" + context.who.name);
-  require_booked(first, request);
-  std::uint64_t number = 0;
-  for (const EntryPtr& entry : first.cascade)
+  const CommandAnswer request_result = node->submit(request, "console:" + context.who.name);
+  require_booked(request_result, request);
+  std::uint64_t confirmation_number = 0;
+  for (const EntryPtr& entry : request_result.cascade)
     for (const Event& event : entry->events)
-      if (const auto* requested = std::get_if<RearmRequested>(&event.body)) number = requested->request;
-  if (number == 0)
+      if (const auto* requested = std::get_if<RearmRequested>(&event.body)) confirmation_number = requested->request;
+  if (confirmation_number == 0)
     return tally::json_response(
         RearmTold{text_of(request.scope), {"This idempotency key was already used, so the request was not applied again."}});
-  const ConfirmRearm confirm{fresh_key(), operator_in(context), number};
-  const CommandAnswer second = node->submit(confirm, "console:" + context.who.name);
-  require_booked(second, confirm);
-  return tally::json_response(RearmTold{text_of(request.scope), remarks_on(second)});
+  const ConfirmRearm confirm{fresh_key(), requesting_operator(context), confirmation_number};
+  const CommandAnswer confirm_result = node->submit(confirm, "console:" + context.who.name);
+  require_booked(confirm_result, confirm);
+  return tally::json_response(RearmTold{text_of(request.scope), remarks_on(confirm_result)});
 }
 
 }  // namespace
@@ -273,7 +279,7 @@ std::vector<Action> stop_actions() {
       {"POST", "/v1/accounts/{account}/flatten", "Close positions at market", Access::operators, type_of<FlattenAsked>(),
        type_of<FlattenTold>(), flatten},
       {"POST", "/v1/accounts/{account}/subscriptions/{subscription}/close", "Close one subscription's position at market",
-       Access::some, type_of<ClosePositionRequest>(), type_of<FlattenTold>(), close_one_position},
+       Access::operators_and_owners, type_of<ClosePositionRequest>(), type_of<FlattenTold>(), close_one_position},
       {"POST", "/v1/accounts/{account}/rearm", "Resume trading after a halt", Access::operators, type_of<RearmAsked>(),
        type_of<RearmTold>(), rearm},
   };

@@ -107,12 +107,12 @@ Number positive_draft_number(const std::string& field, const std::string& text) 
 }
 
 BacktestStake requested_stake(const DraftBacktestRequest& body, const StrategyDefinition& definition) {
-  BacktestStake stake{{}, positive_draft_number<Money>("capital", body.capital.value_or("100000"))};
-  stake.slots = body.slots.value_or(0);
-  stake.terms = strategy::default_sizing(strategy::rules_have_stops(definition).value_or(false), stake.slots > 0);
-  if (body.risk_fraction) stake.terms.risk_fraction = positive_draft_number<Ratio>("risk_fraction", *body.risk_fraction);
-  if (body.leverage_max) stake.terms.leverage_max = positive_draft_number<Ratio>("leverage_max", *body.leverage_max);
-  return stake;
+  BacktestStake allocation{{}, positive_draft_number<Money>("capital", body.capital.value_or("100000"))};
+  allocation.slots = body.slots.value_or(0);
+  allocation.terms = strategy::default_sizing(strategy::rules_have_stops(definition).value_or(false), allocation.slots > 0);
+  if (body.risk_fraction) allocation.terms.risk_fraction = positive_draft_number<Ratio>("risk_fraction", *body.risk_fraction);
+  if (body.leverage_max) allocation.terms.leverage_max = positive_draft_number<Ratio>("leverage_max", *body.leverage_max);
+  return allocation;
 }
 
 BacktestScope requested_scope(const RequestContext& context, const DraftBacktestRequest& body) {
@@ -136,7 +136,7 @@ HttpAnswer backtest_draft(RequestContext& context) {
   BacktestScope scope = requested_scope(context, body);
   const auto start = [&](const CompiledDraft& version, const std::string& label) {
     scope.title = version.name + ", " + label;
-    scope.stakes = stakes_for(version, requested_stake(body, version.program->definition));
+    scope.allocations = stakes_for(version, requested_stake(body, version.program->definition));
     return context.runs
         .start_prepared(prepare_backtest(config, version, scope), context.who.name, prepared_run_key(context, label))
         .id;
@@ -173,8 +173,8 @@ std::vector<Action> strategy_actions() {
   const std::string account = "/v1/accounts/{account}";
   const Parameter version{"version", "Number of the configuration's version (default: the one in force)"};
   return {
-      {"GET", account + "/deployments", "Get each strategy's text and products, and the example strategies", Access::all_seeing,
-       nullptr, type_of<Deployments>(), list_deployments, std::vector{version}},
+      {"GET", account + "/deployments", "Get each strategy's text and products, and the example strategies",
+       Access::operators_and_auditors, nullptr, type_of<Deployments>(), list_deployments, std::vector{version}},
       {"POST", account + "/deployments", "Deploy, roll back or remove one strategy. Programs cannot change", Access::operators,
        type_of<DeploymentRequest>(), type_of<ConfigResult>(), change_deployment},
       {"POST", account + "/drafts/check", "List the errors of a strategy's text, with their lines", Access::operators,
@@ -182,7 +182,7 @@ std::vector<Action> strategy_actions() {
       {"POST", account + "/drafts/backtest", "Queue backtests of a draft and of the version that it would replace",
        Access::operators, type_of<DraftBacktestRequest>(), type_of<DraftBacktests>(), backtest_draft},
       {"GET", account + "/strategies/{strategy}/comparison", "Get a strategy's live result and a backtest of the same period",
-       Access::all_seeing, nullptr, type_of<LiveComparison>(), strategy_comparison},
+       Access::operators_and_auditors, nullptr, type_of<LiveComparison>(), strategy_comparison},
   };
 }
 

@@ -1,6 +1,5 @@
-// Webhook for charting sites, which cannot set headers and so send the token in the body. A transition is an alert that also
-// names the chart's previous position. A burst is the group of transitions for one bar. A relayed alert came through the reverse
-// proxy, which may retry it.
+// The webhook endpoint, which turns alerts from charting sites into signals. These sites cannot set headers, so the token is in
+// the body. An alert that was relayed by the reverse proxy may be retried by it.
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
@@ -66,7 +65,9 @@ struct SourceHistory {
   bool is_complete = false;                    // no signal is missing from the mirror, or queued for a stopped entity
   std::optional<std::vector<SignalRow>> rows;  // newest first
 
-  std::span<const SignalRow> known_rows() const { return is_complete && rows ? std::span(*rows) : std::span<const SignalRow>(); }
+  std::span<const SignalRow> rows_if_complete() const {
+    return is_complete && rows ? std::span(*rows) : std::span<const SignalRow>();
+  }
 };
 
 SourceHistory source_history(const RequestContext& context, Symbol account, const WebhookAlert& alert) {
@@ -103,6 +104,8 @@ CommandTold send_plain_alert(const RequestContext& context, Symbol account, cons
   return submit_command(context, account, signal);
 }
 
+// Handles an alert that names both the chart's previous and new position. The alerts of one bar (a burst) arrive in any order, so
+// a correcting signal follows if they add up to a different position.
 CommandTold send_transition(const RequestContext& context, Symbol account, const WebhookAlert& alert,
                             const SourceHistory& history) {
   constexpr int corrections_max = 3;
@@ -111,8 +114,9 @@ CommandTold send_transition(const RequestContext& context, Symbol account, const
   };
   const bool is_relayed = context.request.relayed_at_ms != 0;
   const std::int64_t at_ms = is_relayed ? context.request.relayed_at_ms : wall_time().ns / ns_per_ms;
-  const auto with_duplicates = [&](const SourceHistory& of) {
-    return AlertHistory{of.known_rows(), duplicate_transitions(context.users, account, context.who.of, history.product)};
+  const auto with_duplicates = [&](const SourceHistory& source) {
+    return AlertHistory{source.rows_if_complete(),
+                        duplicate_transitions(context.users, account, context.who.of, history.product)};
   };
   const TransitionSignal signal = signal_of_transition(alert, at_ms, is_relayed, with_duplicates(history));
   CommandTold response = signal.repeats ? CommandTold{std::string(signal.key.text()), signal.repeats->offset, true, {}, {}, {}}
@@ -149,7 +153,7 @@ CommandTold send_alert(const RequestContext& context, Symbol account, const Webh
 }
 
 // Fails fast if this node has no leader, so that the proxy can try another console. The node itself would wait for a leader.
-void refuse_if_cut_off(const Mirrors& mirrors, Symbol account) {
+void refuse_if_leaderless(const Mirrors& mirrors, Symbol account) {
   constexpr std::int64_t election_ns = 3 * ns_per_s;
   const NodeStatus node = mirrors.node().latest();
   const AccountHealth* health = node.health->find(account.text());
@@ -189,7 +193,7 @@ HttpAnswer receive_alert(RequestContext& context) {
     record_delivery(context.users, context.mirrors, context.request, DeliveryOutcome::duplicate, remark);
     return json_response(CommandTold{alert.key, 0, false, {}, {remark}, {}});
   }
-  if (context.request.relayed_at_ms != 0) refuse_if_cut_off(context.mirrors, account);
+  if (context.request.relayed_at_ms != 0) refuse_if_leaderless(context.mirrors, account);
   CommandTold response = send_despite(alert.ratio_error, [&] { return send_alert(as_provider, account, alert); });
   response.remarks.insert(response.remarks.end(), alert.remarks.begin(), alert.remarks.end());
   return json_response(response);
@@ -198,10 +202,10 @@ HttpAnswer receive_alert(RequestContext& context) {
 }  // namespace
 
 std::vector<Action> webhook_actions() {
-  return {{"POST", "/v1/hooks/{account}", "Send a signal by webhook, with a signal provider's token in the body", Access::anybody,
-           api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert},
+  return {{"POST", "/v1/hooks/{account}", "Send a signal by webhook, with a signal provider's token in the body",
+           Access::no_login, api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert},
           {"GET", "/v1/accounts/{account}/deliveries", "List the last 100 signal deliveries, with the reason for each refusal",
-           Access::everybody, nullptr, api::type_of<SignalDeliveries>(), list_deliveries,
+           Access::any_user, nullptr, api::type_of<SignalDeliveries>(), list_deliveries,
            std::vector{Parameter{"source", "Only this signal source. A provider sees only their own"}}}};
 }
 

@@ -1,8 +1,8 @@
 // Parses a webhook alert from a charting site such as TradingView, and derives the idempotency key of its signal.
 //
-// A derived key is a stem that ends in "~", a direction letter, and a number (a journal offset or a time). A transition, which is
-// an alert that also names the previous position, has two letters: "abc~FL1700000000000" goes from flat to long. A relayed alert
-// came through the reverse proxy, and its number is the proxy's receive time in milliseconds.
+// A derived key consists of a prefix that ends in "~", a direction letter, and a number (a journal offset or a time). If the
+// alert also names the previous position, the key has two letters: "abc~FL1700000000000" is a transition from flat to long. If
+// the reverse proxy relayed the alert, the number is the proxy's receive time in milliseconds.
 #include "app/gateway/api/webhook_alert.hpp"
 
 #include <algorithm>
@@ -20,10 +20,10 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t alert_stem_max = 32;  // leaves room in an idempotency key for "~", a direction and 19 digits
+constexpr std::size_t alert_key_prefix_max = 32;  // leaves room in an idempotency key for "~", a direction and 19 digits
 
 // "Market_Position" and "marketPosition" both become "marketposition".
-std::string folded_word(std::string_view text) {
+std::string normalized_alert_word(std::string_view text) {
   std::string word;
   for (const unsigned char c : text)
     if (c != '_' && c != ' ') word += static_cast<char>(std::tolower(c));
@@ -47,9 +47,9 @@ std::string alert_value_text(const boost::json::value& value, std::string_view n
 
 std::string field_in(const boost::json::object& object, std::string_view name) {
   if (const boost::json::value* exact = object.if_contains(name)) return alert_value_text(*exact, name);
-  const std::string wanted = folded_word(name);
+  const std::string wanted = normalized_alert_word(name);
   for (const auto& field : object)
-    if (const std::string given = folded_word(field.key()); given == wanted || given == "strategy." + wanted)
+    if (const std::string given = normalized_alert_word(field.key()); given == wanted || given == "strategy." + wanted)
       return alert_value_text(field.value(), name);
   return {};
 }
@@ -59,7 +59,7 @@ std::string alert_field(const boost::json::value& body, std::string_view name) {
   if (!body.is_object()) throw BadRequest("the alert message must be a JSON object with the fields token, product and action");
   std::string text = field_in(body.get_object(), name);
   for (const auto& field : body.get_object())
-    if (text.empty() && field.value().is_object() && folded_word(field.key()) == "strategy")
+    if (text.empty() && field.value().is_object() && normalized_alert_word(field.key()) == "strategy")
       text = field_in(field.value().get_object(), name);
   if (text.find("{{") != std::string::npos)
     throw BadRequest("$." + std::string(name) +
@@ -72,7 +72,7 @@ std::optional<Direction> direction_field_in(const boost::json::value& body, cons
   static const std::map<std::string_view, std::int8_t> directions{{"buy", 1},    {"long", 1}, {"1", 1},    {"sell", -1},
                                                                   {"short", -1}, {"-1", -1},  {"flat", 0}, {"close", 0},
                                                                   {"exit", 0},   {"0", 0}};
-  const std::string word = folded_word(alert_field(body, name));
+  const std::string word = normalized_alert_word(alert_field(body, name));
   if (word.empty()) return std::nullopt;
   if (const auto found = directions.find(word); found != directions.end()) return Direction{found->second};
   throw BadRequest("$." + std::string(name) +
@@ -88,7 +88,7 @@ Direction alert_direction(const boost::json::value& body) {
 
 // Plotted values arrive with up to 17 digits, or as NaN while an indicator warms up.
 std::optional<Ratio> alert_stop_ratio(const boost::json::value& body) {
-  const std::string text = folded_word(alert_field(body, "stop_loss_ratio"));
+  const std::string text = normalized_alert_word(alert_field(body, "stop_loss_ratio"));
   if (text.empty() || text == "nan" || text == "na" || text == "null") return std::nullopt;
   double ratio = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ratio);
@@ -116,9 +116,10 @@ bool fits_key(std::string_view text, std::size_t length_max) {
 }
 
 // The prefix of the keys that are derived from the sender's key, or from the minute if there is none.
-std::string alert_stem(const WebhookAlert& alert, Time now) {
+std::string alert_key_prefix(const WebhookAlert& alert, Time now) {
   if (alert.key.empty()) return "hook-" + std::to_string(now.ns / (60 * ns_per_s)) + '~';
-  return (fits_key(alert.key, alert_stem_max) ? alert.key : hash_of_secret(alert.key).substr(0, alert_stem_max)) + '~';
+  return (fits_key(alert.key, alert_key_prefix_max) ? alert.key : hash_of_secret(alert.key).substr(0, alert_key_prefix_max)) +
+         '~';
 }
 
 // Short, flat and long. The lower case marks a transition's entry with a bad stop ratio.
@@ -130,12 +131,12 @@ char direction_letter(Direction direction, bool has_bad_ratio = false) {
 }
 
 IdempotencyKey derived_key(const WebhookAlert& alert, Time now, std::uint64_t number) {
-  return IdempotencyKey(alert_stem(alert, now) + direction_letter(alert.direction) + std::to_string(number));
+  return IdempotencyKey(alert_key_prefix(alert, now) + direction_letter(alert.direction) + std::to_string(number));
 }
 
 // Extracts the proxy's receive time from a key, or returns 0. Keys that end in an offset have fewer digits, and those that end in
 // nanoseconds have more.
-std::int64_t relay_time_in(std::string_view key) {
+std::int64_t relay_time_from_key(std::string_view key) {
   constexpr std::size_t digits = relay_time_digits;
   std::int64_t at_ms = 0;
   if (key.size() > digits + 2 && key[key.size() - digits - 2] == '~')
@@ -169,9 +170,9 @@ WebhookAlert parse_alert(const boost::json::value& body) {
 }
 
 IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRow> history, Time now) {
-  const std::string stem = alert_stem(alert, now);
+  const std::string key_prefix = alert_key_prefix(alert, now);
   const auto same_key = [&](const SignalRow& signal) {
-    return signal.key.text() == alert.key || signal.key.text().starts_with(stem);
+    return signal.key.text() == alert.key || signal.key.text().starts_with(key_prefix);
   };
   const auto repeats = [&](const SignalRow& signal) {
     // An alert with a bad stop ratio is recorded only as an exit.
@@ -195,31 +196,33 @@ IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_
   if (!alert.previous) return derived_key(alert, at, static_cast<std::uint64_t>(at_ms));
   std::string time = std::to_string(at_ms);
   time.insert(0, relay_time_digits - std::min(time.size(), relay_time_digits), '0');
-  return IdempotencyKey((alert.key.empty() ? "hook~" : alert_stem(alert, at)) + direction_letter(*alert.previous) +
+  return IdempotencyKey((alert.key.empty() ? "hook~" : alert_key_prefix(alert, at)) + direction_letter(*alert.previous) +
                         direction_letter(alert.direction, !is_stop_loss_ratio(alert.stop_loss_ratio)) + time);
 }
 
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
                                      bool is_current) {
   const auto is_recorded = [&](const IdempotencyKey& key) { return std::ranges::count(history, key, &SignalRow::key) > 0; };
-  IdempotencyKey own = relayed_key_for_alert(alert, at_ms);
-  if (history.empty() || is_recorded(own)) return own;
-  if (IdempotencyKey usual = key_for_alert(alert, history, Time{at_ms * ns_per_ms}); is_current && is_recorded(usual))
-    return usual;
+  IdempotencyKey relayed_key = relayed_key_for_alert(alert, at_ms);
+  if (history.empty() || is_recorded(relayed_key)) return relayed_key;
+  if (IdempotencyKey direct_key = key_for_alert(alert, history, Time{at_ms * ns_per_ms}); is_current && is_recorded(direct_key))
+    return direct_key;
   deny_if_overtaken(at_ms, history.front());
-  return own;
+  return relayed_key;
 }
 
 std::optional<Transition> transition_in(const IdempotencyKey& key) {
   const std::string_view text = key.text();
-  const std::size_t stem = text.rfind('~') + 1;
-  if (stem == 0 || stem > alert_stem_max + 1 || text.size() != stem + 2 + relay_time_digits) return std::nullopt;
-  const std::size_t from = direction_letters.find(text[stem]), to = direction_letters.find(text[stem + 1]);
+  const std::size_t key_prefix = text.rfind('~') + 1;
+  if (key_prefix == 0 || key_prefix > alert_key_prefix_max + 1 || text.size() != key_prefix + 2 + relay_time_digits)
+    return std::nullopt;
+  const std::size_t from = direction_letters.find(text[key_prefix]), to = direction_letters.find(text[key_prefix + 1]);
   std::int64_t at_ms = 0;
-  if (from >= 3 || to == std::string_view::npos || std::from_chars(text.begin() + stem + 2, text.end(), at_ms).ptr != text.end())
+  if (from >= 3 || to == std::string_view::npos ||
+      std::from_chars(text.begin() + key_prefix + 2, text.end(), at_ms).ptr != text.end())
     return std::nullopt;
   const auto direction = [](std::size_t letter) { return Direction{static_cast<std::int8_t>(static_cast<int>(letter % 3) - 1)}; };
-  return Transition{std::string(text.substr(0, stem)), direction(from), direction(to), to >= 3, at_ms};
+  return Transition{std::string(text.substr(0, key_prefix)), direction(from), direction(to), to >= 3, at_ms};
 }
 
 void deny_as_overtaken() {
@@ -229,8 +232,8 @@ void deny_as_overtaken() {
 // If the newest signal is ahead by more than overtaking_ms_max, the proxy's clock was set back, and the alert is accepted.
 void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest) {
   const auto transition = transition_in(newest.key);
-  const std::int64_t lead = (transition ? transition->at_ms : relay_time_in(newest.key.text())) - at_ms;
-  if (lead > 0 && lead <= overtaking_ms_max) deny_as_overtaken();
+  const std::int64_t newest_ahead_ms = (transition ? transition->at_ms : relay_time_from_key(newest.key.text())) - at_ms;
+  if (newest_ahead_ms > 0 && newest_ahead_ms <= overtaking_ms_max) deny_as_overtaken();
 }
 
 }  // namespace tally

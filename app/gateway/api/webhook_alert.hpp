@@ -30,7 +30,7 @@ struct WebhookAlert {
 
 // An alert with a previous position, as its signal's key records it.
 struct Transition {
-  std::string stem;  // the key prefix, shared by all alerts with the same sender's key
+  std::string key_prefix;  // the key prefix, shared by all alerts with the same sender's key
   Direction from, to;
   bool has_bad_ratio = false;
   std::int64_t at_ms = 0;

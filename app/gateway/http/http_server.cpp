@@ -175,7 +175,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
       std::string received = beast::buffers_to_string(self->buffer_.data());
       self->buffer_.consume(self->buffer_.size());
       if (!text) return self->close(websocket::close_code::unknown_data);
-      self->handler_->hear(std::move(received));
+      self->handler_->on_message(std::move(received));
       self->write();
       self->read();
     });
@@ -185,7 +185,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
     if (!open_ || writing_) return;
     auto next = handler_->next();
     if (!next) {
-      if (handler_->over()) close(websocket::close_code::normal);
+      if (handler_->should_close()) close(websocket::close_code::normal);
       return;
     }
     writing_ = true;
@@ -230,7 +230,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, HttpServerContext& server_context)
       : stream_(std::move(stream)),
         peer_(std::move(peer)),
-        on_second_address_(on_second_address),
+        via_proxy_listener_(on_second_address),
         context_(server_context),
         slot_(std::make_shared<HttpConnectionSlot>(server_context)) {}
 
@@ -277,7 +277,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     if (websocket::is_upgrade(message) && context_.upgrade) return upgrade(message);
     const unsigned version = message.version();
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
-    HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
+    HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), via_proxy_listener_);
     const bool accepts_gzip = request.accepts_gzip;
     beast::get_lowest_layer(stream_).expires_never();  // the request handler has its own timeouts
     auto respond = [self = shared_from_this(), version, keep_alive, head, accepts_gzip](HttpAnswer answer) {
@@ -302,13 +302,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   void upgrade(const Message& message) {
     const auto waker = std::make_shared<WebSocketWaker>(WebSocketWaker{stream_.get_executor()});
-    auto granted =
-        context_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), WebSocketWaker::wake(waker));
-    if (auto* refused = std::get_if<HttpAnswer>(&granted))
+    auto upgrade_result =
+        context_.upgrade(request_of(message, peer_, stream_.secure(), via_proxy_listener_), WebSocketWaker::wake(waker));
+    if (auto* refused = std::get_if<HttpAnswer>(&upgrade_result))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
     const auto session = std::make_shared<WebSocketSession>(std::move(stream_), context_, slot_);
-    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *waker);
+    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(upgrade_result)), *waker);
   }
 
   void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool accepts_gzip) {
@@ -333,7 +333,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   ServerStream stream_;
   const tcp::endpoint peer_;
-  const bool on_second_address_;
+  const bool via_proxy_listener_;
   HttpServerContext& context_;
   std::shared_ptr<HttpConnectionSlot> slot_;
   beast::flat_buffer buffer_;
@@ -359,9 +359,13 @@ asio::ssl::context server_tls() {
 // Accepts connections on one address. Its sessions may outlive it, because OpenSSL contexts are reference-counted.
 class HttpListener : public std::enable_shared_from_this<HttpListener> {
  public:
-  HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_second,
+  HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_for_proxy,
                HttpServerContext& server_context)
-      : context_(server_context), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
+      : context_(server_context),
+        is_for_proxy_(is_for_proxy),
+        tls_(std::move(tls)),
+        acceptor_(io, endpoint_of(address)),
+        retry_timer_(io) {}
 
   tcp::endpoint local() const { return acceptor_.local_endpoint(); }
   void close() { acceptor_.close(); }
@@ -370,15 +374,15 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
     acceptor_.async_accept([this, self = shared_from_this()](error_code error, tcp::socket socket) {
       if (!acceptor_.is_open()) return;
       if (error) {  // probably out of file descriptors, so retry shortly
-        pause_.expires_after(std::chrono::milliseconds(100));
-        pause_.async_wait([self](error_code) { self->accept(); });
+        retry_timer_.expires_after(std::chrono::milliseconds(100));
+        retry_timer_.async_wait([self](error_code) { self->accept(); });
         return;
       }
       error_code socket_error;
       const tcp::endpoint peer = socket.remote_endpoint(socket_error);
       if (!socket_error && context_.connections < context_.bounds.connections_max) {
         socket.set_option(tcp::no_delay(true), socket_error);
-        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_second_, context_)
+        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_for_proxy_, context_)
             ->begin();
       }
       accept();
@@ -387,10 +391,10 @@ class HttpListener : public std::enable_shared_from_this<HttpListener> {
 
  private:
   HttpServerContext& context_;
-  const bool is_second_;
+  const bool is_for_proxy_;
   std::optional<asio::ssl::context> tls_;
   tcp::acceptor acceptor_;
-  asio::steady_timer pause_;
+  asio::steady_timer retry_timer_;
 };
 
 void explain_listen_failure(const std::string& address, const std::function<void()>& listen) {
@@ -415,8 +419,8 @@ class HttpServer::Sockets {
       tls->use_certificate_chain_file(files->certificate.string());
       tls->use_private_key_file(files->key.string(), asio::ssl::context::pem);
     }
-    first_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, context_);
-    first_->accept();
+    main_listener_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, context_);
+    main_listener_->accept();
     thread_ = std::thread([this] { run(); });
   }
 
@@ -425,17 +429,17 @@ class HttpServer::Sockets {
     thread_.join();
   }
 
-  tcp::endpoint local() const { return first_->local(); }
+  tcp::endpoint local() const { return main_listener_->local(); }
 
   void listen_also(const std::string& address, const std::string& pem) {
     const auto replace = std::make_shared<std::packaged_task<void()>>([&] {
-      if (second_) std::exchange(second_, nullptr)->close();
+      if (proxy_listener_) std::exchange(proxy_listener_, nullptr)->close();
       if (address.empty()) return;
       asio::ssl::context tls = server_tls();
       tls.use_certificate(asio::buffer(pem), asio::ssl::context::pem);
       tls.use_private_key(asio::buffer(pem), asio::ssl::context::pem);
-      second_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, context_);
-      second_->accept();
+      proxy_listener_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, context_);
+      proxy_listener_->accept();
     });
     std::future<void> done = replace->get_future();
     asio::post(io_, [replace] { (*replace)(); });
@@ -455,7 +459,7 @@ class HttpServer::Sockets {
 
   HttpServerContext context_;
   asio::io_context io_{1};
-  std::shared_ptr<HttpListener> first_, second_;
+  std::shared_ptr<HttpListener> main_listener_, proxy_listener_;
   std::thread thread_;
 };
 

@@ -29,7 +29,7 @@ struct HttpRequest {
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
   std::string forwarded_for;       // the last address in X-Forwarded-For, which the nearest proxy added; not validated
-  std::string proxy_secret{};      // Tally-Proxy
+  std::string proxy_secret{};      // the Tally-Proxy header
   bool is_forwarded = false;       // the request has a header that proxies add
   bool on_second_address = false;  // the request arrived at the listener of listen_also()
 
@@ -51,11 +51,11 @@ struct HttpAnswer {
 class WebSocketHandler {
  public:
   virtual ~WebSocketHandler() = default;
-  virtual void hear(std::string text) = 0;  // receives one text message
+  virtual void on_message(std::string text) = 0;  // receives one text message
   // The next message to send, if any. Called again after each message that is sent or received, and after each wake().
   virtual std::optional<std::string> next() = 0;
   // True if the connection should close once next() has no more messages.
-  virtual bool over() const = 0;
+  virtual bool should_close() const = 0;
 };
 
 struct TlsFiles {  // PEM; both may be one file
@@ -90,8 +90,8 @@ class HttpServer {
   std::string address() const;  // HOST:PORT as bound
   int port() const;
 
-  // Opens a second listener on `address`, replacing any earlier one. `pem` holds a certificate and its key. An empty address only
-  // closes the earlier listener. Must not be called on the server's thread. Throws std::runtime_error.
+  // Opens a second listener on `address` for the reverse proxy, replacing any earlier one. `pem` holds a certificate and its key.
+  // An empty address only closes the earlier listener. Must not be called on the server's thread. Throws std::runtime_error.
   void listen_also(const std::string& address, const std::string& pem);
 
  private:

@@ -259,7 +259,7 @@ std::vector<Read> account_reads() {
           .with_prices(),
       read_of<OpenAlertRow>("alerts/open", "Critical alerts that nobody has acknowledged", Visibility::operators_and_auditors,
                             true, unacknowledged_alerts)
-          .limited(),
+          .with_default_limit(),
       read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::operators_and_auditors,
                         true, drifts),
       read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),

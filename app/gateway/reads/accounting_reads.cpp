@@ -78,7 +78,7 @@ std::string joined_key(std::string_view first, std::string_view second, std::str
 
 Keyed<FactListRow> listed_facts(QueryContext& query) {
   Keyed<FactListRow> rows;
-  const auto facts = fact_listings(query.account.books(), {query.named.text("product"), query.named.text("status")});
+  const auto facts = fact_listings(query.account.books(), {query.parameters.text("product"), query.parameters.text("status")});
   for (const FactListing& row : std::views::reverse(facts))
     rows.push_back(
         {std::to_string(row.number), {row.number, row.status, row.fact, fact_details_text(row.fact), row.by, row.recorded_at}});
@@ -89,7 +89,7 @@ Keyed<RecentBooking> listed_reversible(QueryContext& query) {
   Keyed<RecentBooking> rows;
   const TreasuryState& treasury = query.account.states().state<Treasury>(query.account.account());
   for (const RecentBooking& row :
-       recent_bookings(treasury, query.named.given("kind").value_or(""), query.investor().value_or("")))
+       recent_bookings(treasury, query.parameters.given("kind").value_or(""), query.investor().value_or("")))
     rows.emplace_back(joined_key(shape::enumerator_name(row.kind), std::to_string(row.number)), row);
   return rows;
 }
@@ -101,7 +101,7 @@ std::string investor_filter(const QueryContext& query) {
   return investor.value_or("");
 }
 
-// For one investor, these are the terms that apply to them.
+// Lists all fee terms, or only those that apply to the selected investor.
 Keyed<FeeTerms> listed_fee_terms(QueryContext& query) {
   Keyed<FeeTerms> rows;
   const std::string investor = investor_filter(query);
@@ -162,8 +162,8 @@ TransferRow transfer_row_of(const Transfer& transfer) {
 Keyed<TransferRow> listed_transfers(QueryContext& query) {
   Keyed<TransferRow> rows;
   auto transfers =
-      transfer_list(query.account.states(), query.account.account(), investor_filter(query), !query.named.flag("open"));
-  // Not by number, because automatic transfers are numbered separately.
+      transfer_list(query.account.states(), query.account.account(), investor_filter(query), !query.parameters.flag("open"));
+  // Sort by time, because automatic transfers have their own sequence of numbers.
   std::ranges::stable_sort(transfers, {}, &Transfer::requested_at);
   const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
   for (const Transfer& transfer : std::views::reverse(transfers)) {
@@ -228,11 +228,11 @@ std::vector<Read> accounting_reads() {
       read_of<FactListRow>("facts", "Dividends, splits, charges and other facts, newest first",
                            Visibility::operators_and_auditors, true, listed_facts,
                            {{"product", "Filter by product"}, {"status", "scheduled, booked, confirmed or reversed"}})
-          .limited(),
+          .with_default_limit(),
       read_of<RecentBooking>("reversible", "Recent bookings that an operator can name in a reversal, newest first",
                              Visibility::operators_and_auditors, true, listed_reversible,
                              {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
-          .limited(),
+          .with_default_limit(),
       read_of<PlanRow>("plans", "Plans with their parts and investors", own, true, listed_plans, {investor}),
       read_of<SuggestedTerms>("suggested-terms", "The most common sizing terms of each source's followers",
                               Visibility::operators_and_auditors, true, listed_suggested_terms),
@@ -241,10 +241,10 @@ std::vector<Read> accounting_reads() {
                                      listed_fee_balances, {investor}),
       read_of<ProviderShare>("sources/{source}/share", "A signal provider's share of the gains: earned, paid and accrued",
                              Visibility::by_providers, false, shown_provider_share)
-          .each(1'000),
+          .refreshed_every(1'000),
       read_of<TransferRow>("transfers", "Deposits, withdrawals and changes that need approval, open ones first", own, true,
                            listed_transfers, {investor, {"open", "If true, return only open transfers"}})
-          .limited(),
+          .with_default_limit(),
       read_of<TransferPolicy>("transfers/policy", "Whether transfers are workflows, and when a second operator must approve", own,
                               false, shown_policy),
       read_of<ClosedPeriodRow>("periods", "Closed statement periods and their root hashes", own, true, listed_periods),

@@ -40,7 +40,7 @@ struct TimelineRow {
 };
 BOOST_DESCRIBE_STRUCT(TimelineRow, (), (offset, number, at, entity, message, topic, body, cursor))
 
-// Up to `count` events of the caller's own actors, without those that concern somebody else.
+// Returns up to `count` events that the selected actors emitted, omitting those that the caller may not see.
 std::vector<TimelineRow> emitted_events(const HistoryRequest& request, std::size_t count) {
   const Principal& who = request.context.who;
   std::vector<TimelineRow> rows;
@@ -57,7 +57,7 @@ std::vector<TimelineRow> emitted_events(const HistoryRequest& request, std::size
   return rows;
 }
 
-// `rows` has one row more than the limit if there is a next page.
+// Truncates `rows` to the page size and sets the next cursor. The caller fetches one extra row to detect a next page.
 template <class Row>
 Keyed<Row> first_page(const HistoryRequest& request, std::vector<Row> rows) {
   const std::size_t limit = request.filter.limit;
@@ -77,10 +77,10 @@ Keyed<TimelineRow> investor_timeline(QueryContext& query) {
       }))
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
   const HistoryRequest request(query);
-  HistoryQuery one_more = request.filter;
-  ++one_more.limit;
-  std::vector<TimelineRow> rows = emitted_events(request, one_more.limit);
-  for (const FillRow& fill : request.index->page<FillRow>(one_more).rows)
+  HistoryQuery filter_with_extra_row = request.filter;
+  ++filter_with_extra_row.limit;
+  std::vector<TimelineRow> rows = emitted_events(request, filter_with_extra_row.limit);
+  for (const FillRow& fill : request.index->page<FillRow>(filter_with_extra_row).rows)
     rows.push_back({fill.offset,
                     fill.number,
                     fill.at,
@@ -89,7 +89,7 @@ Keyed<TimelineRow> investor_timeline(QueryContext& query) {
                     "",
                     api::json_of(fill),
                     fill.cursor});
-  for (const LedgerChangeRow& change : request.index->page<LedgerChangeRow>(one_more).rows) {
+  for (const LedgerChangeRow& change : request.index->page<LedgerChangeRow>(filter_with_extra_row).rows) {
     const EntityRef owner = change.subscription.empty() ? EntityRef{EntityKind::investor, change.investor.symbol()}
                                                         : EntityRef{EntityKind::subscription, change.subscription.symbol()};
     rows.push_back({change.offset, RowPosition::of_cursor(change.cursor).row, change.at, owner, "LedgerChange", "",
@@ -99,7 +99,7 @@ Keyed<TimelineRow> investor_timeline(QueryContext& query) {
   return first_page(request, std::move(rows));
 }
 
-// The node indexes the entries that concern each actor. Newest first.
+// Returns the offsets of the journal entries that concern an actor, newest first, from the node's index.
 std::vector<Offset> entries_of_actor(const HistoryRequest& request, const EntityRef& entity, EntryRange range,
                                      std::size_t count) {
   const std::string account(request.account.text());
@@ -137,7 +137,8 @@ std::vector<HistoryRow> all_messages(const HistoryRequest& request, const Entity
 
 // An investor gets only what the actor emitted, because its inputs may concern other investors.
 Keyed<HistoryRow> actor_history(QueryContext& query) {
-  const EntityRef entity = visible_actor(query.who, query.account, query.named.text("kind") + '/' + query.named.text("key"));
+  const EntityRef entity =
+      visible_actor(query.who, query.account, query.parameters.text("kind") + '/' + query.parameters.text("key"));
   HistoryRequest request(query, actor_messages_default);
   const std::size_t count = request.filter.limit + 1;
   if (query.sees_all()) return first_page(request, all_messages(request, entity, count));

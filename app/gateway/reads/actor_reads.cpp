@@ -46,7 +46,7 @@ void add_live_states(Keyed<ActorRow>& rows, const RemoteJournal& node, const std
 }
 
 // The journal entries that are queued for a stopped actor. Null if the actor is not stopped.
-const std::vector<Offset>* waiting_for(QueryContext& query, const EntityRef& entity) {
+const std::vector<Offset>* entries_queued_for(QueryContext& query, const EntityRef& entity) {
   const auto& stopped = query.account.states().core().stopped;
   const auto found = stopped.find(entity);
   return found == stopped.end() ? nullptr : &found->second;
@@ -54,20 +54,20 @@ const std::vector<Offset>* waiting_for(QueryContext& query, const EntityRef& ent
 
 Keyed<ActorRow> actors(QueryContext& query) {
   Keyed<ActorRow> rows;
-  const auto kind = query.named.given("kind");
+  const auto kind = query.parameters.given("kind");
   const Principal viewer = tree_viewer(query);
-  for (const auto& [entity, life] : query.account.happenings().lives()) {
+  for (const auto& [entity, actor_record] : query.account.happenings().lives()) {
     if (kind && *kind != shape::enumerator_name(entity.kind)) continue;
     if (!may_see_entity(viewer, query.account.states(), entity)) continue;
-    const std::vector<Offset>* waiting = waiting_for(query, entity);
+    const std::vector<Offset>* waiting = entries_queued_for(query, entity);
     ActorRow row{entity,
                  entity.kind,
                  std::string(entity.key.text()),
                  query.now ? "unknown" : "at rest",
-                 life.restarts,
-                 life.version,
+                 actor_record.restarts,
+                 actor_record.version,
                  waiting ? waiting->size() : 0,
-                 life.last_input,
+                 actor_record.last_input,
                  waiting ? *waiting : std::vector<Offset>{}};
     if (waiting) row.state = "stopped";
     rows.emplace_back(text_of(entity), std::move(row));
@@ -79,8 +79,9 @@ Keyed<ActorRow> actors(QueryContext& query) {
 }
 
 Keyed<ActorState> state(QueryContext& query) {
-  const EntityRef entity = visible_actor(query.who, query.account, query.named.text("kind") + '/' + query.named.text("key"));
-  const std::vector<Offset>* waiting = waiting_for(query, entity);
+  const EntityRef entity =
+      visible_actor(query.who, query.account, query.parameters.text("kind") + '/' + query.parameters.text("key"));
+  const std::vector<Offset>* waiting = entries_queued_for(query, entity);
   std::vector<RestartRow> restarts;
   for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)
     restarts.push_back(for_reader(query.who, restart));
@@ -96,7 +97,7 @@ std::vector<Read> actor_reads() {
   const Parameter investor{"investor", "Only the actors of this investor"};
   return {
       read_of<ActorRow>("actors", "Actors and their status", Visibility::by_investors, true, actors, {kind, investor})
-          .each(1'000),
+          .refreshed_every(1'000),
       read_of<ActorState>("actors/{kind}/{key}", "State and restart history of an actor", Visibility::by_investors, false, state),
   };
 }

@@ -58,14 +58,14 @@ std::vector<Read> chart_reads() {
   return {
       read_of<WorthRow>("investors/{investor}/worth", "An investor's equity curve, oldest first", Visibility::by_investors, true,
                         equity_curve)
-          .each(1'000),
+          .refreshed_every(1'000),
       read_of<WorthRow>("worth", "Total equity curve of all investors, oldest first", Visibility::operators_and_auditors, true,
                         equity_curve)
-          .each(1'000),
+          .refreshed_every(1'000),
       read_of<SourcePnlRow>("sources", "P&L of each strategy and signal provider (investors: of their own subscriptions)",
                             Visibility::by_investors, true, source_pnl, {{"investor", "Filter by investor"}})
           .with_prices()
-          .each(500),
+          .refreshed_every(500),
   };
 }
 

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::chrono::milliseconds index_timeout_of_requests{15'000}, index_timeout_of_streams{300};
 
-std::optional<Time> history_time(const Named& parameters, const std::string& name) {
+std::optional<Time> history_time(const RequestParameters& parameters, const std::string& name) {
   const auto text = parameters.given(name);
   try {
     return text ? std::optional(time_of_iso(*text)) : std::nullopt;
@@ -30,14 +30,14 @@ HistoryRequest::HistoryRequest(QueryContext& query, std::size_t default_limit)
       account(query.account.account()),
       index(query.account.history()),
       filter{.upto = query.account.offset(),
-             .limit = query.named.number("limit", default_limit, page_rows_max),
+             .limit = query.parameters.number("limit", default_limit, page_rows_max),
              .investor = query.investor(),
-             .subscription = query.named.given("subscription"),
+             .subscription = query.parameters.given("subscription"),
              .source = query.source(),
-             .product = query.named.given("product"),
-             .from = history_time(query.named, "from"),
-             .to = history_time(query.named, "to"),
-             .cursor = query.named.text("cursor"),
+             .product = query.parameters.given("product"),
+             .from = history_time(query.parameters, "from"),
+             .to = history_time(query.parameters, "to"),
+             .cursor = query.parameters.text("cursor"),
              .timeout = query.may_wait ? index_timeout_of_requests : index_timeout_of_streams} {
   if (filter.from && filter.to && *filter.to < *filter.from)
     throw BadRequest("the parameter 'from' is later than 'to'. Swap the two times");

@@ -14,15 +14,15 @@ Keyed<Row> keyed_by_event(std::vector<Row> page) {
 
 Keyed<PaymentRow> listed_payments(QueryContext& query) {
   HistoryRequest request(query);
-  if (query.named.flag("external")) request.filter.name = PaymentRow::external;
+  if (query.parameters.flag("external")) request.filter.name = PaymentRow::external;
   return keyed_by_event(request.rows<PaymentRow>());
 }
 
-// Investors do not see the serial numbers of facts (dividends, charges and the like). Gaps would reveal how many concerned
-// others.
+// Hides the serial numbers of dividends and charges (`fact`) from investors, because gaps would reveal how many concerned other
+// investors.
 Keyed<BookingRow> listed_bookings(QueryContext& query) {
   HistoryRequest request(query);
-  const std::uint64_t fact = query.named.number("fact", 0, UINT64_MAX);
+  const std::uint64_t fact = query.parameters.number("fact", 0, UINT64_MAX);
   if (fact != 0 && !query.sees_all()) throw BadRequest("only operators and auditors can filter by 'fact'. Remove that parameter");
   if (fact != 0) request.filter.name = std::to_string(fact);
   Keyed<BookingRow> rows = keyed_by_event(request.rows<BookingRow>());
@@ -33,7 +33,7 @@ Keyed<BookingRow> listed_bookings(QueryContext& query) {
 
 Keyed<AlertRow> listed_alerts(QueryContext& query) {
   HistoryRequest request(query);
-  request.filter.name = query.named.given("rule");
+  request.filter.name = query.parameters.given("rule");
   return keyed_by_event(request.rows<AlertRow>());
 }
 

@@ -26,6 +26,7 @@ struct EventRow {
 };
 BOOST_DESCRIBE_STRUCT(EventRow, (), (offset, number, at, producer, causation, correlation, stream, message, topic, body, cursor))
 
+// One journal entry with its causes and effects.
 struct EntryStory {
   std::vector<EventRow> events;    // the entry's own events, at most events_max
   std::vector<EventRow> causes;    // the causal chain, from the external input to the direct cause
@@ -68,7 +69,7 @@ std::vector<EntryPtr> read_entries(const HistoryRequest& request, Offset from, O
   return all;
 }
 
-std::optional<TopicFilter> requested_topics(const Named& parameters) {
+std::optional<TopicFilter> requested_topics(const RequestParameters& parameters) {
   const auto topic = parameters.given("topic");
   try {
     return topic ? std::optional(topic_filter_of(*topic)) : std::nullopt;
@@ -77,13 +78,14 @@ std::optional<TopicFilter> requested_topics(const Named& parameters) {
   }
 }
 
-// A page ends between two entries, so that `before` can continue it. Only an entry that exceeds the limit on its own is split.
+// Lists journal events, newest entry first. A page ends at an entry boundary, so that the `before` parameter can continue it. An
+// entry is split only if it exceeds the page size on its own.
 Keyed<EventRow> entries(QueryContext& query) {
   const HistoryRequest request(query);
-  const std::optional<TopicFilter> topics = requested_topics(query.named);
+  const std::optional<TopicFilter> topics = requested_topics(query.parameters);
   const std::size_t limit = request.filter.limit;
   const EventRange range(request);
-  Offset to = std::min(range.entries.last, query.named.number("before", 0, UINT64_MAX) - 1);
+  Offset to = std::min(range.entries.last, query.parameters.number("before", 0, UINT64_MAX) - 1);
   Keyed<EventRow> rows;
   // Entries can be large, so few are read at first.
   for (std::size_t scanned = 0, count = 8; to >= range.entries.first && limit > 0;
@@ -129,26 +131,26 @@ std::vector<EventRow> causes_of(const HistoryRequest& request, const Entry& entr
   return causes;
 }
 
-Keyed<EntryStory> story(QueryContext& query) {
+Keyed<EntryStory> entry_with_causes_and_effects(QueryContext& query) {
   const HistoryRequest request(query);
   const Offset last = request.filter.upto;
-  const Offset offset = query.named.number("entry", 0, UINT64_MAX);
+  const Offset offset = query.parameters.number("entry", 0, UINT64_MAX);
   const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(request, offset);
   if (!entry)
     throw NotFound("journal entry " + std::to_string(offset) + " not found. The last journal entry is number " +
                    std::to_string(last));
-  EntryStory story;
-  story.events_in_all = entry->events.size();
+  EntryStory detail;
+  detail.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
-    story.events.push_back(row_of(query.who, *entry, number));
-  story.causes = causes_of(request, *entry);
+    detail.events.push_back(row_of(query.who, *entry, number));
+  detail.causes = causes_of(request, *entry);
   for (const EntryPtr& later : read_entries(request, offset + 1, std::min(last, offset + effect_search_entries))) {
     if (later->causation != offset || later->events.empty()) continue;
-    story.more_followed = story.followed.size() == related_entries_max;
-    if (story.more_followed) break;
-    story.followed.push_back(row_of(query.who, *later, 0));
+    detail.more_followed = detail.followed.size() == related_entries_max;
+    if (detail.more_followed) break;
+    detail.followed.push_back(row_of(query.who, *later, 0));
   }
-  return {{"", std::move(story)}};
+  return {{"", std::move(detail)}};
 }
 
 }  // namespace
@@ -160,8 +162,8 @@ std::vector<Read> journal_reads() {
                                             {"before", "Return only entries before this offset"}}))
           .paged(),
       read_of<EntryStory>("entries/{entry}", "A journal entry with its causes and effects", Visibility::operators_and_auditors,
-                          false, story)
-          .each(1'000),
+                          false, entry_with_causes_and_effects)
+          .refreshed_every(1'000),
   };
 }
 

@@ -124,9 +124,9 @@ Keyed<InvestorRow> investors(QueryContext& query) {
   std::map<InvestorId, Money> awaiting;
   for (const WaitingInvestment& waiting : query.account.states().state<Treasury>(query.account.account()).plans.waiting)
     awaiting[waiting.investor] += waiting.amount;
-  const auto only = query.investor();
+  const auto selected_investor = query.investor();
   for (const InvestorStatement& one : query.account.statement().investors) {
-    if (only && *only != one.investor.text()) continue;
+    if (selected_investor && *selected_investor != one.investor.text()) continue;
     Money income;
     for (const KindAmount& line : one.income) income += line.amount;
     rows.push_back(
@@ -180,11 +180,13 @@ HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
 
 Keyed<HoldingRow> subscriptions(QueryContext& query) {
   Keyed<HoldingRow> rows;
-  const auto only = query.investor();
+  const auto selected_investor = query.investor();
   const auto source = query.source();
   const SourceDirections sources(query.account.states());
   query.account.states().for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.investor.empty() || (only && *only != state.investor.text()) || (source && *source != state.source.text())) return;
+    if (state.investor.empty() || (selected_investor && *selected_investor != state.investor.text()) ||
+        (source && *source != state.source.text()))
+      return;
     HoldingRow& row = rows.emplace_back(text(key), holding_of(SubscriptionId(key), state)).second;
     const PositionReason reason = position_reason(row.subscription, state, sources);
     if (!reason.text.empty()) row.reason = without_command_advice(reason.text) + '.';
@@ -205,19 +207,20 @@ Keyed<PositionRow> positions(QueryContext& query) {
   return rows;
 }
 
-bool is_own(const Principal& who, const Subscription::State& state) {
+bool may_see_subscription(const Principal& who, const Subscription::State& state) {
   return may_see(who, {Role::investor, state.investor.text()}) || may_see(who, {Role::provider, state.source.text()});
 }
 
 Keyed<PriceRow> prices(QueryContext& query) {
-  std::set<ProductId> own;  // investors and providers see only the prices of their own products
+  std::set<ProductId> visible_products;  // investors and providers see only the prices of their own products
   if (!query.sees_all())
     query.account.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
-      if (is_own(query.who, state)) own.insert(state.product);
+      if (may_see_subscription(query.who, state)) visible_products.insert(state.product);
     });
   Keyed<PriceRow> rows;
   for (const auto& [product, mark] : query.account.books().marks)
-    if (query.sees_all() || own.contains(product)) rows.push_back({text(product), {product, mark.price, mark.source, mark.at}});
+    if (query.sees_all() || visible_products.contains(product))
+      rows.push_back({text(product), {product, mark.price, mark.source, mark.at}});
   return rows;
 }
 

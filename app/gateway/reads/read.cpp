@@ -1,25 +1,25 @@
-// Common code of the API's read endpoints: parsing of request parameters (Named), the restriction of investors and signal
-// providers to their own data, and the table of all reads. `who.of` is the investor or signal source that the caller represents.
+// Common code of the API's read endpoints: parsing of request parameters, the restriction of investors and signal providers to
+// their own data, and the table of all endpoints.
 #include "app/gateway/reads/read.hpp"
 
 #include <charconv>
 
 namespace tally {
 
-const std::string& Named::text(const std::string& name) const {
+const std::string& RequestParameters::text(const std::string& name) const {
   static const std::string none;
   const auto value = values_.find(name);
   return value == values_.end() ? none : value->second;
 }
 
-bool Named::flag(const std::string& name) const {
+bool RequestParameters::flag(const std::string& name) const {
   const std::string& value = text(name);
   if (value.empty() || value == "false") return false;
   if (value == "true") return true;
   throw BadRequest("the parameter '" + name + "' must be true or false");
 }
 
-std::uint64_t Named::number(const std::string& name, std::uint64_t fallback, std::uint64_t maximum) const {
+std::uint64_t RequestParameters::number(const std::string& name, std::uint64_t fallback, std::uint64_t maximum) const {
   const std::string& value = text(name);
   if (value.empty()) return fallback;
   std::uint64_t number = 0;
@@ -29,13 +29,13 @@ std::uint64_t Named::number(const std::string& name, std::uint64_t fallback, std
   return number;
 }
 
-std::optional<std::string> Named::given(const std::string& name) const {
+std::optional<std::string> RequestParameters::given(const std::string& name) const {
   const std::string& value = text(name);
   return value.empty() ? std::nullopt : std::optional(value);
 }
 
 std::optional<std::string> QueryContext::investor() const {
-  auto requested = named.given("investor");
+  auto requested = parameters.given("investor");
   if (who.role != Role::investor) return requested;
   if (requested && *requested != who.of)
     throw NotFound("investor '" + *requested + "' not found. You can see only investor " + who.of);
@@ -43,7 +43,7 @@ std::optional<std::string> QueryContext::investor() const {
 }
 
 std::optional<std::string> QueryContext::source() const {
-  auto requested = named.given("source");
+  auto requested = parameters.given("source");
   if (who.role != Role::provider) return requested;
   if (requested && *requested != who.of)
     throw NotFound("signal source '" + *requested + "' not found. You can see only source " + who.of);
@@ -60,7 +60,7 @@ std::optional<std::string> QueryContext::followed_source() const {
 }
 
 bool may_read(const Read& read, Role role) {
-  const auto allowed_roles = static_cast<std::uint8_t>(read.seen);
+  const auto allowed_roles = static_cast<std::uint8_t>(read.visibility);
   if (role == Role::investor) return (allowed_roles & static_cast<std::uint8_t>(Visibility::by_investors)) != 0;
   if (role == Role::provider) return (allowed_roles & static_cast<std::uint8_t>(Visibility::by_providers)) != 0;
   return true;

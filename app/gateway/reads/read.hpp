@@ -24,7 +24,7 @@ struct NodeHealth;
 constexpr std::size_t page_rows_default = 200, page_rows_max = 1'000;
 
 // The path and query parameters of a request, by name.
-class Named {
+class RequestParameters {
  public:
   void set(const std::string& name, std::string value) { values_[name] = std::move(value); }
   const std::string& text(const std::string& name) const;  // empty if the parameter is absent
@@ -43,7 +43,7 @@ struct QueryContext {
   AccountMirror& account;     // as of the requested time
   const RemoteJournal& node;  // for data that the mirror does not hold
   const Principal& who;
-  const Named& named;
+  const RequestParameters& parameters;
   bool now = true;     // false for a historical query
   std::string next{};  // set by a read that pages itself: the cursor of the next page, if there is one
   Charts* charts = nullptr;
@@ -58,7 +58,7 @@ struct QueryContext {
   // Like source(), but an investor may name only a source that one of their subscriptions follows.
   std::optional<std::string> followed_source() const;
   bool sees_all() const { return rights_of(who.role).sees == Reach::all; }
-  std::size_t limit() const { return named.number("limit", page_rows_default, page_rows_max); }  // for Read::paged only
+  std::size_t limit() const { return parameters.number("limit", page_rows_default, page_rows_max); }  // for Read::paged only
 };
 
 struct KeyedRow {
@@ -80,7 +80,7 @@ enum class Visibility : std::uint8_t { operators_and_auditors = 0, by_investors 
 struct Read {
   std::string path;  // relative to an account: "investors/{investor}/statement"
   std::string what;  // summary for OpenAPI and the reference
-  Visibility seen = Visibility::operators_and_auditors;
+  Visibility visibility = Visibility::operators_and_auditors;
   bool list = true;  // false: a single row
   api::TypePtr row;
   std::vector<Parameter> parameters{};
@@ -97,17 +97,17 @@ struct Read {
     pages_itself = true;
     return std::move(*this);
   }
-  Read limited() && {
+  Read with_default_limit() && {
     default_limit = page_rows_default;
     return std::move(*this);
   }
-  Read each(int milliseconds) && {
+  Read refreshed_every(int milliseconds) && {
     pause_ms = milliseconds;
     return std::move(*this);
   }
   Read polled_each(int milliseconds) && {
     polled = true;
-    return std::move(*this).each(milliseconds);
+    return std::move(*this).refreshed_every(milliseconds);
   }
   Read with_prices() && {
     by_prices = true;
@@ -140,11 +140,11 @@ std::vector<Read> round_trip_reads();
 
 // Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>
-Read read_of(std::string path, std::string what, Visibility seen, bool list, std::function<Keyed<Row>(QueryContext&)> rows,
+Read read_of(std::string path, std::string what, Visibility visibility, bool list, std::function<Keyed<Row>(QueryContext&)> rows,
              std::vector<Parameter> parameters = {}) {
   return {std::move(path),
           std::move(what),
-          seen,
+          visibility,
           list,
           api::type_of<Row>(),
           std::move(parameters),

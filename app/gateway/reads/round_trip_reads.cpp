@@ -89,10 +89,10 @@ TradeStop trade_stop_of(PositionStop stop, std::optional<Price> price, const Pri
   return {stop.level, stop.distance, stop.loss, stop.resting, stop.watched, sees_everything(who) ? stop.note : ""};
 }
 
-// A provider gets one row for each product and direction: that of the follower who entered first.
+// Lists open positions. A signal provider gets one row per product and direction, taken from the follower who entered first.
 Keyed<OpenTradeRow> listed_open_trades(QueryContext& query) {
   const auto investor = query.investor(), source = query.source();
-  const auto product = query.named.given("product"), subscription = query.named.given("subscription");
+  const auto product = query.parameters.given("product"), subscription = query.parameters.given("subscription");
   const bool is_provider = query.who.role == Role::provider;
   if (is_provider && (investor || subscription)) return {};
   const auto passes = [](const std::optional<std::string>& only, const auto& name) { return !only || *only == name.text(); };
@@ -186,7 +186,7 @@ std::vector<Read> round_trip_reads() {
                              {"product", "Filter by product"},
                              {"subscription", "Filter by subscription"}})
           .with_prices()
-          .limited(),
+          .with_default_limit(),
       read_of<ClosedTradeRow>("investors/{investor}/trades", "An investor's last 100 closed trades, newest first",
                               Visibility::by_investors, true, listed_closed_trades)
           .polled_each(trades_poll_ms),

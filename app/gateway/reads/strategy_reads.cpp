@@ -40,7 +40,7 @@ Rows models(QueryContext& query) {
 }
 
 Keyed<StrategySource> source(QueryContext& query) {
-  const std::string name = query.named.text("strategy");
+  const std::string name = query.parameters.text("strategy");
   const boost::json::object response =
       query.node.ask({{"op", "strategy_source"}, {"strategy", name}}, std::string(query.account.account().text()));
   StrategySource row{std::string(response.at("file").as_string()),
@@ -72,7 +72,7 @@ std::vector<Read> strategy_reads() {
            {},
            strategies}
           .without_history()
-          .each(1'000),
+          .refreshed_every(1'000),
       Read{"models",
            "Models that filter strategy entries: predictions, blocked entries and accuracy",
            Visibility::operators_and_auditors,
@@ -81,11 +81,11 @@ std::vector<Read> strategy_reads() {
            {},
            models}
           .without_history()
-          .each(1'000),
+          .refreshed_every(1'000),
       read_of<StrategySource>("strategies/{strategy}", "A strategy's source file and the rules that fired last",
                               Visibility::operators_and_auditors, false, source)
           .without_history()
-          .each(1'000),
+          .refreshed_every(1'000),
   };
 }
 

@@ -31,7 +31,7 @@ std::vector<std::string_view> parts_of(std::string_view path) {
 }
 
 // Matches path segments against the read's pattern and stores the {placeholders} in `named`. A slash in a name arrives as %2F.
-bool matches(const Read& read, const std::vector<std::string_view>& given, Named& named) {
+bool matches(const Read& read, const std::vector<std::string_view>& given, RequestParameters& named) {
   const std::vector<std::string_view> pattern = parts_of(read.path);
   if (pattern.size() != given.size()) return false;
   for (std::size_t i = 0; i < pattern.size(); ++i)
@@ -42,7 +42,7 @@ bool matches(const Read& read, const std::vector<std::string_view>& given, Named
 }
 
 void apply_query_string(std::string_view query, Target& target) {
-  const Named given = query_parameters(query);
+  const RequestParameters given = query_parameters(query);
   for (const auto& entry : given.all()) {
     const std::string& name = entry.first;
     const bool is_supported =
@@ -53,7 +53,7 @@ void apply_query_string(std::string_view query, Target& target) {
     if (name == "at")
       target.moment = as_of(entry.second);
     else
-      target.named.set(name, entry.second);
+      target.parameters.set(name, entry.second);
   }
   if (target.read->now_only && !target.moment.now())
     throw BadRequest("this endpoint has no historical data. Remove the parameter 'at'");
@@ -81,8 +81,8 @@ std::string unescaped(std::string_view text) {
   return out;
 }
 
-Named query_parameters(std::string_view query) {
-  Named parameters;
+RequestParameters query_parameters(std::string_view query) {
+  RequestParameters parameters;
   for (std::size_t count = 1; !query.empty(); ++count) {
     if (count > parameters_max)
       throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
@@ -97,7 +97,7 @@ Named query_parameters(std::string_view query) {
 std::string Target::text() const {
   std::string text(account.text());
   text += ' ' + read->path;
-  for (const auto& [name, value] : named.all()) text.append("\n").append(name).append("=").append(value);
+  for (const auto& [name, value] : parameters.all()) text.append("\n").append(name).append("=").append(value);
   if (moment.offset) text += "\nat " + std::to_string(*moment.offset);
   if (moment.time) text += "\nat " + exact_iso_time(*moment.time);
   if (rights_of(who.role).sees != Reach::all) text += '\n' + std::string(text_of(who.role)) + ' ' + who.of;
@@ -117,7 +117,7 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   target.account = accessible_account(mirrors, who, unescaped(parts.front()));
   parts.erase(parts.begin());
   for (const Read& read : reads())
-    if (may_read(read, who.role) && matches(read, parts, target.named)) {
+    if (may_read(read, who.role) && matches(read, parts, target.parameters)) {
       target.read = &read;
       apply_query_string(query, target);
       return target;
@@ -128,7 +128,7 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
 QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait) {
   const NodeStatus node = mirrors.node().latest();
   return mirrors.with_release(target.account, target.moment, [&](AccountMirror& account, const std::function<void()>& release) {
-    QueryContext context{account, mirrors.journal(), target.who, target.named, target.moment.now()};
+    QueryContext context{account, mirrors.journal(), target.who, target.parameters, target.moment.now()};
     context.charts = &mirrors.charts();
     context.health = node.reachable ? node.health.get() : nullptr;
     context.release = release;
@@ -138,7 +138,7 @@ QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait) 
     const Read& read = *target.read;
     Rows rows = read.rows(context);
     release();
-    if (read.list && !read.pages_itself) context.next = keep_page(rows, target.named, read.default_limit);
+    if (read.list && !read.pages_itself) context.next = keep_page(rows, target.parameters, read.default_limit);
     return QueryResult{std::move(rows), offset, at, context.next};
   });
 }

@@ -13,7 +13,7 @@ struct Target {
   const Read* read = nullptr;
   Symbol account;
   AsOf moment;
-  Named named;
+  RequestParameters parameters;
   Principal who;
 
   // Cache key. Targets with equal keys have equal results, so all operators and auditors share one key.
@@ -34,7 +34,7 @@ struct QueryResult {
 QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait = true);
 
 // Decodes a query string such as "open=true&limit=5". Throws BadRequest.
-Named query_parameters(std::string_view query);
+RequestParameters query_parameters(std::string_view query);
 
 // Decodes percent-encoding: "a%20b" becomes "a b". Throws BadRequest on an invalid escape or invalid UTF-8.
 std::string unescaped(std::string_view text);

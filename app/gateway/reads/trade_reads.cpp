@@ -12,7 +12,8 @@
 namespace tally {
 namespace {
 
-constexpr Offset traced_min = 64, traced_max = 100'000;  // journal entries that a trace reads after the intent
+constexpr Offset trace_entries_min = 64,
+                 trace_entries_max = 100'000;  // bounds on the number of journal entries that a trace reads
 
 struct OrderRow {
   ClientOrderId order;
@@ -65,7 +66,7 @@ Keyed<OrderRow> open_venue_orders(QueryContext& query) {
 }
 
 Keyed<OrderRow> venue_orders(QueryContext& query) {
-  if (query.named.flag("open")) return open_venue_orders(query);
+  if (query.parameters.flag("open")) return open_venue_orders(query);
   Keyed<OrderRow> rows;
   for (const IndexedOrder& order : HistoryRequest(query).rows<IndexedOrder>())
     rows.push_back(keyed_order(order.view, order.cursor));
@@ -94,7 +95,7 @@ Keyed<SignalRow> signals(QueryContext& query) {
   return rows;
 }
 
-IntentCreated creation_of(const HistoryRequest& request, const IntentRow& intent) {
+IntentCreated intent_creation_event(const HistoryRequest& request, const IntentRow& intent) {
   const EntryPtr entry = request.context.node.read(request.account, intent.offset, 1).at(0);
   for (const Event& event : entry->events)
     if (const auto* created = std::get_if<IntentCreated>(&event.body); created && created->intent == intent.intent)
@@ -102,7 +103,7 @@ IntentCreated creation_of(const HistoryRequest& request, const IntentRow& intent
   return {};
 }
 
-// The investor's deposits before the entry `offset`, back to the one that the intent invests.
+// Collects the investor's deposits up to journal entry `offset`, newest first, until it finds the deposit that `intent` invests.
 TracedDeposits deposits_before(const HistoryRequest& request, const IntentCreated& intent, Offset offset) {
   TracedDeposits deposits;
   if (!may_invest_deposit(intent)) return deposits;
@@ -114,8 +115,10 @@ TracedDeposits deposits_before(const HistoryRequest& request, const IntentCreate
   return deposits;
 }
 
-// An investor's trace has the intent and its own fills. The batch and the order concern other investors too.
-IntentTrace own_trace(const IntentRow& intent, const std::string& cause, const std::vector<FillRow>& newest_fills, Money unit) {
+// Builds the trace that an investor may see: the intent and its fills. The netting batch and the broker order are omitted,
+// because they include other investors.
+IntentTrace investor_visible_trace(const IntentRow& intent, const std::string& cause, const std::vector<FillRow>& newest_fills,
+                                   Money unit) {
   IntentTrace trace;
   trace.intent = intent.intent;
   trace.investor = intent.investor;
@@ -175,8 +178,8 @@ std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentR
   successor.name = std::to_string(intent.intent.number + 1);
   successor.limit = 1;
   const std::vector<IntentRow> next = request.index->page<IntentRow>(successor).rows;
-  const Offset last = std::min(successor.upto, intent.offset + traced_max);
-  for (Offset length = std::max(last_fill, next.empty() ? last : next.front().offset) - intent.offset + traced_min;;
+  const Offset last = std::min(successor.upto, intent.offset + trace_entries_max);
+  for (Offset length = std::max(last_fill, next.empty() ? last : next.front().offset) - intent.offset + trace_entries_min;;
        length *= 8) {
     const Offset to = std::min(last, intent.offset + length);
     auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to, deposits);
@@ -193,24 +196,24 @@ Keyed<IntentTrace> trace(QueryContext& query) {
   const AccountConfigured account = query.account.books().account;
   HistoryRequest request(query);
   HistoryQuery& filter = request.filter;
-  filter.subscription = query.named.text("subscription");
-  filter.name = query.named.text("number");
+  filter.subscription = query.parameters.text("subscription");
+  filter.name = query.parameters.text("number");
   filter.limit = 1;
-  const auto missing = [&] {
+  const auto not_found_error = [&] {
     return NotFound("intent (requested position change) '" + *filter.subscription + '#' + *filter.name +
                     "' not found. Choose one from the list of intents");
   };
   const std::vector<IntentRow> intents = request.index->page<IntentRow>(filter).rows;
-  if (intents.empty()) throw missing();
+  if (intents.empty()) throw not_found_error();
   const IntentRow intent = for_reader(query.who, intents.front());
-  filter.limit = traced_max;
+  filter.limit = trace_entries_max;
   const std::vector<FillRow> own_fills = request.index->page<FillRow>(filter).rows;
-  const IntentCreated created = creation_of(request, intent);
+  const IntentCreated created = intent_creation_event(request, intent);
   const TracedDeposits deposits = deposits_before(request, created, intent.offset);
   if (!query.sees_all())
-    return {{"", own_trace(intent, intent_cause(created, deposits).text(), own_fills, account.minimum_unit)}};
+    return {{"", investor_visible_trace(intent, intent_cause(created, deposits).text(), own_fills, account.minimum_unit)}};
   auto found = full_trace(request, intent, own_fills.empty() ? intent.offset : own_fills.front().offset, deposits);
-  if (found.empty()) throw missing();
+  if (found.empty()) throw not_found_error();
   found.front().venue = account.venue;
   return {{"", std::move(found.front())}};
 }

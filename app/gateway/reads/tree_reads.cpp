@@ -53,7 +53,7 @@ std::vector<Read> tree_reads() {
                                   Visibility::by_investors, true, supervision_rows,
                                   {{"investor", "Only the actors of this investor"}})
               .without_history()
-              .each(1'000)};
+              .refreshed_every(1'000)};
 }
 
 }  // namespace tally

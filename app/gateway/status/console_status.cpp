@@ -1,6 +1,5 @@
-// Builds the status that every console screen shows: leader, age of the data and current problems of each account. It combines
-// the node's health report, whose `hosted` part comes from the account's leader, with the mirror (the console's copy of the
-// account).
+// Builds the status that every console screen shows: each account's leader, data age and current problems. It combines the node's
+// health report, the leader's report on the account (`hosted`) and the console's own copy of the account (the mirror).
 #include "app/gateway/status/console_status.hpp"
 
 #include <algorithm>
@@ -49,7 +48,7 @@ StatusProblem console_problem(ProblemCode code, std::string text, std::optional<
 }
 
 // Prefers the remedy reported by the leader, which names the halt's scope or the stopped actor.
-std::string hosted_remedy(const AccountHealth* health, const std::string& code) {
+std::string remedy_from_leader(const AccountHealth* health, const std::string& code) {
   if (health)
     for (const HealthProblem& problem : health->hosted.problems)
       if (problem.code == code && !problem.remedy.empty()) return problem.remedy;
@@ -63,12 +62,12 @@ void add_remedy_options(std::vector<StatusProblem>& problems, const RemedyOption
 
 void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
   for (StatusProblem& problem : status.problems)
-    if (!problem.remedy) problem.remedy = hosted_remedy(node.health->find(status.account.text()), problem.code);
+    if (!problem.remedy) problem.remedy = remedy_from_leader(node.health->find(status.account.text()), problem.code);
   if (!node.reachable) return;
   for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(detailed_problem(problem));
 }
 
-void add_hosted_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
+void add_leader_reported_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
   status.broker = health.hosted.broker;
   status.clock = health.hosted.clock;
   for (const HealthProblem& problem : problems_of(health)) {
@@ -97,11 +96,11 @@ void add_operator_tasks(AccountStatus& status, const NodeHealth& node, const Acc
 }
 
 std::string halt_text(const ActiveHalt& halt, const Principal& who) {
-  const bool whole = halt.scope.kind == ScopeKind::account;
+  const bool is_account_wide = halt.scope.kind == ScopeKind::account;
   if (!sees_everything(who))
-    return std::string(whole || who.role == Role::provider ? "New entries are halted."
-                                                           : "New entries are halted for some or all "
-                                                             "of your subscriptions.") +
+    return std::string(is_account_wide || who.role == Role::provider ? "New entries are halted."
+                                                                     : "New entries are halted for some or all "
+                                                                       "of your subscriptions.") +
            " Positions are kept, and exits are still allowed.";
   return halted_text(text_of(halt.scope), halt.by, halt.reason);
 }
@@ -144,7 +143,7 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
       status.problems.push_back(
           console_problem(Code::CATCHING_UP, "This console is catching up with the journal. Its figures are not current yet."));
     if (health) status.leader = health->leader;
-    if (health) add_hosted_problems(status, *health, sees_everything(who));
+    if (health) add_leader_reported_problems(status, *health, sees_everything(who));
     if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health);
   }
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;

@@ -31,8 +31,9 @@ class NodeMonitor {
   std::string console() const;
   std::filesystem::path data_directory() const { return std::filesystem::absolute(socket_).parent_path(); }
 
-  // rest() slows the polling of a standalone node while the console is idle. resume() restores it and waits for a fresh report.
-  void rest() { console_idle_ = true; }
+  // enter_idle() slows the polling of a standalone node while the console is idle. resume() restores it and waits for a fresh
+  // report.
+  void enter_idle() { console_idle_ = true; }
   void resume(std::chrono::milliseconds timeout);
 
  private:

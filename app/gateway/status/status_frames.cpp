@@ -1,5 +1,5 @@
-// Status messages for WebSocket clients. A frame's `condition` is its text without the fields that change constantly. A frame is
-// sent when its condition changes, and otherwise repeated at a fixed interval.
+// Status messages for WebSocket clients. A frame is sent when the status changes, ignoring ages and price times, and is otherwise
+// repeated at a fixed interval.
 #include "app/gateway/status/status_frames.hpp"
 
 #include <boost/json.hpp>
@@ -22,9 +22,9 @@ StatusFrame status_frame(const Mirrors& mirrors, const Principal& who) {
 
 bool StatusOutbox::offer(const StatusFrame& frame) {
   const auto now = std::chrono::steady_clock::now();
-  if (frame.condition == condition_ && now - queued_at_ < repeat_interval) return false;
+  if (frame.change_key == last_change_key_ && now - queued_at_ < repeat_interval) return false;
   queued_ = frame.text;
-  condition_ = frame.condition;
+  last_change_key_ = frame.change_key;
   queued_at_ = now;
   return true;
 }

@@ -13,7 +13,7 @@ class Mirrors;
 
 struct StatusFrame {
   std::string text;
-  std::string condition;  // the status without its ever-changing ages and price times; used to detect changes
+  std::string change_key;  // the status without its ever-changing ages and price times; used to detect changes
 };
 
 StatusFrame status_frame(const Mirrors& mirrors, const Principal& who);
@@ -28,7 +28,7 @@ class StatusOutbox {
 
  private:
   std::optional<std::string> queued_;
-  std::string condition_;
+  std::string last_change_key_;
   std::chrono::steady_clock::time_point queued_at_{};
 };
 

@@ -38,7 +38,7 @@ class StagedEdit {
 
 ConfigSnapshot::ConfigSnapshot(const RequestContext& context, const std::string& version)
     : context_(context), account_(account_in(context).text()) {
-  Named named;
+  RequestParameters named;
   named.set("version", version);
   const boost::json::object request{{"op", "config_read"}, {"version", named.number("version", 0, INT32_MAX)}};
   listing_ = config_view<ConfigListing>(context.mirrors.journal().ask(request, account_));

@@ -1,5 +1,4 @@
-// Builds the configuration edits that deploy, roll back or remove a strategy. A ProfileItem is the strategy's entry in the YAML
-// profile. Its `bind` maps the strategy's roles (placeholders) to products, and its `history` names the warm-up files.
+// Builds the configuration edits that deploy, roll back or remove a strategy, by rewriting its item in the YAML profile.
 #include "app/gateway/strategies/deployment.hpp"
 
 #include <spdlog/spdlog.h>
@@ -10,6 +9,7 @@
 namespace tally {
 namespace {
 
+// Writes the `bind` keys, which map the strategy's placeholders (roles) to products. Bindings to contract chains are kept.
 void set_item_bindings(ProfileItem& item, const StrategySetting& setting) {
   const auto trades_contracts = [&](const std::string& role) {
     return std::ranges::any_of(setting.contracts, [&](const ContractBinding& contracts) {
@@ -25,6 +25,7 @@ void set_item_bindings(ProfileItem& item, const StrategySetting& setting) {
   }
 }
 
+// Writes the `history` keys, which name the warm-up files. `warm_up` adds or removes the products' price files, if it is set.
 void set_item_history(ProfileItem& item, const Profile& profile, const StrategySetting& setting, std::optional<bool> warm_up) {
   std::map<ProductId, std::string> files = setting.history;
   for (const auto& [product, file] : profile.price_files) {

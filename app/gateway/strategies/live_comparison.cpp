@@ -32,7 +32,8 @@ struct ComparedSignals {
   std::uint32_t count = 0;  // 0 if no subscription has acted on a signal
 };
 
-// The key of a strategy's signal begins with its version and ends with the close of its bar: see signal_key_of().
+// Finds the range of signals to compare, starting at the first one that a subscription acted on. A signal's key begins with the
+// strategy version and ends with the close time of its bar (see signal_key_of()).
 ComparedSignals compared_signals(HistoryIndex& history, HistoryQuery query, std::uint64_t version) {
   query.limit = compared_signals_max;
   const std::string prefix = fmt::format("v{}-", version);
@@ -57,7 +58,7 @@ ComparedSignals compared_signals(HistoryIndex& history, HistoryQuery query, std:
 struct ComparedCohort {
   std::map<SubscriptionId, SubscriptionStatement> lines{};
   std::map<SubscriptionId, SubscriptionTerms> terms{};
-  std::vector<BacktestStake> stakes{};
+  std::vector<BacktestStake> allocations{};
 };
 
 ComparedCohort cohort_of(AccountMirror& mirror, const CompiledDraft& running) {
@@ -71,19 +72,19 @@ ComparedCohort cohort_of(AccountMirror& mirror, const CompiledDraft& running) {
       const Subscription::State& state = mirror.states().state<Subscription>(line.subscription.symbol());
       cohort.lines[line.subscription] = line;
       cohort.terms[line.subscription] = state.terms;
-      BacktestStake& stake = state.slot ? groups[state.slot->group] : cohort.stakes.emplace_back();
-      stake.products.push_back(line.product);
-      stake.capital += line.virtual_capital;
-      stake.terms = state.terms;
-      stake.entry = state.entry;
-      stake.auto_convert = state.auto_convert;
+      BacktestStake& allocation = state.slot ? groups[state.slot->group] : cohort.allocations.emplace_back();
+      allocation.products.push_back(line.product);
+      allocation.capital += line.virtual_capital;
+      allocation.terms = state.terms;
+      allocation.entry = state.entry;
+      allocation.auto_convert = state.auto_convert;
     }
-    for (auto& [name, stake] : groups) {
+    for (auto& [name, allocation] : groups) {
       const Investor::Group& group = mirror.states().state<Investor>(investor.investor.symbol()).groups.at(name);
-      stake.capital += group.pool;
-      stake.slots = group.slots;
-      stake.same_open = group.same_open;
-      cohort.stakes.push_back(std::move(stake));
+      allocation.capital += group.pool;
+      allocation.slots = group.slots;
+      allocation.same_open = group.same_open;
+      cohort.allocations.push_back(std::move(allocation));
     }
   }
   return cohort;
@@ -154,9 +155,9 @@ class ComparisonRuns {
 
   LiveComparison newest() const {
     LiveComparison comparison;
-    const std::vector<Run> of_version = context_.runs.all(version_key_);
+    const std::vector<Run> runs_of_version = context_.runs.all(version_key_);
     for (const Run& run : context_.runs.all(strategy_key_)) {
-      if (comparison.run || std::ranges::count(of_version, run.id, &Run::id) == 0)
+      if (comparison.run || std::ranges::count(runs_of_version, run.id, &Run::id) == 0)
         context_.runs.remove(run.id);
       else if (run.state == RunState::waiting || run.state == RunState::running)
         comparison.updating = true;
@@ -208,8 +209,9 @@ class ComparisonRuns {
     const ComparedCohort cohort = context_.mirrors.with(account_, {signals.first.offset},
                                                         [&](AccountMirror& mirror) { return cohort_of(mirror, running); });
 
-    // The backtest must evaluate the first signal's bar and not the one before, also if days do not begin at midnight UTC.
-    BacktestScope scope{name_ + ", live period", cohort.stakes, period.from + half_bar * (half_bar > ns_per_day ? -1 : -3)};
+    // Start the backtest so that the first bar it evaluates is that of the first signal, even if days do not begin at midnight
+    // UTC.
+    BacktestScope scope{name_ + ", live period", cohort.allocations, period.from + half_bar * (half_bar > ns_per_day ? -1 : -3)};
     context_.mirrors.with(account_, end, [&](AccountMirror& mirror) {
       scope.recorded = recorded_market(mirror.books());
       scope.allows_short = account_allows_short(mirror);
@@ -217,9 +219,9 @@ class ComparisonRuns {
       add_live_result(mirror, closes, cohort, name_, period);
     });
     scope.recorded->until = period.until;
-    for (BacktestStake& stake : scope.stakes) {
-      period.capital += stake.capital;
-      stake.same_open = stake.same_open || is_live;
+    for (BacktestStake& allocation : scope.allocations) {
+      period.capital += allocation.capital;
+      allocation.same_open = allocation.same_open || is_live;
     }
     PreparedRun run = prepare_backtest(config, running, scope);
     run.put_json(live_period_file, period);

@@ -12,6 +12,7 @@ namespace {
 
 const char* item_name_key(const std::string& list) { return list == "products" ? "product" : "file"; }
 
+// Formats the item as a one-line YAML flow mapping that starts with `first_key`.
 std::string item_flow_text(const ProfileItem& item, const std::string& first_key) {
   if (item.begin()->first.empty()) return item.begin()->second;
   std::map<std::pair<bool, std::string>, ProfileItem> members;

@@ -1,5 +1,4 @@
-// Generates the configuration and input files for a console backtest of one strategy, from the account's own configuration. A
-// stake is the capital of one subscription or group. A fact is a dividend, split or funding payment.
+// Generates the configuration and input files for a console backtest of one strategy, from the account's own configuration.
 #include "app/gateway/strategies/strategy_backtest.hpp"
 
 #include <spdlog/spdlog.h>
@@ -35,21 +34,22 @@ std::string backtest_profile_text(const std::string& profile) {
   return with_yaml_value(with_yaml_changes(profile, changes), {"account", "reconcileEveryMs"}, "0");
 }
 
-std::string stake_terms_text(const BacktestStake& stake) {
+std::string allocation_terms_yaml(const BacktestStake& allocation) {
   const auto limit = [](const std::optional<Money>& amount) { return amount ? amount->text() : "none"; };
-  const SubscriptionTerms& terms = stake.terms;
+  const SubscriptionTerms& terms = allocation.terms;
   std::string text = fmt::format("riskFraction: {}, leverageMax: {}, lossMax: {}, notionalMax: {}, stopRequired: {}, active: {}",
                                  terms.risk_fraction.text(), terms.leverage_max.text(), limit(terms.loss_max),
                                  limit(terms.notional_max), terms.stop_required, terms.active);
-  if (stake.auto_convert) text += ", autoConvert: true";
-  if (!stake.entry || stake.entry->type == OrderType::market) return text;
-  const EntryTerms& entry = *stake.entry;
+  if (allocation.auto_convert) text += ", autoConvert: true";
+  if (!allocation.entry || allocation.entry->type == OrderType::market) return text;
+  const EntryTerms& entry = *allocation.entry;
   text += fmt::format(", entry: {{type: {}, ticks: {}, patienceMs: {}, giveUp: {}, timeInForce: {}",
                       boost::describe::enum_to_string(entry.type, ""), entry.ticks, entry.patience_ms, entry.gives_up,
                       boost::describe::enum_to_string(entry.time_in_force, ""));
   return text + (entry.type == OrderType::stop_limit ? fmt::format(", limitTicks: {}}}", entry.limit_ticks) : "}");
 }
 
+// Formats a dividend, stock split or funding payment as a row of facts.csv.
 std::string backtest_fact_row(const AccountFact& fact) {
   const auto cell = [](const auto& value) { return value ? value->text() : ""; };
   const bool has_rate = fact.kind != FactKind::funding || !fact.per_unit;
@@ -75,7 +75,7 @@ class BacktestWriter {
     else
       write_price_files();
     write_strategy();
-    write_stakes();
+    write_allocations();
     for (const StopInstruction& stop : scope_.stops) {
       if (stop.source.text() != draft_.name) continue;
       text_ += fmt::format("protection:\n  stops:\n    {}: {}\n", yaml_scalar(draft_.name), stop.multiple.text());
@@ -99,7 +99,7 @@ class BacktestWriter {
     add_product(config_.product(std::string(product.text())).rate_product);
   }
 
-  std::string copy_of(const std::string& name) {
+  std::string add_input_copy(const std::string& name) {
     std::string copy = fmt::format("file-{}.csv", run_.copies.size() + 1);
     run_.copies[copy] = config_.path_of(name);
     return copy;
@@ -121,7 +121,7 @@ class BacktestWriter {
             fmt::format("the strategy needs bars of {0}, but the price file of {1} has bars of {2}. Set "
                         "timeframes.anchor to {2}, or use other prices",
                         plan.timeframe, product.text(), timeframe));
-      std::string file = copy_of(config_.profile().price_files.at(product));
+      std::string file = add_input_copy(config_.profile().price_files.at(product));
       if (length < needed)
         file = plan.series.emplace_back(ExportedSeries{product, fmt::format("combined-{}", file), "", file, length}).file;
       text_ += fmt::format("  - {{product: {}, file: {}}}\n", yaml_scalar(product.text()), file);
@@ -140,7 +140,7 @@ class BacktestWriter {
       ExportedSeries series{product, fmt::format("recorded-{}.csv", plan.series.size() + 1)};
       const auto history = draft_.setting.history.find(product);
       if (history != draft_.setting.history.end() && std::filesystem::exists(config_.path_of(history->second)))
-        series.history = copy_of(history->second);
+        series.history = add_input_copy(history->second);
       text_ += fmt::format("  - {{product: {}, file: {}, adjusted: none}}\n", yaml_scalar(product.text()), series.file);
       plan.series.push_back(std::move(series));
     }
@@ -163,7 +163,7 @@ class BacktestWriter {
     for (const auto& [path, value] : yaml_values(draft_.text)) {
       if (path.front() != "calendar" || (path.back() != "sessions" && path.back() != "holidays")) continue;
       const std::filesystem::path named = YAML::Load(value).Scalar();
-      const std::string copy = copy_of((std::filesystem::path(draft_.setting.file).parent_path() / named).string());
+      const std::string copy = add_input_copy((std::filesystem::path(draft_.setting.file).parent_path() / named).string());
       if (named.is_absolute()) run_.copies[copy] = named;  // not bundled; a draft can only keep the running version's path
       file = with_yaml_value(file, path, copy);
     }
@@ -178,23 +178,23 @@ class BacktestWriter {
     }
   }
 
-  void write_stakes() {
+  void write_allocations() {
     const Money unit = config_.profile().account.minimum_unit;
     std::string subscriptions, groups;
     Money deposit;
     int number = 0;
-    for (const BacktestStake& stake : scope_.stakes) {
-      const Money capital = std::max(Money{}, Money::from_units(stake.capital.units() / unit.units() * unit.units()));
+    for (const BacktestStake& allocation : scope_.allocations) {
+      const Money capital = std::max(Money{}, Money::from_units(allocation.capital.units() / unit.units() * unit.units()));
       deposit += capital;
       std::string products;
-      for (const ProductId id : stake.products) products.append(products.empty() ? "" : ", ").append(yaml_scalar(id.text()));
+      for (const ProductId id : allocation.products) products.append(products.empty() ? "" : ", ").append(yaml_scalar(id.text()));
       const std::string common = fmt::format("s{}, investor: all, source: {}, capital: {},\n     {}", ++number,
-                                             yaml_scalar(draft_.name), capital.text(), stake_terms_text(stake));
-      if (stake.slots == 0)
+                                             yaml_scalar(draft_.name), capital.text(), allocation_terms_yaml(allocation));
+      if (allocation.slots == 0)
         subscriptions += fmt::format("  - {{subscription: {}, product: {}}}\n", common, products);
       else
-        groups += fmt::format("  - {{group: {}, slots: {}, sameOpen: {}, products: [{}]}}\n", common, stake.slots,
-                              stake.same_open, products);
+        groups += fmt::format("  - {{group: {}, slots: {}, sameOpen: {}, products: [{}]}}\n", common, allocation.slots,
+                              allocation.same_open, products);
     }
     if (deposit <= Money{}) throw BadRequest("the backtest has no capital. Allocate some to the strategy");
     text_ += fmt::format("investors: [{{investor: all, deposit: {}}}]\n", deposit.text());
@@ -248,10 +248,10 @@ std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake 
     if (draft.program->roles.at(static_cast<std::size_t>(role)).judged) whole.products.push_back(bound.product);
   }
   if (whole.slots > 0) return {whole};
-  std::vector<BacktestStake> stakes;
+  std::vector<BacktestStake> allocations;
   for (const ProductId product : whole.products)
-    stakes.push_back({{product}, Money::from_units(whole.capital.units() / std::ssize(whole.products)), whole.terms});
-  return stakes;
+    allocations.push_back({{product}, Money::from_units(whole.capital.units() / std::ssize(whole.products)), whole.terms});
+  return allocations;
 }
 
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope) {

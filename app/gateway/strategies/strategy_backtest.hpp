@@ -32,7 +32,7 @@ std::vector<StopInstruction> account_stops(AccountMirror& mirror);
 
 struct BacktestScope {
   std::string title{};
-  std::vector<BacktestStake> stakes{};
+  std::vector<BacktestStake> allocations{};
   std::optional<Time> from{};
   std::optional<Time> until{};
   std::optional<RecordedMarket> recorded{};  // if unset, the products' price files are used

@@ -24,7 +24,8 @@ constexpr std::size_t draft_errors_max = 100;
   throw StrategyFileError("line", {mistake});
 }
 
-// Compiling reads the files that a strategy names, so the allow-list comes first. The node checks a deployment again.
+// Checks the files that a draft names against the allow-list, before the compiler reads them. The node repeats this check on
+// deployment.
 void check_draft_files(const ConfigSnapshot& config, const ConfiguredStrategy& running, const std::string& text) {
   const std::filesystem::path folder = std::filesystem::path(running.setting.file).parent_path();
   const auto is_data_file = [&](const std::filesystem::path& path) {

@@ -7,7 +7,7 @@
 namespace tally {
 
 // Replaces the stored rows with `rows`. Returns true if anything changed.
-bool WatchedRows::take(const Rows& rows) {
+bool WatchedRows::replace_all(const Rows& rows) {
   const std::uint64_t before = version_;
   for (auto& [key, stored] : rows_) stored.seen = false;
   // Lists are sorted newest first. Iterate in reverse, so that clients receive the changes in chronological order.
@@ -47,7 +47,7 @@ bool WatchedRows::take(const Rows& rows) {
   return version_ != before;
 }
 
-std::optional<WatchedRows::Change> WatchedRows::after(std::uint64_t version) const {
+std::optional<WatchedRows::Change> WatchedRows::next_change_after(std::uint64_t version) const {
   const auto change = changes_.upper_bound(version);
   if (change == changes_.end()) return std::nullopt;
   const auto row = rows_.find(change->second);

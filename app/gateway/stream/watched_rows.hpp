@@ -1,5 +1,5 @@
-// The latest rows of one API read, shared by all WebSocket clients that watch it. Each row has a version, so the changes since a
-// client's position (Place) can be found without a per-client queue. A slow client skips to the latest values.
+// The latest rows of one API query, shared by all WebSocket clients that watch it. Each row has a version, so the changes since a
+// client's position can be found without a per-client queue. A slow client skips to the latest values.
 #pragma once
 
 #include <cstdint>
@@ -19,33 +19,34 @@ class WatchedRows {
   // `epoch` must be unique to this instance. Positions from another epoch are invalid here.
   explicit WatchedRows(std::uint64_t epoch) : epoch_(epoch) {}
 
-  struct Place {
+  struct Position {
     std::uint64_t epoch = 0;
     std::uint64_t version = 0;
   };
 
   // Replaces the stored rows with `rows`. Returns true if anything changed.
-  bool take(const Rows& rows);
+  bool replace_all(const Rows& rows);
 
-  Place place() const { return {epoch_, version_}; }
-  // Whether all changes since `place` are still available. If not, the client must reload all rows.
-  bool knows(const Place& place) const {
-    return place.epoch == epoch_ && place.version >= pruned_version_ && place.version <= version_;
+  Position position() const { return {epoch_, version_}; }
+  // Whether all changes since `position` are still available. If not, the client must reload all rows.
+  bool has_changes_since(const Position& position) const {
+    return position.epoch == epoch_ && position.version >= pruned_version_ && position.version <= version_;
   }
 
-  // The result of after(): the oldest change that is newer than a given version. `row` is null if the row was deleted.
+  // The result of next_change_after(): the oldest change that is newer than a given version. `row` is null if the row was
+  // deleted.
   struct Change {
     std::uint64_t version = 0;
     const std::string* key = nullptr;
     const std::string* row = nullptr;
   };
-  std::optional<Change> after(std::uint64_t version) const;
+  std::optional<Change> next_change_after(std::uint64_t version) const;
 
  private:
   struct VersionedRow {
     std::string row;  // JSON
     std::uint64_t version = 0;
-    bool seen = false;  // take() found the row in the latest result
+    bool seen = false;  // replace_all() found the row in the latest result
   };
 
   const std::uint64_t epoch_;

@@ -1,6 +1,6 @@
-// Live queries over WebSocket. A Watch is one query, shared by all clients that request it, and a Viewer is one client
-// connection. Background workers update the mirrors (the console's copies of the accounts) from the journal, rerun the affected
-// queries and send the changed rows. watches.hpp describes the protocol.
+// Live queries (watches) over WebSocket. Clients that request the same query share it. Background workers update the console's
+// copies of the accounts (mirrors) from the journal, rerun the affected queries and send the changed rows. watches.hpp describes
+// the protocol.
 #include "app/gateway/stream/watches.hpp"
 
 #include <spdlog/spdlog.h>
@@ -27,17 +27,19 @@ constexpr std::chrono::minutes console_read_limit{15};  // a historical read may
 constexpr std::chrono::seconds viewer_ping_interval{5};
 constexpr std::chrono::seconds unwatched_read_lifetime{60};  // lets a disconnected client resume
 
-std::string text_of(const WatchedRows::Place& place) { return std::to_string(place.epoch) + '.' + std::to_string(place.version); }
+std::string text_of(const WatchedRows::Position& position) {
+  return std::to_string(position.epoch) + '.' + std::to_string(position.version);
+}
 
-std::optional<WatchedRows::Place> place_of(std::string_view text) {
-  WatchedRows::Place place;
+std::optional<WatchedRows::Position> parse_watch_position(std::string_view text) {
+  WatchedRows::Position position;
   const std::size_t point = text.find('.');
   if (point == std::string_view::npos) return std::nullopt;
   const auto read = [&](std::string_view part, std::uint64_t& number) {
     return std::from_chars(part.data(), part.data() + part.size(), number).ptr == part.data() + part.size() && !part.empty();
   };
-  if (!read(text.substr(0, point), place.epoch) || !read(text.substr(point + 1), place.version)) return std::nullopt;
-  return place;
+  if (!read(text.substr(0, point), position.epoch) || !read(text.substr(point + 1), position.version)) return std::nullopt;
+  return position;
 }
 
 json::object watch_problem(const Principal& who, const std::exception& error) {
@@ -55,13 +57,13 @@ struct Watches::Watch {
   WatchedRows rows;
   Offset offset = 0;
   Time at;
-  std::string next;     // the cursor of the next page
-  bool read = false;    // the rows have been read at least once
-  std::string problem;  // the read's error, as JSON
+  std::string next;        // the cursor of the next page
+  bool is_loaded = false;  // the rows have been read at least once
+  std::string problem;     // the read's error, as JSON
   std::size_t viewers = 0;
   Clock::time_point unwatched_since{};  // when the last viewer left
   Clock::time_point last_read_at{};
-  bool moved = true;  // the data may have changed since the last read
+  bool needs_refresh = true;  // the data may have changed since the last read
 };
 
 class Watches::Viewer final : public WebSocketHandler {
@@ -70,17 +72,17 @@ class Watches::Viewer final : public WebSocketHandler {
     std::lock_guard lock(owner_.mutex_);
     owner_.viewers_.insert(this);
     owner_.status_reporter_.wake();
-    if (!owner_.connected_) control_frames_.push_back(owner_.node_text());
+    if (!owner_.connected_) control_frames_.push_back(owner_.node_status_frame());
     status_.offer(status_frame(owner_.mirrors_, who_));
   }
   ~Viewer() override {
     std::lock_guard lock(owner_.mutex_);
     owner_.viewers_.erase(this);
-    for (auto& [id, client_watch] : client_watches_) leave(*client_watch.watch);
+    for (auto& [id, client_watch] : client_watches_) remove_viewer(*client_watch.watch);
   }
 
   // Handles a message from the client.
-  void hear(std::string text) override {
+  void on_message(std::string text) override {
     try {
       const json::value value = parse_json_text(text);
       if (!value.is_object()) throw BadRequest("expected a JSON object with the field watch or unwatch");
@@ -108,12 +110,12 @@ class Watches::Viewer final : public WebSocketHandler {
       auto one = client_watches_.upper_bound(last_served_id_);
       if (one == client_watches_.end()) one = client_watches_.begin();
       last_served_id_ = one->first;
-      if (auto frame = frame_of(one)) return frame;
+      if (auto frame = next_frame_for(one)) return frame;
     }
     return std::nullopt;
   }
 
-  bool over() const override { return closed_; }
+  bool should_close() const override { return closed_; }
 
   // The following are called with the lock held.
   const Principal& who() const { return who_; }
@@ -142,7 +144,7 @@ class Watches::Viewer final : public WebSocketHandler {
     std::string next{};
   };
 
-  static void leave(Watch& watch) {
+  static void remove_viewer(Watch& watch) {
     if (--watch.viewers == 0) watch.unwatched_since = Clock::now();
   }
 
@@ -155,7 +157,7 @@ class Watches::Viewer final : public WebSocketHandler {
     std::lock_guard lock(owner_.mutex_);
     const auto one = client_watches_.find(id);
     if (one == client_watches_.end()) return;
-    leave(*one->second.watch);
+    remove_viewer(*one->second.watch);
     client_watches_.erase(one);
   }
 
@@ -172,36 +174,37 @@ class Watches::Viewer final : public WebSocketHandler {
                          "). Unwatch one, or open another connection");
       ClientWatch client_watch{owner_.watch_of(std::move(target))};
       if (const json::value* since = request.if_contains("since"); since && since->is_string())
-        if (const auto place = place_of(std::string_view(since->get_string())); place && client_watch.watch->rows.knows(*place)) {
-          client_watch.version = place->version;
+        if (const auto position = parse_watch_position(std::string_view(since->get_string()));
+            position && client_watch.watch->rows.has_changes_since(*position)) {
+          client_watch.version = position->version;
           client_watch.needs_snapshot = false;
         }
       ++client_watch.watch->viewers;
       client_watches_[id] = std::move(client_watch);
-      owner_.present_reader_.wake();
+      owner_.live_reader_.wake();
     } catch (const Failure& failure) {
       std::lock_guard lock(owner_.mutex_);
       send(json::serialize(json::object{{"id", id}, {"problem", watch_problem(who_, failure)}}));
     }
   }
 
-  std::optional<std::string> frame_of(std::map<std::int64_t, ClientWatch>::iterator one) {
+  std::optional<std::string> next_frame_for(std::map<std::int64_t, ClientWatch>::iterator one) {
     const std::int64_t id = one->first;
     ClientWatch& client_watch = one->second;
     const Watch& watch = *client_watch.watch;
     if (!watch.problem.empty()) {
       std::string text = "{\"id\":" + std::to_string(id) + ",\"problem\":" + watch.problem + '}';
-      leave(*client_watch.watch);
+      remove_viewer(*client_watch.watch);
       client_watches_.erase(one);
       return text;
     }
-    if (!watch.read) return std::nullopt;
+    if (!watch.is_loaded) return std::nullopt;
     if (client_watch.needs_snapshot) {
       client_watch.needs_snapshot = false;
       client_watch.version = 0;
       return "{\"id\":" + std::to_string(id) + ",\"begin\":true}";
     }
-    auto change = watch.rows.after(client_watch.version);
+    auto change = watch.rows.next_change_after(client_watch.version);
     if (!change && client_watch.up_to_date && client_watch.next == watch.next) return std::nullopt;
     client_watch.next = watch.next;
     std::string rows, deleted_keys;
@@ -211,12 +214,12 @@ class Watches::Viewer final : public WebSocketHandler {
       const std::string key = json::serialize(json::value(*change->key));
       into += change->row ? '[' + key + ',' + *change->row + ']' : key;
       client_watch.version = change->version;
-      change = watch.rows.after(client_watch.version);
+      change = watch.rows.next_change_after(client_watch.version);
     }
     client_watch.up_to_date = !change;
     return "{\"id\":" + std::to_string(id) + ",\"rows\":[" + rows + "],\"gone\":[" + deleted_keys + "],\"offset\":\"" +
            std::to_string(watch.offset) + "\",\"at\":\"" + exact_iso_time(watch.at) + "\",\"place\":\"" +
-           text_of({watch.rows.place().epoch, change ? client_watch.version : watch.rows.place().version}) +
+           text_of({watch.rows.position().epoch, change ? client_watch.version : watch.rows.position().version}) +
            (watch.next.empty() ? "" : "\",\"next\":\"" + watch.next) + "\",\"reached\":" + (change ? "false}" : "true}");
   }
 
@@ -234,7 +237,7 @@ class Watches::Viewer final : public WebSocketHandler {
 Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logged_in)
     : mirrors_(mirrors),
       is_logged_in_(std::move(is_logged_in)),
-      epochs_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10) {
+      last_epoch_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10) {
   const auto start = [](Worker& worker, const char* name, std::function<void()> step) {
     worker.start({.name = name,
                   .step = std::move(step),
@@ -242,8 +245,8 @@ Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logg
                   .consequence = "the console is out of date"});
   };
   mirrors_.on_request(follower_.waker());
-  start(past_reader_, "past-reads", {});
-  start(present_reader_, "live-reads", [this] { read_present(); });
+  start(historical_reader_, "past-reads", {});
+  start(live_reader_, "live-reads", [this] { refresh_live_watches(); });
   start(status_reporter_, "status-frames", [this] { report_status(); });
   start(follower_, "mirror", [this] { follow(); });
 }
@@ -251,7 +254,7 @@ Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> is_logg
 Watches::~Watches() { stop(); }
 
 void Watches::stop() {
-  const auto all = {&follower_, &status_reporter_, &present_reader_, &past_reader_};
+  const auto all = {&follower_, &status_reporter_, &live_reader_, &historical_reader_};
   for (Worker* worker : all) worker->request_stop();
   for (Worker* worker : all) worker->stop();
 }
@@ -259,7 +262,7 @@ void Watches::stop() {
 std::shared_ptr<void> Watches::use() {
   const std::lock_guard waking(waking_);
   std::unique_lock lock(use_mutex_);
-  ++users_;
+  ++active_uses_;
   if (std::exchange(idle_, false)) {
     lock.unlock();
     mirrors_.node().resume(waking_timeout);
@@ -267,15 +270,15 @@ std::shared_ptr<void> Watches::use() {
   }
   return {nullptr, [this](void*) {
             const std::lock_guard leaving(use_mutex_);
-            --users_;
+            --active_uses_;
             used_at_ = Clock::now();
           }};
 }
 
 bool Watches::is_in_use() {
   const std::lock_guard lock(use_mutex_);
-  idle_ = users_ == 0 && Clock::now() - used_at_ > console_idle_after;
-  if (idle_) mirrors_.node().rest();
+  idle_ = active_uses_ == 0 && Clock::now() - used_at_ > console_idle_after;
+  if (idle_) mirrors_.node().enter_idle();
   return !idle_;
 }
 
@@ -287,8 +290,8 @@ std::shared_ptr<WebSocketHandler> Watches::begin(const Principal& who, HttpServe
 std::shared_ptr<Watches::Watch> Watches::watch_of(Target target) {
   std::shared_ptr<Watch>& watch = watches_[target.text()];
   if (watch) return watch;
-  watch = std::make_shared<Watch>(std::move(target), ++epochs_);
-  if (!watch->target.moment.now()) past_reader_.post([this, past = watch] { read_past(past); });
+  watch = std::make_shared<Watch>(std::move(target), ++last_epoch_);
+  if (!watch->target.moment.now()) historical_reader_.post([this, past = watch] { load_historical_watch(past); });
   return watch;
 }
 
@@ -311,13 +314,13 @@ void Watches::follow() {
                                                  : idle_mirror_poll_interval);
   std::lock_guard lock(mutex_);
   changed_accounts_.insert(changed_accounts.begin(), changed_accounts.end());
-  if (!changed_accounts.empty() && !watches_.empty()) present_reader_.wake();
+  if (!changed_accounts.empty() && !watches_.empty()) live_reader_.wake();
 }
 
-void Watches::read_present() {
+void Watches::refresh_live_watches() {
   std::unique_lock lock(mutex_);
   const std::set<Symbol> changed_accounts = std::exchange(changed_accounts_, {});
-  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? unwatched_read_lifetime : status_frame_interval / 2);
+  if (!watches_.empty()) live_reader_.wake_after(viewers_.empty() ? unwatched_read_lifetime : status_frame_interval / 2);
   lock.unlock();
   refresh(changed_accounts);
 }
@@ -334,7 +337,7 @@ void Watches::report_status() {
   if (!viewers_.empty()) status_reporter_.wake_after(status_frame_interval);
 }
 
-void Watches::refresh(const std::set<Symbol>& moved) {
+void Watches::refresh(const std::set<Symbol>& changed_accounts) {
   const auto now = Clock::now();
   std::vector<std::shared_ptr<Watch>> due;
   {
@@ -346,12 +349,13 @@ void Watches::refresh(const std::set<Symbol>& moved) {
         continue;
       }
       if (one.target.moment.now()) {
-        one.moved = one.moved || one.target.read->now_only || one.target.read->polled || moved.contains(one.target.account);
+        one.needs_refresh = one.needs_refresh || one.target.read->now_only || one.target.read->polled ||
+                            changed_accounts.contains(one.target.account);
         // A mirror that is behind would present old figures as live.
-        if (one.viewers > 0 && one.moved && mirrors_.caught_up(one.target.account) &&
+        if (one.viewers > 0 && one.needs_refresh && mirrors_.caught_up(one.target.account) &&
             now - one.last_read_at >= std::chrono::milliseconds(one.target.read->pause_ms)) {
           one.last_read_at = now;
-          one.moved = false;
+          one.needs_refresh = false;
           due.push_back(watch->second);
         }
       }
@@ -365,20 +369,20 @@ void Watches::read(Watch& watch) {
   try {
     const QueryResult result = execute_read(watch.target, mirrors_, !watch.target.moment.now());
     std::lock_guard lock(mutex_);
-    const bool changed = watch.rows.take(result.rows) || !watch.read || watch.next != result.next;
+    const bool changed = watch.rows.replace_all(result.rows) || !watch.is_loaded || watch.next != result.next;
     watch.next = result.next;
     watch.offset = result.offset;
     watch.at = result.at;
-    watch.read = true;
+    watch.is_loaded = true;
     if (changed)
       for (Viewer* viewer : viewers_) viewer->refresh(watch);
-  } catch (const Unreachable& gone) {  // keep the last rows, and retry later
+  } catch (const Unreachable&) {  // keep the last rows, and retry later
     std::lock_guard lock(mutex_);
-    watch.moved = true;
+    watch.needs_refresh = true;
   } catch (const std::exception& error) {
     std::lock_guard lock(mutex_);
     if (watch.target.moment.now() && (dynamic_cast<const TryAgain*>(&error) || dynamic_cast<const OutcomeUnknown*>(&error))) {
-      watch.moved = true;
+      watch.needs_refresh = true;
       watch.last_read_at = Clock::now() + mirror_retry_interval;
       return;
     }
@@ -388,7 +392,7 @@ void Watches::read(Watch& watch) {
   }
 }
 
-void Watches::read_past(const std::shared_ptr<Watch>& watch) {
+void Watches::load_historical_watch(const std::shared_ptr<Watch>& watch) {
   if (std::lock_guard lock(mutex_); watch->viewers == 0 && watch.use_count() < 3) {  // the client no longer watches this time
     std::erase_if(watches_, [&](const auto& one) { return one.second == watch; });
     return;
@@ -396,7 +400,7 @@ void Watches::read_past(const std::shared_ptr<Watch>& watch) {
   read(*watch);
 }
 
-std::string Watches::node_text() const {
+std::string Watches::node_status_frame() const {
   json::object node{{"connected", connected_}};
   if (!connected_) node["why"] = disconnect_reason_;
   return json::serialize(json::object{{"node", std::move(node)}});
@@ -407,7 +411,7 @@ void Watches::set_connected(bool connected, const std::string& why) {
   if (connected == connected_) return;
   connected_ = connected;
   disconnect_reason_ = why;
-  for (Viewer* viewer : viewers_) viewer->send(node_text());
+  for (Viewer* viewer : viewers_) viewer->send(node_status_frame());
 }
 
 void Watches::ping_viewers() {

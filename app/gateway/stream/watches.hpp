@@ -52,34 +52,34 @@ class Watches {
   using Clock = std::chrono::steady_clock;
 
   void follow();
-  void read_present();
-  void refresh(const std::set<Symbol>& moved);
+  void refresh_live_watches();
+  void refresh(const std::set<Symbol>& changed_accounts);
   void report_status();
   void read(Watch& watch);
   void set_connected(bool connected, const std::string& why);
-  void read_past(const std::shared_ptr<Watch>& watch);
+  void load_historical_watch(const std::shared_ptr<Watch>& watch);
   bool is_in_use();
   std::shared_ptr<Watch> watch_of(Target target);
   void ping_viewers();
-  std::string node_text() const;  // the caller holds mutex_
+  std::string node_status_frame() const;  // the caller holds mutex_
 
   Mirrors& mirrors_;
   const std::function<bool(const Principal&)> is_logged_in_;
   std::mutex waking_;     // held while use() wakes an idle console
   std::mutex use_mutex_;  // guards the next three members
-  std::size_t users_ = 0;
+  std::size_t active_uses_ = 0;
   Clock::time_point used_at_ = Clock::now();
   bool idle_ = false;
   std::mutex mutex_;  // guards the members below
   std::map<std::string, std::shared_ptr<Watch>> watches_;
   std::set<Viewer*> viewers_;
   std::set<Symbol> changed_accounts_;  // accounts that changed since their watches were last read
-  std::uint64_t epochs_;
+  std::uint64_t last_epoch_;
   bool connected_ = false;
   std::string disconnect_reason_;
   Clock::time_point last_ping_at_{};
-  Worker past_reader_;
-  Worker present_reader_;
+  Worker historical_reader_;
+  Worker live_reader_;
   Worker status_reporter_;
   Worker follower_;  // declared last, because it uses all other members
 };

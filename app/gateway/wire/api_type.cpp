@@ -8,7 +8,7 @@ TypePtr unnamed_type(Type::Kind kind, TypePtr (*element)()) {
 }
 
 TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> enumerators) {
-  return std::make_shared<const Type>(Type{Type::Kind::words, std::string(name), {enumerators.begin(), enumerators.end()}});
+  return std::make_shared<const Type>(Type{Type::Kind::enumeration, std::string(name), {enumerators.begin(), enumerators.end()}});
 }
 
 TypePtr object_type(std::string_view name, std::initializer_list<MemberType> members) {

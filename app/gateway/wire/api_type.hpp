@@ -20,11 +20,10 @@ struct Member {
 };
 
 struct Type {
-  // `whole` is a 64-bit integer sent as a string, `flag` is a boolean, and `words` is an enumeration.
-  enum class Kind { text, decimal, whole, time, number, flag, words, list, map, object, anything };
+  enum class Kind { text, decimal, int64_string, time, number, boolean, enumeration, list, map, object, anything };
   Kind kind = Kind::anything;
-  std::string name{};                // the type name of an object or enumeration
-  std::vector<std::string> words{};  // the values of an enumeration
+  std::string name{};  // the type name of an object or enumeration
+  std::vector<std::string> enumerators{};
   std::vector<Member> members{};
   std::shared_ptr<const Type> element{};  // the element type of a list or map
 };
@@ -47,7 +46,7 @@ TypePtr type_of() {
   if constexpr (std::same_as<T, boost::json::value>)
     return unnamed_type(Kind::anything);
   else if constexpr (std::same_as<T, bool>)
-    return unnamed_type(Kind::flag);
+    return unnamed_type(Kind::boolean);
   else if constexpr (AnyDecimal<T>)
     return unnamed_type(Kind::decimal);
   else if constexpr (std::same_as<T, Time>)
@@ -55,7 +54,7 @@ TypePtr type_of() {
   else if constexpr (std::same_as<T, Direction>)
     return unnamed_type(Kind::number);
   else if constexpr (Number<T>)
-    return unnamed_type(sizeof(T) == 8 ? Kind::whole : Kind::number);
+    return unnamed_type(sizeof(T) == 8 ? Kind::int64_string : Kind::number);
   else if constexpr (Enumeration<T>) {
     return enumeration_type(type_name<T>(), enumerator_names<T>);
   } else if constexpr (std::same_as<T, std::string> || std::same_as<T, IntentId> || std::same_as<T, BatchId> ||

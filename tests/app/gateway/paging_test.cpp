@@ -11,7 +11,7 @@ namespace {
 std::pair<std::string, std::string> page_of(const std::string& keys, const char* limit, const std::string& cursor = "") {
   Rows rows;
   for (const char key : keys) rows.push_back({std::string(1, key), {}});
-  Named parameters;
+  RequestParameters parameters;
   parameters.set("limit", limit);
   parameters.set("cursor", cursor);
   std::string next = keep_page(rows, parameters, 0), page;

@@ -14,16 +14,16 @@ namespace {
 using Plain = std::map<std::string, std::string>;
 
 struct Viewer {
-  WatchedRows::Place place;
+  WatchedRows::Position place;
   Plain rows;
 
   void apply_changes(const WatchedRows& watched, std::int64_t changes_max) {
-    if (!watched.knows(place)) {
+    if (!watched.has_changes_since(place)) {
       rows.clear();
-      place = {watched.place().epoch, 0};
+      place = {watched.position().epoch, 0};
     }
     while (changes_max-- > 0) {
-      const auto change = watched.after(place.version);
+      const auto change = watched.next_change_after(place.version);
       if (!change) return;
       if (change->row)
         rows[*change->key] = *change->row;
@@ -57,8 +57,8 @@ TEST_CASE("A client that applies all changes ends with the current rows") {
         rows.insert(rows.begin(), {key, random.below(5)});
       }
       const Plain before = plain(rows);
-      watched.take(rows);
-      CHECK_FALSE(watched.take(rows));  // nothing changed
+      watched.replace_all(rows);
+      CHECK_FALSE(watched.replace_all(rows));  // nothing changed
       for (std::size_t i = 0; i < viewers.size(); ++i)
         viewers[i].apply_changes(watched, random.below(static_cast<std::int64_t>(i) * 4 + 2));
     }
@@ -71,11 +71,11 @@ TEST_CASE("A client that applies all changes ends with the current rows") {
 
 TEST_CASE("A client that was away for longer than deletions are retained starts again from the beginning") {
   WatchedRows watched(7);
-  watched.take({{"a", 1}});
-  const WatchedRows::Place early = watched.place();
-  CHECK(watched.knows(early));
-  for (std::size_t i = 0; i < WatchedRows::deleted_keys_max + 2; ++i) watched.take({{std::to_string(i), 1}});
-  CHECK_FALSE(watched.knows(early));
-  CHECK(watched.knows(watched.place()));
-  CHECK_FALSE(watched.knows({8, watched.place().version}));
+  watched.replace_all({{"a", 1}});
+  const WatchedRows::Position early = watched.position();
+  CHECK(watched.has_changes_since(early));
+  for (std::size_t i = 0; i < WatchedRows::deleted_keys_max + 2; ++i) watched.replace_all({{std::to_string(i), 1}});
+  CHECK_FALSE(watched.has_changes_since(early));
+  CHECK(watched.has_changes_since(watched.position()));
+  CHECK_FALSE(watched.has_changes_since({8, watched.position().version}));
 }
