@@ -1,5 +1,5 @@
-// Hosts one account in a tallyd without a cluster. A configuration change rebuilds the account (Running), and control requests
-// wait until it is back.
+// Hosts one account in a tallyd without a cluster. A configuration change rebuilds the account, and control requests wait until
+// it is running again.
 #include "app/standalone_node.hpp"
 
 #include <spdlog/spdlog.h>
@@ -23,7 +23,7 @@
 
 namespace tally {
 
-struct StandaloneNode::Running {
+struct StandaloneNode::RunningAccount {
   std::unique_ptr<AccountNode> node{};
   FeedFollowers feeds{};
   ControlServer::Operations operations{};
@@ -65,15 +65,15 @@ const AccountNode& StandaloneNode::account() const { return *running_->node; }
 
 AccountNode& StandaloneNode::build(Profile profile) {
   service_.prepare(profile, journal_);
-  auto running = std::make_unique<Running>();
+  auto running = std::make_unique<RunningAccount>();
   AccountNode& node = *(running->node = std::make_unique<AccountNode>(std::move(profile), journal_, "tallyd"));
   running->feeds = follow_feeds(node);
   ControlServer::Operations& operations = running->operations = node_operations(node, stop_, data_);
   operations["feeds"] = [&feeds = running->feeds](const boost::json::object&) { return feeds_json(feeds); };
   running->attached = service_.attach(node, operations);
   configuration_.annotate(operations);
-  operations["health"] = [this, of_account = operations.at("health")](const boost::json::object& request) {
-    NodeHealth health = health_in(of_account(request));
+  operations["health"] = [this, account_health = operations.at("health")](const boost::json::object& request) {
+    NodeHealth health = health_in(account_health(request));
     configuration_.report_to(health);
     return health_json(health);
   };
@@ -83,7 +83,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
   if (!scrubber_)
     scrubber_.emplace(journal_, [this](const JournalDamaged& damage) {
       try {
-        with_account([&](Running& current) {
+        with_account([&](RunningAccount& current) {
           current.node->record(Code::LOG_DAMAGED, Severity::critical, std::string(damage.shard.text()), damage.what());
         });
       } catch (const TryAgain&) {
@@ -98,7 +98,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
   return node;
 }
 
-void StandaloneNode::serve_metrics(Running& running) const {
+void StandaloneNode::serve_metrics(RunningAccount& running) const {
   AccountNode& node = *running.node;
   const MonitoringSettings& settings = node.profile().monitoring;
   if (!settings.serves_metrics()) return;
@@ -129,7 +129,7 @@ void StandaloneNode::tear_down() {
   running_.reset();
 }
 
-void StandaloneNode::with_account(const std::function<void(Running&)>& use) {
+void StandaloneNode::with_account(const std::function<void(RunningAccount&)>& use) {
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, std::chrono::seconds(20), [this] { return accepts_requests_ || has_ended_; });
   if (!accepts_requests_) throw TryAgain("BUSY: the account is loading a new configuration. Try again");
@@ -144,7 +144,7 @@ void StandaloneNode::with_account(const std::function<void(Running&)>& use) {
 
 boost::json::object StandaloneNode::run(const std::string& operation, const boost::json::object& request) {
   boost::json::object response;
-  with_account([&](Running& running) { response = running.operations.at(operation)(request); });
+  with_account([&](RunningAccount& running) { response = running.operations.at(operation)(request); });
   return response;
 }
 

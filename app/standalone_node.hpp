@@ -24,13 +24,13 @@ class StandaloneNode {
   AccountConfiguration& configuration() { return configuration_; }
 
  private:
-  struct Running;
+  struct RunningAccount;
 
   AccountConfiguration::Ports with_own_ports(AccountConfiguration::Ports ports);
   AccountNode& build(Profile profile);
   void tear_down();
-  void serve_metrics(Running& running) const;
-  void with_account(const std::function<void(Running&)>& use);
+  void serve_metrics(RunningAccount& running) const;
+  void with_account(const std::function<void(RunningAccount&)>& use);
   boost::json::object run(const std::string& operation, const boost::json::object& request);
 
   const DataDirectory data_;
@@ -49,7 +49,7 @@ class StandaloneNode {
 
   std::optional<JournalScrubber> scrubber_;
   AccountConfiguration configuration_;
-  std::unique_ptr<Running> running_;
+  std::unique_ptr<RunningAccount> running_;
 };
 
 }  // namespace tally

@@ -30,7 +30,7 @@ std::unique_ptr<TopicAccess> running_topics(const Where& where) {
 AlertReader::AlertReader(const Where& where, const NotifySettings& settings, const std::string& from)
     : access_(running_topics(where)),
       account_(access_->logs().at(0)),
-      first_(offset_before(access_->journal(), account_, from, 1)),
+      initial_offset_(offset_before(access_->journal(), account_, from, 1)),
       cursors_{{settings.cursor}},
       is_standalone_(!std::filesystem::exists(cluster_file(data_directory(where)))) {
   bool has_investors = false;
@@ -45,7 +45,7 @@ AlertReader::AlertReader(const Where& where, const NotifySettings& settings, con
 }
 
 // Returns an empty object if the node refuses the request.
-boost::json::object AlertReader::ask_if_possible(const boost::json::object& request) {
+boost::json::object AlertReader::try_request(const boost::json::object& request) {
   try {
     return access_->ask(request);
   } catch (const Unreachable&) {
@@ -58,19 +58,19 @@ boost::json::object AlertReader::ask_if_possible(const boost::json::object& requ
 }
 
 NodeHealth AlertReader::health() {
-  const boost::json::object response = ask_if_possible({{"op", "health"}});
+  const boost::json::object response = try_request({{"op", "health"}});
   return response.empty() ? NodeHealth{} : health_in(response);
 }
 
 std::string AlertReader::report(boost::json::object request) {
   request["op"] = "notifier_report";
   request["account"] = account_.text();
-  const boost::json::object response = ask_if_possible(request);
+  const boost::json::object response = try_request(request);
   return response.contains("shutdown") ? std::string(response.at("shutdown").as_string()) : "";
 }
 
-NodeLeadership AlertReader::standing() {
-  const boost::json::object status = is_standalone_ ? boost::json::object{} : ask_if_possible({{"op", "cluster_status"}});
+NodeLeadership AlertReader::leadership() {
+  const boost::json::object status = is_standalone_ ? boost::json::object{} : try_request({{"op", "cluster_status"}});
   if (status.empty()) return NodeLeadership::leader;
   for (const boost::json::value& group : status.at("groups").as_array()) {
     if (group.at("shard").as_string() != account_.text()) continue;
@@ -92,7 +92,7 @@ std::vector<Offset> AlertReader::rewind() {
   open(cursors_.front(), 0);
   std::vector<Offset> positions;
   for (SavedCursor& cursor : std::span(cursors_).subspan(1)) {
-    open(cursor, first_);
+    open(cursor, initial_offset_);
     positions.push_back(cursor.offset);
   }
   const SavedCursor& oldest = *std::ranges::min_element(cursors_, {}, &SavedCursor::offset);
@@ -129,7 +129,7 @@ void AlertReader::save(Offset before_open, const std::vector<Offset>& delivered)
     const Offset offset = std::min(at == 0 ? before_open : delivered.at(at - 1), read_position_.offset);
     if (offset <= cursor.offset) continue;
     // With a full disk the node refuses, but keeps the cursor in memory.
-    ask_if_possible(
+    try_request(
         {{"op", "topic_ack"}, {"name", cursor.name}, {"shard", account_.text()}, {"epoch", cursor.epoch}, {"offset", offset}});
     cursor.offset = offset;
   }

@@ -1,7 +1,8 @@
 // The notifier's connection to a running node: it reads the account's alerts, and keeps the cursors.
 //
-// Each destination has the cursor CURSOR.NAME, which passes an alert only after its delivery. The cursor CURSOR stays before the
-// oldest open critical alert. Every node knows the cursors, so a notifier on any node can rebuild its state from them.
+// Progress is stored in named journal cursors. Each destination has a cursor, which advances past an alert only after its
+// delivery. One more cursor stays before the oldest open critical alert. All nodes know the cursors, so a notifier on any node
+// can rebuild its state from them.
 #pragma once
 
 #include <functional>
@@ -21,7 +22,7 @@ class AlertReader {
   AlertReader(const Where& where, const NotifySettings& settings, const std::string& from);
 
   std::string account() const { return std::string(account_.text()); }
-  NodeLeadership standing();
+  NodeLeadership leadership();
   NodeHealth health();  // empty if the node cannot report it now
   // Sends a request for DeliveryWatch::take_report(). Returns the node's shutdown notice, if it has one.
   std::string report(boost::json::object request);
@@ -45,12 +46,12 @@ class AlertReader {
     std::uint64_t mark = 0;
   };
 
-  boost::json::object ask_if_possible(const boost::json::object& request);
+  boost::json::object try_request(const boost::json::object& request);
   void open(SavedCursor& cursor, Offset first);
 
   std::unique_ptr<TopicAccess> access_;
   Symbol account_;
-  Offset first_ = 0;                  // the starting offset for a new destination
+  Offset initial_offset_ = 0;         // the starting offset for a new destination
   std::vector<SavedCursor> cursors_;  // the open-alerts cursor, followed by one per destination
   bool is_standalone_ = false;
   TopicPlace read_position_;

@@ -1,6 +1,5 @@
 // The node's monitor of its notifier processes, which deliver alerts. It turns their periodic reports into health problems, and
-// has them warn about open positions at shutdown. Reports are keyed by (account, cursor name), and the name is empty for the
-// notifier that tallyd runs itself.
+// has them warn about open positions at shutdown.
 #include "app/notify/delivery_watch.hpp"
 
 #include <spdlog/spdlog.h>
@@ -44,7 +43,7 @@ std::string shutdown_notice(const Journal& journal, Symbol account, const std::s
 
 void DeliveryWatch::expect(Symbol account, bool is_configured) {
   const std::lock_guard lock(mutex_);
-  const Key key(account.text(), "");
+  const Key key{std::string(account.text()), ""};
   if (is_configured)
     reports_.try_emplace(key, Report{});
   else
@@ -52,15 +51,15 @@ void DeliveryWatch::expect(Symbol account, bool is_configured) {
 }
 
 boost::json::object DeliveryWatch::take_report(const boost::json::object& request) {
-  const Key key(text_at(request, "account"), text_at(request, "cursor"));
+  const Key key{std::string(text_at(request, "account")), std::string(text_at(request, "cursor"))};
   Report report{Clock::now(), boost::json::value_to<std::map<std::string, std::string>>(request.at("failures")),
                 request.at("tells_operator").as_bool(), request.at("has_announced").as_bool()};
   const std::lock_guard lock(mutex_);
-  std::erase_if(reports_, [&](const auto& one) { return !one.first.second.empty() && is_silent(one.second); });
-  if (!key.second.empty() || reports_.contains(key)) reports_.insert_or_assign(key, std::move(report));
+  std::erase_if(reports_, [&](const auto& one) { return !one.first.is_run_by_tallyd() && is_silent(one.second); });
+  if (!key.is_run_by_tallyd() || reports_.contains(key)) reports_.insert_or_assign(key, std::move(report));
   reported_.notify_all();
   boost::json::object response;
-  if (notices_.contains(key.first)) response["shutdown"] = notices_.at(key.first);
+  if (notices_.contains(key.account)) response["shutdown"] = notices_.at(key.account);
   return response;
 }
 
@@ -69,9 +68,9 @@ std::vector<DeliveryHealth> DeliveryWatch::deliveries(const std::string& node) c
   std::vector<DeliveryHealth> rows;
   for (const auto& [key, report] : reports_) {
     if (!is_silent(report))
-      for (const auto& [destination, failure] : report.failures) rows.push_back({node, key.first, destination, failure});
-    else if (key.second.empty())
-      rows.push_back({node, key.first, "", "the notifier does not respond"});
+      for (const auto& [destination, failure] : report.failures) rows.push_back({node, key.account, destination, failure});
+    else if (key.is_run_by_tallyd())
+      rows.push_back({node, key.account, "", "the notifier does not respond"});
   }
   return rows;
 }
@@ -99,8 +98,8 @@ void DeliveryWatch::report_to(NodeHealth& health) const {
   const std::lock_guard lock(mutex_);
   for (AccountHealth& account : health.accounts) {
     const auto reaches_operator = [&](const auto& one) {
-      return one.first.first == account.account && one.second.notifies_operator &&
-             (one.first.second.empty() || !is_silent(one.second));
+      return one.first.account == account.account && one.second.notifies_operator &&
+             (one.first.is_run_by_tallyd() || !is_silent(one.second));
     };
     if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, reaches_operator))
       account.hosted.tasks.push_back(
@@ -114,14 +113,14 @@ void DeliveryWatch::announce_shutdown(const Journal& journal, const std::string&
   std::map<std::string, std::string> notices;
   std::unique_lock lock(mutex_);
   for (const auto& [key, report] : reports_)
-    if (!is_silent(report)) notices.try_emplace(key.first);
+    if (!is_silent(report)) notices.try_emplace(key.account);
   lock.unlock();
   for (auto& [account, text] : notices) text = shutdown_notice(journal, Symbol(account), node);
   std::erase_if(notices, [](const auto& one) { return one.second.empty(); });
   lock.lock();
   notices_ = std::move(notices);
   const auto is_awaited = [&](const auto& one) {
-    return notices_.contains(one.first.first) && !one.second.has_announced && !is_silent(one.second);
+    return notices_.contains(one.first.account) && !one.second.has_announced && !is_silent(one.second);
   };
   if (!reported_.wait_for(lock, shutdown_notice_timeout, [&] { return std::ranges::none_of(reports_, is_awaited); }))
     spdlog::warn("stopping with open positions, although the notifier has not reported that to every destination");

@@ -18,9 +18,9 @@ class DeliveryWatch {
  public:
   explicit DeliveryWatch(std::chrono::milliseconds silence_limit = std::chrono::seconds(30)) : silence_limit_(silence_limit) {}
 
-  // Whether tallyd runs a notifier for the account, so that its silence is a problem.
+  // Sets whether tallyd runs a notifier for the account. If it does, missing reports are a health problem.
   void expect(Symbol account, bool is_configured);
-  // The control operation notifier_report.
+  // Handles the control operation `notifier_report`. The response contains the shutdown warning, if there is one.
   boost::json::object take_report(const boost::json::object& request);
 
   std::vector<HealthProblem> problems(Symbol account) const;
@@ -33,7 +33,13 @@ class DeliveryWatch {
 
  private:
   using Clock = std::chrono::steady_clock;
-  using Key = std::pair<std::string, std::string>;  // (account, cursor name); the name is empty for tallyd's own notifier
+  struct Key {
+    std::string account;
+    std::string cursor;  // the name of the notifier's journal cursor
+
+    bool is_run_by_tallyd() const { return cursor.empty(); }
+    auto operator<=>(const Key&) const = default;
+  };
   struct Report {
     Clock::time_point at = Clock::now();
     std::map<std::string, std::string> failures{};  // by destination

@@ -13,7 +13,7 @@ namespace {
 
 // Whether the problem is a broker disconnect while all markets are closed. That is normal, because some brokers end their session
 // each night.
-bool is_usual_while_closed(std::string_view code, const AccountHealth* status) {
+bool is_off_hours_disconnect(std::string_view code, const AccountHealth* status) {
   if (code != Code::BROKER_DISCONNECTED || !status || !status->current() || status->hosted.prices.empty()) return false;
   return std::ranges::all_of(status->hosted.prices, [](const PriceHealth& price) { return price.state == "closed"; });
 }
@@ -21,13 +21,13 @@ bool is_usual_while_closed(std::string_view code, const AccountHealth* status) {
 }  // namespace
 
 std::string exit_obstacle(const NodeHealth& health, const std::string& account) {
-  if (std::string why = why_not_ready(health, account); !why.empty() && !is_usual_while_closed(why, health.find(account)))
+  if (std::string why = why_not_ready(health, account); !why.empty() && !is_off_hours_disconnect(why, health.find(account)))
     return why;
   const AccountHealth& status = *health.find(account);
   if (status.leader != health.node) return std::string(text_of(Code::NOT_LEADER));
   if (status.hosted.checked_at == 0) return std::string(text_of(Code::STATUS_UNKNOWN));
   for (const HealthProblem& problem : problems_of(status))
-    if (problem.blocks_exits() && !is_usual_while_closed(problem.code, &status)) return problem.code;
+    if (problem.blocks_exits() && !is_off_hours_disconnect(problem.code, &status)) return problem.code;
   for (const HealthProblem& task : status.hosted.tasks)
     if (!task.is_alert && task.blocks_exits()) return task.code;
   for (const HealthProblem& problem : health.problems)

@@ -1,6 +1,5 @@
 // The notifier process. It reads an account's alerts from the node and delivers them through one channel per destination. It also
-// pings the dead man's switch, an external monitor that raises the alarm when the pings stop. In a cluster, `duties` marks the
-// destinations that this node serves.
+// pings the dead man's switch, an external monitor that raises the alarm when the pings stop.
 #include "app/notify/notifier.hpp"
 
 #include <boost/json.hpp>
@@ -26,7 +25,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t idle_save_interval_ns = 10 * ns_per_s;
-constexpr std::int64_t duty_check_interval_ns = 5 * ns_per_s;
+constexpr std::int64_t notifier_recheck_interval_ns = 5 * ns_per_s;
 constexpr std::int64_t switch_retry_ns = 15 * ns_per_s;  // Healthchecks may ignore more than five requests a minute
 constexpr std::int64_t lasting_failure_ns = 10 * ns_per_s;
 constexpr std::int64_t health_check_age_ns_max = 30 * ns_per_s;
@@ -54,7 +53,7 @@ struct NotifyChannel {
   std::optional<Time> failing_since{};
   std::string lasting_failure{};
   std::string obstacle{};  // a configuration error; a standby detects it too, without sending
-  std::filesystem::file_time_type secret_written{};
+  std::filesystem::file_time_type secret_modified_at{};
   Worker sender;
 
   bool is_switch() const { return destination.name == DeadMansSwitch::name; }
@@ -69,7 +68,7 @@ class Notifier {
  public:
   Notifier(const NotifySettings& settings, RemedyOptions options) : settings_(settings), options_(std::move(options)) {
     for (const NotifyDestination& destination : settings.destinations) add_channel(channels_, destination);
-    if (!settings.dead_mans_switch.url_file.empty()) add_channel(switch_, settings.dead_mans_switch.destination());
+    if (!settings.dead_mans_switch.url_file.empty()) add_channel(dead_mans_switch_, settings.dead_mans_switch.destination());
     // The reading thread may be waiting for a frozen node, which has to be reported too.
     const auto dispatch_locked = [this] {
       const std::scoped_lock lock(mutex_);
@@ -83,35 +82,36 @@ class Notifier {
 
   // Runs until `stop` returns true. Throws Failure when the node goes down.
   void follow(AlertReader& reader, const std::function<bool()>& stop) {
-    std::vector<bool> reading(channels_.size());
-    next_duty_check_ = {};
+    std::vector<bool> previously_served(channels_.size());
+    next_assignment_check_ = {};
     for (NodeLeadership previous = NodeLeadership::no_leader; !stop(); pause()) {
-      const NodeLeadership standing = reader.standing();
-      const std::vector<bool> duties = duties_of(reader, standing, std::exchange(previous, standing) != standing);
-      const bool has_duties = std::ranges::count(duties, true) > 0;
-      if (std::exchange(reading, duties) != duties && has_duties) start_reading(reader);
-      if (has_duties) read(reader, duties);
-      if (!switch_.empty()) ping_switch(reader, standing);
+      const NodeLeadership leadership = reader.leadership();
+      const std::vector<bool> delivers_to =
+          destinations_to_serve(reader, leadership, std::exchange(previous, leadership) != leadership);
+      const bool serves_any = std::ranges::count(delivers_to, true) > 0;
+      if (std::exchange(previously_served, delivers_to) != delivers_to && serves_any) start_reading(reader);
+      if (serves_any) read(reader, delivers_to);
+      if (!dead_mans_switch_.empty()) ping_switch(reader, leadership);
       std::unique_lock lock(mutex_);
       account_ = reader.account();
       for (std::size_t at = 0; at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
-        channel.active = duties[at];
-        if (channel.active || standing == NodeLeadership::no_leader) continue;
+        channel.active = delivers_to[at];
+        if (channel.active || leadership == NodeLeadership::no_leader) continue;
         channel.forget_failure();  // a standby makes no attempts, so it would never learn of a recovery
         channel.outbox.retry_now();
       }
-      if (standing != NodeLeadership::no_leader) healthy_at_ = steady_time();
+      if (leadership != NodeLeadership::no_leader) healthy_at_ = steady_time();
       dispatch();
       lock.unlock();
       report(reader);
     }
     stop_sending();
-    save(reader, reading);
+    save(reader, previously_served);
   }
 
-  // A standby may take over now, so this one stops delivering.
-  void lost_node() {
+  // Called when the node is unreachable. Stops delivering, because a standby node may take over.
+  void on_node_lost() {
     const std::scoped_lock lock(mutex_);
     has_shutdown_notice_ = false;
     if (settings_.only_on_leader)
@@ -132,7 +132,7 @@ class Notifier {
   void stop_sending() {
     timer_.stop();
     for (const auto end : {&Worker::request_stop, &Worker::stop})
-      for (const Channels* channels : {&channels_, &switch_})
+      for (const Channels* channels : {&channels_, &dead_mans_switch_})
         for (const auto& channel : *channels) (channel->sender.*end)();
   }
 
@@ -141,35 +141,35 @@ class Notifier {
   }
 
   // For each destination, whether this notifier delivers to it.
-  std::vector<bool> duties_of(AlertReader& reader, NodeLeadership standing, bool has_changed) {
-    const bool delivers = standing == NodeLeadership::leader || !settings_.only_on_leader;
-    if (!has_changed && steady_time() < next_duty_check_) return duties_;
-    next_duty_check_ = steady_time() + duty_check_interval_ns;
+  std::vector<bool> destinations_to_serve(AlertReader& reader, NodeLeadership leadership, bool has_changed) {
+    const bool delivers = leadership == NodeLeadership::leader || !settings_.only_on_leader;
+    if (!has_changed && steady_time() < next_assignment_check_) return delivers_to_;
+    next_assignment_check_ = steady_time() + notifier_recheck_interval_ns;
     const NodeHealth health =
-        delivers || standing == NodeLeadership::no_leader || channels_.empty() ? NodeHealth{} : reader.health();
-    duties_.clear();
+        delivers || leadership == NodeLeadership::no_leader || channels_.empty() ? NodeHealth{} : reader.health();
+    delivers_to_.clear();
     for (const auto& channel : channels_)
-      duties_.push_back(delivers || must_take_over_delivery(health, reader.account(), channel->destination.name));
+      delivers_to_.push_back(delivers || must_take_over_delivery(health, reader.account(), channel->destination.name));
     const std::scoped_lock lock(mutex_);
-    for (const Channels* channels : {&channels_, &switch_})
+    for (const Channels* channels : {&channels_, &dead_mans_switch_})
       for (const auto& channel : *channels) {
         channel->obstacle = delivery_obstacle(channel->destination);
         std::error_code missing;  // a corrected secret must not wait for the back-off
         const auto written = std::filesystem::last_write_time(secret_file_of(channel->destination), missing);
-        if (std::exchange(channel->secret_written, written) != written) channel->outbox.retry_now();
+        if (std::exchange(channel->secret_modified_at, written) != written) channel->outbox.retry_now();
       }
-    return duties_;
+    return delivers_to_;
   }
 
   // Pings the dead man's switch. Each ping requires a fresh health report, so the pings stop if the node hangs.
-  void ping_switch(AlertReader& reader, NodeLeadership standing) {
-    NotifyChannel& channel = *switch_.front();
+  void ping_switch(AlertReader& reader, NodeLeadership leadership) {
+    NotifyChannel& channel = *dead_mans_switch_.front();
     std::unique_lock lock(mutex_);
     if (channel.due || steady_time() < next_switch_check_) return;
     lock.unlock();
-    const NodeHealth health = standing == NodeLeadership::leader ? reader.health() : NodeHealth{};
+    const NodeHealth health = leadership == NodeLeadership::leader ? reader.health() : NodeHealth{};
     std::string obstacle =
-        standing == NodeLeadership::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
+        leadership == NodeLeadership::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
     const Time now = steady_time();
     if (obstacle.empty()) {
       const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;
@@ -179,20 +179,20 @@ class Notifier {
     if (std::exchange(switch_obstacle_, obstacle) != obstacle)
       log_notifier(obstacle.empty() ? "requesting the dead man's switch" : "not requesting the dead man's switch: " + obstacle);
     lock.lock();
-    next_switch_check_ = now + std::min(duty_check_interval_ns, switch_interval_ns());
+    next_switch_check_ = now + std::min(notifier_recheck_interval_ns, switch_interval_ns());
     if (!obstacle.empty()) return channel.forget_failure();
     channel.due.emplace();
     channel.sender.wake();
   }
 
-  // Half a second short, because the ping is sent in the first polling round after the interval.
+  // The ping interval less half a second, because the ping is sent in the first polling round after it ends.
   std::int64_t switch_interval_ns() const { return settings_.dead_mans_switch.interval_seconds * ns_per_s - ns_per_s / 2; }
 
   void report(AlertReader& reader) {
     boost::json::object failures;
     bool notifies_operator = false, has_announced = has_shutdown_notice_;
     std::unique_lock lock(mutex_);
-    for (const Channels* channels : {&channels_, &switch_})
+    for (const Channels* channels : {&channels_, &dead_mans_switch_})
       for (const auto& channel : *channels) {
         failures[channel->destination.name] = as_utf8(channel->obstacle.empty() ? channel->lasting_failure : channel->obstacle);
         notifies_operator |= channel->is_for_operator();
@@ -223,14 +223,14 @@ class Notifier {
     log_notifier("following the alerts of " + reader.account());
   }
 
-  void read(AlertReader& reader, const std::vector<bool>& duties) {
+  void read(AlertReader& reader, const std::vector<bool>& delivers_to) {
     const Offset through = reader.read([&](const Message& message, Offset offset) {
       const std::scoped_lock lock(mutex_);
       fold_open_alerts(open_alerts_, message, offset);
       const auto* alert = std::get_if<AlertTriggered>(&message);
       for (std::size_t at = 0; alert && at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
-        if (!duties[at] || offset <= channel.started_after || alert->severity < channel.destination.severity) continue;
+        if (!delivers_to[at] || offset <= channel.started_after || alert->severity < channel.destination.severity) continue;
         const auto visible = channel.is_for_operator() ? *alert : reader.for_investor(channel.destination.investor, *alert);
         if (visible) channel.outbox.add(*visible, offset);
       }
@@ -239,15 +239,15 @@ class Notifier {
     read_through_ = through;
     if (!std::exchange(has_delivered_, false) && steady_time().ns - saved_at_.ns < idle_save_interval_ns) return;
     lock.unlock();
-    save(reader, duties);
+    save(reader, delivers_to);
   }
 
-  // The cursor of a destination that another node serves stays where it is.
-  void save(AlertReader& reader, const std::vector<bool>& duties) {
+  // Saves the delivery progress on the node. Cursors of destinations that another node serves are not moved.
+  void save(AlertReader& reader, const std::vector<bool>& delivers_to) {
     std::unique_lock lock(mutex_);
     std::vector<Offset> delivered;
     for (std::size_t at = 0; at < channels_.size(); ++at)
-      delivered.push_back(duties[at] ? channels_[at]->outbox.delivered_through(read_through_) : 0);
+      delivered.push_back(delivers_to[at] ? channels_[at]->outbox.delivered_through(read_through_) : 0);
     const Offset before_open = open_alerts_.before_oldest(read_through_);
     saved_at_ = steady_time();
     lock.unlock();
@@ -306,8 +306,8 @@ class Notifier {
   const RemedyOptions options_;
 
   // Only the reading thread uses these.
-  std::vector<bool> duties_;
-  Time next_duty_check_;
+  std::vector<bool> delivers_to_;
+  Time next_assignment_check_;
   std::int64_t checked_at_ = 0;  // the time of the node's last health check
   Time check_seen_at_;
   std::optional<std::string> switch_obstacle_;
@@ -315,7 +315,7 @@ class Notifier {
 
   std::mutex mutex_;  // guards everything below but the workers
   Channels channels_;
-  Channels switch_;  // the dead man's switch, if one is configured
+  Channels dead_mans_switch_;  // the dead man's switch, if one is configured
   Time next_switch_check_;
   AlertGroups open_alerts_;
   Offset read_through_ = 0;
@@ -354,7 +354,7 @@ void run_notifier(const Where& where, const NotifySettings& settings, const std:
     } catch (const BadRequest&) {
       throw;
     } catch (const std::runtime_error& error) {
-      notifier.lost_node();
+      notifier.on_node_lost();
       if (std::exchange(reported, error.what()) != error.what()) log_notifier("waiting for the node: " + reported);
       std::this_thread::sleep_for(notifier_poll_interval());
     }

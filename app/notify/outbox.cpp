@@ -48,7 +48,7 @@ bool Outbox::is_due(const AlertGroups::Key& key, const AlertGroup& group, Time n
          has_elapsed(last->second.at, intervals_.group_seconds, now);
 }
 
-// The most severe alerts go first. Those of a failed attempt are sent again.
+// Builds a notification from the alerts that are due, most severe first. It includes the alerts of a failed attempt.
 std::optional<Notification> Outbox::due_alerts(Time now) {
   auto& pending = pending_.groups();
   auto& sending = sending_.groups();
@@ -67,40 +67,41 @@ std::optional<Notification> Outbox::due_alerts(Time now) {
   return notification;
 }
 
-std::optional<Notification> Outbox::due_reminder(const AlertGroups& open, Time now) const {
-  if (open.groups().empty() || !has_elapsed(reminded_at_, intervals_.repeat_seconds, now)) return std::nullopt;
+std::optional<Notification> Outbox::due_reminder(const AlertGroups& open_alerts, Time now) const {
+  if (open_alerts.groups().empty() || !has_elapsed(reminded_at_, intervals_.repeat_seconds, now)) return std::nullopt;
   Notification reminder{NotificationKind::reminder};
-  for (const auto& [key, group] : open.groups())
+  for (const auto& [key, group] : open_alerts.groups())
     if (reminder.alerts.size() < alerts_per_notification) reminder.alerts.push_back(group);
   return reminder;
 }
 
 // A reminder, or a report about the node.
-std::optional<Notification> Outbox::due_report(const AlertGroups& open, const NodeContact& contact, Time now) const {
+std::optional<Notification> Outbox::due_reminder_or_status(const AlertGroups& open_alerts, const NodeContact& contact,
+                                                           Time now) const {
   if (has_elapsed(contact.healthy_at, intervals_.down_seconds, now)) {
     if (!has_elapsed(down_reported_at_, intervals_.repeat_seconds, now)) return std::nullopt;
     return Notification{NotificationKind::node_down};
   }
-  if (auto reminder = contact.active ? due_reminder(open, now) : std::nullopt) return reminder;
+  if (auto reminder = contact.active ? due_reminder(open_alerts, now) : std::nullopt) return reminder;
   const bool is_regular = intervals_.heartbeat_seconds > 0 && has_elapsed(heartbeat_at_, intervals_.heartbeat_seconds, now);
   if (down_reported_at_ || (contact.active && (is_regular || back_off_seconds_ > 0)))
     return Notification{NotificationKind::heartbeat};
   return std::nullopt;
 }
 
-std::optional<Notification> Outbox::most_urgent(const AlertGroups& open, const NodeContact& contact, Time now) {
+std::optional<Notification> Outbox::most_urgent(const AlertGroups& open_alerts, const NodeContact& contact, Time now) {
   if (auto alerts = contact.active ? due_alerts(now) : std::nullopt) return alerts;
-  auto report = for_operator_ ? due_report(open, contact, now) : std::nullopt;
+  auto report = for_operator_ ? due_reminder_or_status(open_alerts, contact, now) : std::nullopt;
   if ((report && report->kind != NotificationKind::heartbeat) || !contact.active || follow_ups_.empty()) return report;
   return Notification{.alerts = follow_ups_.front(), .is_follow_up = true};
 }
 
-std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeContact& contact, Time now) {
-  constexpr std::int64_t other_wait_seconds_max = 10;
-  std::optional<Notification> due = most_urgent(open, contact, now);
+std::optional<Notification> Outbox::take(const AlertGroups& open_alerts, const NodeContact& contact, Time now) {
+  constexpr std::int64_t new_message_wait_seconds_max = 10;
+  std::optional<Notification> due = most_urgent(open_alerts, contact, now);
   if (!due) return due;
   due->for_operator = for_operator_;
-  if (for_operator_) due->open_critical = open.groups().size();
+  if (for_operator_) due->open_critical = open_alerts.groups().size();
   if (!failure_) return due;
   const bool is_same_kind = due->kind == failure_->kind && due->is_follow_up == failure_->is_follow_up;
   if (is_same_kind && failure_->next_form != NotificationForm::full) {
@@ -110,7 +111,7 @@ std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeCont
     return due;
   }
   const bool is_retry = is_same_kind && due->alerts.size() <= failure_->alerts;
-  const std::int64_t wait_seconds = is_retry ? back_off_seconds_ : std::min(back_off_seconds_, other_wait_seconds_max);
+  const std::int64_t wait_seconds = is_retry ? back_off_seconds_ : std::min(back_off_seconds_, new_message_wait_seconds_max);
   return has_elapsed(failure_->at, wait_seconds, now) ? due : std::nullopt;
 }
 

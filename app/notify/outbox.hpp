@@ -57,7 +57,7 @@ class Outbox {
   void clear();
 
   // Takes the notification that is due. Its outcome must be reported before the next call.
-  std::optional<Notification> take(const AlertGroups& open, const NodeContact& contact, Time now);
+  std::optional<Notification> take(const AlertGroups& open_alerts, const NodeContact& contact, Time now);
   void delivered(const Notification& notification, Time now);
   void failed(const Notification& notification, Time now);
   void retry_now() {
@@ -85,9 +85,9 @@ class Outbox {
   bool has_room_for(const AlertGroup& group) const;
   bool is_due(const AlertGroups::Key& key, const AlertGroup& group, Time now) const;
   std::optional<Notification> due_alerts(Time now);
-  std::optional<Notification> due_reminder(const AlertGroups& open, Time now) const;
-  std::optional<Notification> due_report(const AlertGroups& open, const NodeContact& contact, Time now) const;
-  std::optional<Notification> most_urgent(const AlertGroups& open, const NodeContact& contact, Time now);
+  std::optional<Notification> due_reminder(const AlertGroups& open_alerts, Time now) const;
+  std::optional<Notification> due_reminder_or_status(const AlertGroups& open_alerts, const NodeContact& contact, Time now) const;
+  std::optional<Notification> most_urgent(const AlertGroups& open_alerts, const NodeContact& contact, Time now);
   void split_follow_up();
 
   NotifyIntervals intervals_;

@@ -1,5 +1,5 @@
-// Parsing and validation of the alert notifier's YAML settings. `replicated` means that all nodes share the file, so it must
-// contain no secret URL, and this machine's files and programs are not checked.
+// Parsing and validation of the alert notifier's YAML settings. A file that is replicated to all nodes must contain no secret
+// URL, and is not checked against this machine's files and programs.
 #include "app/notify/settings.hpp"
 
 #include <set>

@@ -1,5 +1,5 @@
 // Runs one account's child processes (broker, feed recorders and notifier) on this node. Reports their health, and whether the
-// node is ready to trade the account. `unready` holds the reason if it is not.
+// node is ready to trade the account.
 #include "app/service/account_service.hpp"
 
 #include <spdlog/spdlog.h>
@@ -92,19 +92,19 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
 
 ServiceReport AccountService::update(const Journal& journal, const std::function<bool()>& leads) {
   const BrokerSupervisor::Condition broker = broker_.update(journal, leads);
-  const auto tested = standby_.verdict();
+  const auto standby_result = standby_.verdict();
   ServiceReport report{.unready = broker.unready.empty() ? interpreter_error_ : broker.unready};
-  if (report.unready.empty()) report.unready = tested->keys.empty() ? tested->programs : tested->keys;
+  if (report.unready.empty()) report.unready = standby_result->keys.empty() ? standby_result->programs : standby_result->keys;
   report.lacks_only_programs =
-      !report.unready.empty() && broker.unready.empty() && tested->keys.empty() && !broker.is_pinned_elsewhere;
-  if (tested->reaches_broker_unlike_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
+      !report.unready.empty() && broker.unready.empty() && standby_result->keys.empty() && !broker.is_pinned_elsewhere;
+  if (standby_result->reaches_broker_unlike_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
   if (broker.may_affect_all_nodes) report.broker_reach = ServiceHooks::BrokerReach::lost;
   if (runs_broker_) report_broker(broker, report);
   for (const auto& [name, process] : feeds_and_notifier_) report.add(account_.text(), name, process.status());
   if (!report.unready.empty())
     report.problems.push_back(problem_of(Code::NODE_NOT_READY, critical_if(broker.leads),
                                          fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "",
-                                         broker.is_cut_off || report.unready == tested->keys
+                                         broker.is_broker_unreachable || report.unready == standby_result->keys
                                              ? "Run `tally broker check` on that machine, and check its network and keys."
                                              : "Supply what is missing on that machine. tallyd needs no restart."));
   if (!broker.outdated_adapter.empty())
@@ -113,7 +113,7 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
         "The " + broker.outdated_adapter + " adapter is from another release, so it may lack safeguards for orders in doubt.", "",
         "Run `tally broker install " + broker.outdated_adapter +
             "` on that machine, as the user of tallyd. The broker process then restarts."));
-  if (broker.is_pinned_elsewhere) report.unready = broker.placement;
+  if (broker.is_pinned_elsewhere) report.unready = broker.pinning_description;
   return report;
 }
 
@@ -121,10 +121,10 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
   report.add(account_.text(), "broker", broker.process);
   ProcessHealth& row = report.processes.back();
   if (!broker.leads && row.pid == 0) row.state = "standby";
-  for (const std::string* detail : {&broker.obstacle, &broker.unready, &broker.placement})
+  for (const std::string* detail : {&broker.start_blocker, &broker.unready, &broker.pinning_description})
     if (row.detail.empty()) row.detail = *detail;
-  if (!broker.leads || broker.obstacle.empty()) return;
-  const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.obstacle);
+  if (!broker.leads || broker.start_blocker.empty()) return;
+  const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.start_blocker);
   if (!broker.needs_confirmation)
     return report.problems.push_back(problem_of(Code::PROCESS_DOWN, Severity::critical, text, "", "Upgrade all nodes."));
   report.problems.push_back(problem_of(

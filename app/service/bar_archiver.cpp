@@ -17,7 +17,7 @@
 namespace tally {
 namespace {
 
-constexpr Offset archive_review_every = 1'024;  // entries
+constexpr Offset archive_limit_check_interval = 1'024;  // entries
 constexpr std::size_t bounded_archive_segments = 16;
 
 auto archive_deadline() { return std::chrono::steady_clock::now() + std::chrono::seconds(1); }
@@ -44,34 +44,34 @@ void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& jo
     const std::uint64_t bytes = (profile_in_force(data_, account_).service.bars_max_mb << 20U) / 2;
     archive_.set_limits(bytes == 0 ? BarArchiveLimits{}
                                    : BarArchiveLimits{bytes / bounded_archive_segments, bounded_archive_segments - 2});
-    entries_until_limit_reload_ = archive_review_every;
+    entries_until_limit_reload_ = archive_limit_check_interval;
   }
   entries_until_limit_reload_ -= std::min<Offset>(entries_until_limit_reload_, entries.size());
   archive_.append(entries, [&] { return flow_times(journal, account_); });
 }
 
-// Whether to replace the broker process's own journal (its record) to free space. It is kept if the broker offers no price
-// history, because strategies then warm up on the recorded bars.
-bool BarArchiver::should_renew_record(const Journal& journal) {
-  if (next_ <= broker_->end() || next_ < measured_at_ + archive_review_every) return false;
-  measured_at_ = next_;
+// Whether to rotate the broker process's journal to free space. It is kept if the broker offers no price history, because
+// strategies then warm up on the recorded bars.
+bool BarArchiver::should_rotate_broker_journal(const Journal& journal) {
+  if (next_offset_ <= broker_->end() || next_offset_ < size_checked_at_offset_ + archive_limit_check_interval) return false;
+  size_checked_at_offset_ = next_offset_;
   const Profile profile = profile_in_force(data_, account_);
-  const DataDirectory record = ServiceDirectory(data_, account_).broker();
+  const DataDirectory broker_directory = ServiceDirectory(data_, account_).broker();
   const std::uint64_t bytes_max = (profile.service.bars_max_mb << 20U) / 4;
   if (bytes_max == 0 || profile.products.empty()) return false;
-  // The restart can delay an exit by seconds, so a nearly full record is replaced early if the account is flat.
-  const std::uint64_t bytes = bytes_in_directory(record.journal() / "data");
+  // The restart can delay an exit by seconds, so a nearly full journal is rotated early if the account is flat.
+  const std::uint64_t bytes = bytes_in_directory(broker_directory.journal() / "data");
   if (bytes < bytes_max && (bytes < bytes_max / 4 * 3 || !holds_only_dust(journal, account_))) return false;
   const Time now = wall_clock();
   if (broker_->history({profile.products.front().product, "", now + -ns_per_day, now}).status != QueryStatus::ok) return false;
-  const auto status = standing_of_running(record);
+  const auto status = standing_of_running(broker_directory);
   const Offset end = broker_->end().value_or(0);
   broker_->ask_end();
   if (broker_->end() != end) {  // the broker process is still catching up
-    measured_at_ = 0;
+    size_checked_at_offset_ = 0;
     return false;
   }
-  // Resting stops do not prevent the replacement, because the new record restores them from the account's journal.
+  // Resting stops do not prevent a rotation, because the new process restores them from the account's journal.
   const auto is_resting_stop = [](const StandingOrder& order) {
     return is_stop_id(order.order.text()) && !order.venue_order.empty() && order.filled == Quantity{};
   };
@@ -82,27 +82,27 @@ bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {
   if (pid != pid_) {
     Profile profile = profile_in_force(data_, account_);
     locate_service(profile, data_);
-    settings_ = {profile.venue};
-    if (profile.venue_models) settings_.emplace_back(*profile.venue_models);
+    pending_venue_settings_ = {profile.venue};
+    if (profile.venue_models) pending_venue_settings_.emplace_back(*profile.venue_models);
     broker_.emplace(profile.venue_reach.address, venue_shard_of(profile.venue.venue)).ask_end();
-    next_ = offset_after(*broker_, archive_.recorded_through() + -ns_per_s);  // the previous leader's clock may be ahead
+    next_offset_ = offset_after(*broker_, archive_.recorded_through() + -ns_per_s);  // the previous leader's clock may be ahead
     pid_ = pid;
-    measured_at_ = 0;
+    size_checked_at_offset_ = 0;
   }
   broker_->ask_end();
-  for (const auto deadline = archive_deadline(); next_ <= broker_->end() && std::chrono::steady_clock::now() < deadline;) {
-    BarTape::Piece piece = broker_->read(next_);
-    if (!piece.entries.empty() && !settings_.empty()) {
+  for (const auto deadline = archive_deadline(); next_offset_ <= broker_->end() && std::chrono::steady_clock::now() < deadline;) {
+    BarTape::Piece piece = broker_->read(next_offset_);
+    if (!piece.entries.empty() && !pending_venue_settings_.empty()) {
       const auto first = std::make_shared<Entry>(*piece.entries.front());
       first->events.clear();
-      for (const Message& setting : settings_) first->events.push_back({EntityRef{}, 0, setting});
+      for (const Message& setting : pending_venue_settings_) first->events.push_back({EntityRef{}, 0, setting});
       append({first}, journal);
-      settings_.clear();
+      pending_venue_settings_.clear();
     }
     append(piece.entries, journal);
-    next_ = piece.through + 1;
+    next_offset_ = piece.through + 1;
   }
-  return should_renew_record(journal);
+  return should_rotate_broker_journal(journal);
 }
 
 void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader, const Journal& journal) {

@@ -1,6 +1,5 @@
-// Runs one account's broker process while this node is the leader, and handles the operator's requests for it. The process keeps
-// its own journal, called its record, which a BrokerDesk can edit. A FIX session without a sequence reset is pinned to one node.
-// process_.plan() sets the desired command line, and nullopt stops the process.
+// Runs one account's broker process while this node is the leader, and handles the operator's requests for it. A FIX session
+// without a sequence reset is pinned to one node.
 #include "app/service/broker_supervisor.hpp"
 
 #include <spdlog/spdlog.h>
@@ -19,7 +18,7 @@ namespace tally {
 namespace {
 
 constexpr std::uint16_t format_with_order_deadlines = 7;
-constexpr std::chrono::minutes broker_failure_remembered{5};
+constexpr std::chrono::minutes broker_failure_cooldown{5};
 constexpr std::chrono::seconds broker_silence_max{10};
 
 }  // namespace
@@ -29,7 +28,7 @@ BrokerSupervisor::BrokerSupervisor(const DataDirectory& data, Symbol account)
       account_(account),
       directory_(data, account),
       process_("the broker process of " + std::string(account.text()),
-               data.log().replace_filename(std::string(account.text()) + ".broker.log"), [this] { prepare_record(); }) {}
+               data.log().replace_filename(std::string(account.text()) + ".broker.log"), [this] { prepare_broker_journal(); }) {}
 
 // A running process keeps its keys if their file becomes unreadable, so that it can still close positions.
 void BrokerSupervisor::configure(const Profile& profile) {
@@ -59,12 +58,13 @@ void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format)
     if (!process_.status().planned && process_.status().pid == 0) port_.emplace(previous);
     if (port_->address() != previous) write_file_atomically(directory_.broker_address(), port_->address());
     authorization_.follow(journal, account_);
-    record_is_stale_ = !authorization_.last_sender.empty() && authorization_.last_sender != broker_sender_at(port_->address());
-    if (record_is_stale_) process_.plan(std::nullopt);
+    broker_journal_is_stale_ =
+        !authorization_.last_sender.empty() && authorization_.last_sender != broker_sender_at(port_->address());
+    if (broker_journal_is_stale_) process_.plan(std::nullopt);
   }
   journal_ = &journal;
-  format_ = std::move(format);
-  replan(*journal_);
+  journal_format_ = std::move(format);
+  reconcile_process(*journal_);
   lock.unlock();
   process_.await_replacement();
 }
@@ -78,21 +78,21 @@ void BrokerSupervisor::attach(AccountNode* node) {
 BrokerSupervisor::Condition BrokerSupervisor::update(const Journal& journal, const std::function<bool()>& leads) {
   const std::lock_guard lock(mutex_);
   if (!leads()) journal_ = nullptr;
-  return replan(journal);
+  return reconcile_process(journal);
 }
 
-BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
+BrokerSupervisor::Condition BrokerSupervisor::reconcile_process(const Journal& journal) {
   if (!profile_.service.runs_broker() || !journal_) process_.plan(std::nullopt);
   if (!profile_.service.runs_broker()) return {};
   authorization_.follow(journal, account_);
   if (const auto process = process_.status(); process.is_failing() && process.pid == 0) {
     failure_ = "the broker process keeps failing: " + process.last_failure;
     failed_at_ = Clock::now();
-  } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_remembered) {
+  } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_cooldown) {
     failure_.clear();
   }
   Condition state = condition(journal);
-  const bool can_run = state.leads && port_ && state.obstacle.empty() && (setup_.missing.empty() || state.process.planned);
+  const bool can_run = state.leads && port_ && state.start_blocker.empty() && (setup_.missing.empty() || state.process.planned);
   process_.plan(can_run && !amending_ && sync_session_assignment() ? std::optional(process_plan()) : std::nullopt);
   state.process = process_.status();
   return state;
@@ -102,20 +102,20 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
   Condition state{journal_ != nullptr, process_.status(), setup_.missing.empty() ? failure_ : setup_.missing};
   if (state.unready.empty()) {
     state.unready = outage_.unready(Clock::now());
-    state.is_cut_off = !state.unready.empty();
+    state.is_broker_unreachable = !state.unready.empty();
   }
   state.outdated_adapter = setup_.outdated_adapter;
   state.may_affect_all_nodes = setup_.missing.empty() && !state.unready.empty();
   const auto& assignment = authorization_.assignment;
-  if (state.leads && format_ && format_() < format_with_order_deadlines) {
-    state.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
+  if (state.leads && journal_format_ && journal_format_() < format_with_order_deadlines) {
+    state.start_blocker = "the broker process cannot follow the leader until all cluster nodes are upgraded";
   } else if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
-    state.obstacle = "this account was restored or recovered, and its original may still be trading";
+    state.start_blocker = "this account was restored or recovered, and its original may still be trading";
     state.needs_confirmation = true;
   } else if (setup_.is_pinned_session && assignment && !assignment->session_store.empty()) {
-    state.placement = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
+    state.pinning_description = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
     state.is_pinned_elsewhere = state.needs_confirmation = assignment->session_store != session_store_;
-    if (state.is_pinned_elsewhere) state.obstacle = state.placement;
+    if (state.is_pinned_elsewhere) state.start_blocker = state.pinning_description;
   }
   return state;
 }
@@ -128,7 +128,7 @@ ProcessPlan BrokerSupervisor::process_plan() const {
   return plan;
 }
 
-BrokerConnectionAssigned BrokerSupervisor::assignment_here(OperatorId by, const std::string& reason) const {
+BrokerConnectionAssigned BrokerSupervisor::assignment_to_this_node(OperatorId by, const std::string& reason) const {
   return {journal_->generation(account_),
           node_->name(),
           setup_.is_pinned_session ? session_store_ : "",
@@ -144,24 +144,24 @@ bool BrokerSupervisor::sync_session_assignment() {
   if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > std::chrono::seconds(2) &&
       (setup_.is_pinned_session ? !is_here || recorded.node != node_->name() : !recorded.session_store.empty())) {
     assigned_at_ = Clock::now();
-    node_->node().submit(account_, {assignment_here({}, "")}, node_->name());
+    node_->node().submit(account_, {assignment_to_this_node({}, "")}, node_->name());
   }
   return is_here || !setup_.is_pinned_session;
 }
 
-// Moves the broker process's own journal (its record) aside if it is stale, because the process would otherwise first replay all
-// the bars that it missed. The previous record is kept for troubleshooting.
-void BrokerSupervisor::prepare_record() {
+// Moves the broker process's journal aside if it is stale, because the process would otherwise first replay all the bars that it
+// missed. The previous journal is kept for troubleshooting.
+void BrokerSupervisor::prepare_broker_journal() {
   const std::lock_guard lock(mutex_);
   const std::filesystem::path current = directory_.broker().path, previous = directory_.path / "broker.previous";
   const std::string venue = setup_.kind + ' ' + std::string(profile_.venue.venue.text());
   const std::optional<std::string> recorded = read_if_there(directory_.path / "venue");
-  if (((record_is_stale_ && !setup_.is_pinned_session) || recorded.value_or(venue) != venue) &&
+  if (((broker_journal_is_stale_ && !setup_.is_pinned_session) || recorded.value_or(venue) != venue) &&
       std::filesystem::exists(current)) {
     std::filesystem::remove_all(previous);
     std::filesystem::rename(current, previous);
   }
-  record_is_stale_ = false;
+  broker_journal_is_stale_ = false;
   if (recorded != venue) write_file_atomically(directory_.path / "venue", venue);
   std::filesystem::remove(venue_address_file(directory_.broker()));  // the new process recreates it
 }
@@ -185,7 +185,7 @@ void BrokerSupervisor::check_connection() {
   const int pid = process_.status().pid;
   std::unique_lock lock(mutex_);
   // A standalone node cannot fail over, and a FIX session is expected to be down outside its hours.
-  if (!format_ || setup_.kind == "fix" || pid == 0) return;
+  if (!journal_format_ || setup_.kind == "fix" || pid == 0) return;
   lock.unlock();
   try {
     if (const auto running = standing_of_running(directory_.broker()); running && process_.status().pid == pid) {
@@ -202,12 +202,12 @@ void BrokerSupervisor::renew_record() {
   const std::lock_guard one_request(request_mutex_);
   std::unique_lock lock(mutex_);
   if (!journal_ || setup_.is_pinned_session || !setup_.missing.empty()) return;
-  record_is_stale_ = true;
+  broker_journal_is_stale_ = true;
   process_.plan(std::nullopt);
   lock.unlock();
   process_.await_replacement();
   lock.lock();
-  if (journal_) replan(*journal_);
+  if (journal_) reconcile_process(*journal_);
 }
 
 KeyMarks BrokerSupervisor::keys_in_use() const {
@@ -231,9 +231,9 @@ BrokerStatus BrokerSupervisor::status() const {
     const Condition state = condition(*journal_);
     stopped.venue = profile_.venue.venue.text();
     stopped.account = profile_.account.account;
-    stopped.why = !state.obstacle.empty()  ? state.obstacle
-                  : !state.unready.empty() ? state.unready
-                                           : "the broker process is starting";
+    stopped.why = !state.start_blocker.empty() ? state.start_blocker
+                  : !state.unready.empty()     ? state.unready
+                                               : "the broker process is starting";
   }
   try {
     return standing_of_running(directory_.broker()).value_or(stopped);
@@ -244,12 +244,12 @@ BrokerStatus BrokerSupervisor::status() const {
 }
 
 // Returns when the message is committed, and no process that predates it is running.
-void BrokerSupervisor::record(Message message, std::unique_lock<std::mutex>& lock) {
+void BrokerSupervisor::commit_and_apply(Message message, std::unique_lock<std::mutex>& lock) {
   std::future<Outcome> outcome = node_->node().submit_for(account_, std::move(message), node_->name());
   lock.unlock();
   throw_if_not_recorded(outcome.get());
   lock.lock();
-  if (journal_) replan(*journal_);
+  if (journal_) reconcile_process(*journal_);
   lock.unlock();
   process_.await_replacement();
 }
@@ -266,7 +266,7 @@ bool BrokerSupervisor::set_live(bool live, OperatorId by, const std::string& rea
   if (live && !running.connected)
     throw Denied("live trading can be approved only during a dry run that is connected to the broker: " + running.why +
                  ". Run `tally status` for the remedy");
-  record(LiveModeSet{profile_.venue.venue, live, by, reason, node_->time().now()}, lock);
+  commit_and_apply(LiveModeSet{profile_.venue.venue, live, by, reason, node_->time().now()}, lock);
   return true;
 }
 
@@ -275,7 +275,7 @@ bool BrokerSupervisor::confirm(OperatorId by, const std::string& reason) {
   std::unique_lock lock(mutex_);
   require_broker();
   if (!condition(*journal_).needs_confirmation) return false;
-  record(assignment_here(by, reason), lock);
+  commit_and_apply(assignment_to_this_node(by, reason), lock);
   return true;
 }
 
@@ -285,7 +285,7 @@ void BrokerSupervisor::amend(const std::function<void(const BrokerConfig&, Broke
   require_broker();
   if (profile_.service.simulated_broker)
     throw Denied("the simulated broker settles all orders itself, so there is nothing to correct");
-  if (const std::string why = condition(*journal_).obstacle; !why.empty())
+  if (const std::string why = condition(*journal_).start_blocker; !why.empty())
     throw Denied(why + ". Run `tally status` for the remedy");
   const BrokerConfig config = service_broker_config(data_, profile_);
   const auto adapter = make_adapter(config, config.data_directory);

@@ -1,11 +1,11 @@
-// The supervisor of one account's broker process on one node. Thread-safe. The process's "record" is its own local journal.
+// The supervisor of one account's broker process on one node. Thread-safe.
 //
 // Invariants
 // - The process runs only while this node is the account's leader and the journal format supports order deadlines.
 // - It sends orders to a real account only if the journal holds an approval.
 // - A restored copy of an account connects to no broker until an operator has confirmed that the original has stopped.
 // - A pinned session (FIX without a sequence reset) runs only on the node that the journal assigns it to.
-// - Any other session starts with an empty record if another process has served the account since it last ran here.
+// - Any other session starts with an empty broker journal if another process has served the account since it last ran here.
 #pragma once
 
 #include "app/service/broker_outage.hpp"
@@ -25,20 +25,20 @@ class BrokerSupervisor {
   struct Condition {
     bool leads = false;
     SupervisedProcess::Status process{};
-    std::string unready{};             // why this node is not ready to trade
-    std::string placement{};           // describes which node a pinned session runs on
-    bool is_pinned_elsewhere = false;  // the session is pinned to another node
-    std::string obstacle{};            // why the journal's state forbids starting the process here
+    std::string unready{};              // why this node is not ready to trade
+    std::string pinning_description{};  // describes which node a pinned session runs on
+    bool is_pinned_elsewhere = false;   // the session is pinned to another node
+    std::string start_blocker{};        // why the journal's state forbids starting the process here
     bool needs_confirmation = false;
-    bool is_cut_off = false;            // the node is unready because it cannot reach the broker
-    bool may_affect_all_nodes = false;  // other nodes may have the same fault
+    bool is_broker_unreachable = false;  // the node is unready because it cannot reach the broker
+    bool may_affect_all_nodes = false;   // other nodes may have the same fault
     std::string outdated_adapter{};
   };
 
   BrokerSupervisor(const DataDirectory& data, Symbol account);
 
   void configure(const Profile& profile);
-  // This node is about to run the account. Chooses the address that locate_service() reads.
+  // Called before this node starts to lead the account. Chooses the broker process's address, which locate_service() reads.
   void lead(const Journal& journal, ServiceHooks::Format format);
   void attach(AccountNode* node);  // pass null when the node stops
   // Starts or stops the process according to the journal and the current leadership.
@@ -46,7 +46,7 @@ class BrokerSupervisor {
   void restart_if_hung();
   // Makes a cluster node unready if its process stays disconnected, because another node may have valid keys or a network.
   void check_connection();
-  // Restarts the process with an empty record, as after a failover. A pinned FIX session keeps its record.
+  // Restarts the process with an empty broker journal, as after a failover. A pinned FIX session keeps its journal.
   void renew_record();
   KeyMarks keys_in_use() const;
 
@@ -54,22 +54,22 @@ class BrokerSupervisor {
   BrokerStatus status() const;
   bool set_live(bool live, OperatorId by, const std::string& reason);
   bool confirm(OperatorId by, const std::string& reason);
-  // Stops the process, lets `change` write to its record, and starts it again.
+  // Stops the process, lets `change` write to the broker journal, and starts the process again.
   void amend(const std::function<void(const BrokerConfig&, BrokerAdapter&, BrokerDesk&)>& change);
 
  private:
   using Clock = std::chrono::steady_clock;
 
   // These need mutex_.
-  Condition replan(const Journal& journal);
+  Condition reconcile_process(const Journal& journal);
   Condition condition(const Journal& journal) const;
   ProcessPlan process_plan() const;
-  BrokerConnectionAssigned assignment_here(OperatorId by, const std::string& reason) const;
+  BrokerConnectionAssigned assignment_to_this_node(OperatorId by, const std::string& reason) const;
   bool sync_session_assignment();
   void require_broker() const;
-  void record(Message message, std::unique_lock<std::mutex>& lock);
+  void commit_and_apply(Message message, std::unique_lock<std::mutex>& lock);
 
-  void prepare_record();
+  void prepare_broker_journal();
 
   const DataDirectory data_;
   const Symbol account_;
@@ -82,10 +82,10 @@ class BrokerSupervisor {
   std::string session_store_;  // a random id of this node's storage, to which a FIX session can be pinned
   BrokerAuthorization authorization_;
   const Journal* journal_ = nullptr;  // set while this node leads
-  ServiceHooks::Format format_;
+  ServiceHooks::Format journal_format_;
   AccountNode* node_ = nullptr;
   std::optional<PortReservation> port_;
-  bool record_is_stale_ = false;
+  bool broker_journal_is_stale_ = false;
   bool amending_ = false;
   std::string failure_;  // makes this node unready for a while, also after it has stopped leading
   Clock::time_point failed_at_, assigned_at_, responded_at_;

@@ -26,13 +26,13 @@ KeyCheck key_check_of(const std::vector<BrokerCheck>& rows) {
   return result;
 }
 
-KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop) {
+KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader_keys, const std::stop_token& stop) {
   using Use = adapter_wire::StandbyCheckUse;
   AdapterLink link(read_external_settings(config));
   const std::stop_callback interrupt(stop, [&] { link.kill(); });
   const Use use = link.initialize("check").standby_check;
-  const KeyMarks own = key_fingerprints(config);
-  const bool is_shared = std::ranges::includes(own, leader) || std::ranges::includes(leader, own);
+  const KeyMarks own_keys = key_fingerprints(config);
+  const bool is_shared = std::ranges::includes(own_keys, leader_keys) || std::ranges::includes(leader_keys, own_keys);
   if (use == Use::never || (use == Use::own_key && is_shared)) return {};
   try {
     if (KeyCheck result = key_check_of(adapter_checks(link)); result.reached_broker || !result.failure.empty()) return result;
@@ -48,25 +48,25 @@ KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader, 
 }  // namespace
 
 KeyMarks key_fingerprints(const BrokerConfig& config) try {
-  KeyMarks marks;
-  if (config.broker != "external") return marks;
+  KeyMarks fingerprints;
+  if (config.broker != "external") return fingerprints;
   const ExternalSettings settings = read_external_settings(config);
   for (const auto& entry : settings.credentials)
-    marks.insert(static_cast<std::uint16_t>(fingerprint_of(entry.value().as_string().c_str())));
-  return marks;
+    fingerprints.insert(static_cast<std::uint16_t>(fingerprint_of(entry.value().as_string().c_str())));
+  return fingerprints;
 } catch (const ProfileError&) {
   return {};
 }
 
 // A FIX broker allows one logon per session, so it is never contacted. Binance is safe to check, because it has no session limit
 // and no ordered nonces.
-KeyCheck check_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop) {
+KeyCheck check_keys(const BrokerConfig& config, const KeyMarks& leader_keys, const std::stop_token& stop) {
   try {
-    if (config.broker == "external") return check_adapter_keys(config, leader, stop);
+    if (config.broker == "external") return check_adapter_keys(config, leader_keys, stop);
     if (config.broker != "binance") return {};
-    BrokerConfig brief = config;
-    brief.products.resize(std::min<std::size_t>(brief.products.size(), 1));  // each costs two requests
-    const std::vector<BrokerCheck> rows = make_adapter(brief, brief.data_directory)->check();
+    BrokerConfig one_product_config = config;
+    one_product_config.products.resize(std::min<std::size_t>(one_product_config.products.size(), 1));  // each costs two requests
+    const std::vector<BrokerCheck> rows = make_adapter(one_product_config, one_product_config.data_directory)->check();
     return rows.at(0).verdict == BrokerCheck::Verdict::missing ? KeyCheck{false, rows[0].text} : key_check_of(rows);
   } catch (const std::exception& error) {
     return {false, error.what()};

@@ -22,10 +22,10 @@ constexpr std::chrono::minutes key_retest_pause_max{1};  // a broker may lock a 
 
 }  // namespace
 
-bool StandbyCheck::Test::is_due(Clock::duration pause_max) const {
-  const Clock::duration pause = failures == 0 ? Clock::duration(standby_retest_interval)
-                                              : Clock::duration(std::chrono::seconds(1 << std::min(failures, 10)));
-  return !ran_at || Clock::now() - *ran_at >= std::min(pause, pause_max);
+bool StandbyCheck::Test::is_due(Clock::duration interval_max) const {
+  const Clock::duration retest_interval = failures == 0 ? Clock::duration(standby_retest_interval)
+                                                        : Clock::duration(std::chrono::seconds(1 << std::min(failures, 10)));
+  return !ran_at || Clock::now() - *ran_at >= std::min(retest_interval, interval_max);
 }
 
 void StandbyCheck::Test::record(std::string reason) {
@@ -36,7 +36,7 @@ void StandbyCheck::Test::record(std::string reason) {
 
 void StandbyCheck::start(std::function<bool()> leads, ControlServer::Operation broker_status) {
   const auto step = [this, leads = std::move(leads), broker_status = std::move(broker_status)] {
-    if (!follow_profile()) return;
+    if (!reload_profile()) return;
     test_programs(leads());
     publish();
     test_keys(leads, broker_status);
@@ -56,10 +56,10 @@ void StandbyCheck::stop() {
   worker_.stop();
 }
 
-void StandbyCheck::release_keys() { std::stop_source(*key_test_.get()).request_stop(); }
+void StandbyCheck::release_keys() { std::stop_source(*key_test_stop_.get()).request_stop(); }
 
 // Returns false until the node has received a configuration.
-bool StandbyCheck::follow_profile() {
+bool StandbyCheck::reload_profile() {
   const std::filesystem::path file = unpacked_file(ConfigDirectory(data_, account_).current(), bundled_profile);
   const std::optional<std::string> text = read_if_there(file);
   if (!text || *text == profile_text_) return text.has_value();
@@ -118,37 +118,39 @@ std::optional<StandbyCheck::Leader> StandbyCheck::query_leader(const ControlServ
 
 void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlServer::Operation& broker_status) {
   const std::stop_source stop;
-  key_test_.set(stop);
+  key_test_stop_.set(stop);
   const bool is_leader = leads();
   const bool has_keys = !profile_.service.broker_file.empty();
   const std::optional<Leader> leader =
-      has_keys && (!is_leader || keys_.failures > 0) ? query_leader(broker_status) : std::nullopt;
-  if (is_leader || !leader || leader->connected) reaches_broker_unlike_leader_ = false;
-  if (!has_keys || (is_leader && (keys_.failures == 0 || (leader && leader->connected)))) keys_ = {};
+      has_keys && (!is_leader || key_test_state_.failures > 0) ? query_leader(broker_status) : std::nullopt;
+  if (is_leader || !leader || leader->connected) reaches_broker_while_leader_cannot_ = false;
+  if (!has_keys || (is_leader && (key_test_state_.failures == 0 || (leader && leader->connected)))) key_test_state_ = {};
   if (is_leader || !leader || worker_.stopping()) return;
   const BrokerSetup setup = inspect_broker(data_, profile_);
-  if (const std::pair inputs(setup.inputs, leader->keys); std::exchange(key_inputs_, inputs) != inputs) keys_.ran_at.reset();
-  if (!std::exchange(leader_was_connected_, leader->connected) && leader->connected) keys_.failures = std::min(keys_.failures, 2);
+  if (const std::pair inputs(setup.inputs, leader->keys); std::exchange(key_inputs_, inputs) != inputs)
+    key_test_state_.ran_at.reset();
+  if (!std::exchange(leader_was_connected_, leader->connected) && leader->connected)
+    key_test_state_.failures = std::min(key_test_state_.failures, 2);
   // While the leader is disconnected from the broker, this result decides whether the account fails over.
-  const bool is_urgent = !leader->connected && (reached_broker_ || keys_.failures > 0);
-  const Clock::duration pause_max = is_urgent            ? outage_retest_pause_max
-                                    : keys_.failures > 0 ? key_retest_pause_max
-                                                         : standby_retest_interval;
-  if (!setup.missing.empty() || !keys_.is_due(pause_max)) return;
+  const bool is_urgent = !leader->connected && (reached_broker_ || key_test_state_.failures > 0);
+  const Clock::duration interval_max = is_urgent                      ? outage_retest_pause_max
+                                       : key_test_state_.failures > 0 ? key_retest_pause_max
+                                                                      : standby_retest_interval;
+  if (!setup.missing.empty() || !key_test_state_.is_due(interval_max)) return;
   const KeyCheck result = check_keys(service_broker_config(data_, profile_), leader->keys, stop.get_token());
   if (stop.stop_requested()) return;
-  keys_.record(result.failure);
+  key_test_state_.record(result.failure);
   // The first success after a failure may only mean that the broker is back, and that the leader has yet to reconnect.
-  reaches_broker_unlike_leader_ =
+  reaches_broker_while_leader_cannot_ =
       std::exchange(reached_broker_, result.reached_broker) && result.reached_broker && !leader->connected;
 }
 
 void StandbyCheck::publish() {
-  Verdict next{.reaches_broker_unlike_leader = reaches_broker_unlike_leader_};
+  Verdict next{.reaches_broker_unlike_leader = reaches_broker_while_leader_cannot_};
   for (const Program& program : programs_)
     if (next.programs.empty()) next.programs = program.test.failure;
   // A single failure may be only a lost packet.
-  if (keys_.failures > 1) next.keys = "its test of the broker connection fails: " + keys_.failure;
+  if (key_test_state_.failures > 1) next.keys = "its test of the broker connection fails: " + key_test_state_.failure;
   verdict_.set(std::move(next));
 }
 

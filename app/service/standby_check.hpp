@@ -1,7 +1,7 @@
 // A worker that verifies that a standby node could trade an account. It starts each strategy program and tests the broker keys.
 //
-// A test is repeated when its inputs change, and every ten minutes. A failed test is repeated sooner. A leader exercises both by
-// trading, so it only repeats failed program tests. Thread-safe.
+// A test is repeated when its inputs change, and every ten minutes. A failed test is repeated sooner. A leader already uses its
+// programs and keys for trading, so it only repeats failed program tests. Thread-safe.
 #pragma once
 
 #include <list>
@@ -40,7 +40,7 @@ class StandbyCheck {
     int failures = 0;  // in a row
     std::string failure{};
 
-    bool is_due(Clock::duration pause_max) const;
+    bool is_due(Clock::duration interval_max) const;
     void record(std::string reason);
   };
   struct Program {
@@ -53,7 +53,7 @@ class StandbyCheck {
     KeyMarks keys{};
   };
 
-  bool follow_profile();
+  bool reload_profile();
   void test_programs(bool leads);
   void test_keys(const std::function<bool()>& leads, const ControlServer::Operation& broker_status);
   std::optional<Leader> query_leader(const ControlServer::Operation& broker_status) const;
@@ -65,11 +65,11 @@ class StandbyCheck {
   Profile profile_;
   std::list<Program> programs_;
   std::pair<std::string, KeyMarks> key_inputs_;  // this node's broker setup and the leader's key fingerprints
-  Test keys_;
+  Test key_test_state_;
   bool leader_was_connected_ = false;
   bool reached_broker_ = false;
-  bool reaches_broker_unlike_leader_ = false;
-  Published<std::stop_source> key_test_;
+  bool reaches_broker_while_leader_cannot_ = false;
+  Published<std::stop_source> key_test_stop_;
   Published<Verdict> verdict_;
   Worker worker_;
 };

@@ -43,7 +43,7 @@ class ProcessLog {
 
   int descriptor() const { return pipe_[0]; }
 
-  void copy() {
+  void drain_to_file() {
     constexpr std::size_t line_max = 4'096;
     if (pollfd readable{pipe_[0], POLLIN, 0}; ::poll(&readable, 1, 0) <= 0) return;
     std::string bytes(65'536, '\0');  // a pipe's capacity
@@ -73,7 +73,7 @@ SupervisedProcess::SupervisedProcess(std::string name, std::filesystem::path log
 SupervisedProcess::~SupervisedProcess() {
   {
     const std::lock_guard lock(mutex_);
-    ending_ = replanned_ = true;
+    shutting_down_ = plan_changed_ = true;
   }
   changed_.notify_all();
   wakeup_.notify();
@@ -85,7 +85,7 @@ void SupervisedProcess::plan(const std::optional<ProcessPlan>& plan) {
   if (plan == plan_) return;
   if (!thread_.joinable()) thread_ = std::thread([this] { supervise(); });
   plan_ = plan;
-  replanned_ = true;
+  plan_changed_ = true;
   status_.planned = plan.has_value();
   status_.failures = 0;
   changed_.notify_all();
@@ -106,23 +106,23 @@ SupervisedProcess::Status SupervisedProcess::status() const {
 }
 
 // Keeps reporting a hung process for a few seconds, which is long enough to raise an alert.
-void SupervisedProcess::note_silence() {
+void SupervisedProcess::mark_as_hung() {
   const std::lock_guard lock(mutex_);
   silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(5);
 }
 
 void SupervisedProcess::await_replacement() {
   std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return !replanned_; });
+  changed_.wait(lock, [this] { return !plan_changed_; });
 }
 
 void SupervisedProcess::supervise() {
-  const auto is_replanned = [this] { return replanned_; };
-  for (std::unique_lock lock(mutex_); !ending_;) {
-    replanned_ = unresponsive_ = false;
+  const auto has_plan_changed = [this] { return plan_changed_; };
+  for (std::unique_lock lock(mutex_); !shutting_down_;) {
+    plan_changed_ = unresponsive_ = false;
     changed_.notify_all();
     if (!plan_) {
-      changed_.wait(lock, is_replanned);
+      changed_.wait(lock, has_plan_changed);
       continue;
     }
     const ProcessPlan current = *plan_;
@@ -133,12 +133,12 @@ void SupervisedProcess::supervise() {
     status_.workers.clear();
     status_.is_silent = false;
     wake_workers("processes");
-    if (replanned_) continue;
+    if (plan_changed_) continue;
     const auto pause = std::min(restart_pause_min * (1 << std::min(status_.failures++, 8)), restart_pause_max);
     status_.last_failure = unresponsive_ ? "it did not respond" : end;
     ++status_.restarts;
     spdlog::warn("{} ended ({}); restarting it in {} ms", name_, status_.last_failure, pause.count());
-    changed_.wait_for(lock, pause, is_replanned);
+    changed_.wait_for(lock, pause, has_plan_changed);
   }
 }
 
@@ -164,31 +164,31 @@ std::string SupervisedProcess::run(const ProcessPlan& plan) {
     heartbeat.release_child_end();
     spdlog::info("started {} as process {}{}", name_, child.pid(), has_log ? ", with the log " + log_.string() : "");
     const auto started_at = std::chrono::steady_clock::now();
-    while (child.running() && keeps_running(child.pid(), started_at, heartbeat)) {
+    while (child.running() && update_status_and_continue(child.pid(), started_at, heartbeat)) {
       wakeup_.wait(heartbeat.descriptor() < 0 ? process_exit_poll : HeartbeatReceiver::check_interval,
                    {output.descriptor(), heartbeat.descriptor()});
-      output.copy();
+      output.drain_to_file();
       if (std::string failure = heartbeat.receive(); !failure.empty()) {
-        if (!heartbeat.is_overdue()) note_silence();
+        if (!heartbeat.is_overdue()) mark_as_hung();
         return failure;  // ChildProcess's destructor kills the child
       }
     }
     const std::string end = child.terminate(process_stop_ms);
-    output.copy();
+    output.drain_to_file();
     return child.code() > 0 && !output.last_line().empty() ? end + ", " + output.last_line() : end;
   } catch (const std::exception& error) {
     return error.what();
   }
 }
 
-bool SupervisedProcess::keeps_running(int pid, std::chrono::steady_clock::time_point started_at,
-                                      const HeartbeatReceiver& heartbeat) {
+bool SupervisedProcess::update_status_and_continue(int pid, std::chrono::steady_clock::time_point started_at,
+                                                   const HeartbeatReceiver& heartbeat) {
   const std::lock_guard lock(mutex_);
   if (std::exchange(status_.pid, pid) != pid) wake_workers("processes");
   status_.workers = heartbeat.workers();
   status_.is_silent = heartbeat.is_overdue();
   if (std::chrono::steady_clock::now() - started_at > process_stable_after) status_.failures = 0;
-  return !replanned_ && !unresponsive_;
+  return !plan_changed_ && !unresponsive_;
 }
 
 }  // namespace tally

@@ -56,8 +56,8 @@ class SupervisedProcess {
  private:
   void supervise();
   std::string run(const ProcessPlan& plan);
-  void note_silence();
-  bool keeps_running(int pid, std::chrono::steady_clock::time_point started_at, const HeartbeatReceiver& heartbeat);
+  void mark_as_hung();
+  bool update_status_and_continue(int pid, std::chrono::steady_clock::time_point started_at, const HeartbeatReceiver& heartbeat);
 
   const std::string name_;
   const std::filesystem::path log_;
@@ -66,9 +66,9 @@ class SupervisedProcess {
   std::condition_variable changed_;
   Wakeup wakeup_;  // wakes the supervising thread while the process runs
   std::optional<ProcessPlan> plan_;
-  bool replanned_ = false;  // the thread has not adopted plan_ yet
+  bool plan_changed_ = false;  // the thread has not adopted plan_ yet
   bool unresponsive_ = false;
-  bool ending_ = false;
+  bool shutting_down_ = false;
   std::chrono::steady_clock::time_point silence_reported_until_;
   Status status_;
   std::thread thread_;  // started by the first plan

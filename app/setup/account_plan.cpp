@@ -100,7 +100,7 @@ FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital) {
   std::map<ProductId, int> counts;
   const std::string prefix = std::string(plan.investor.text()) + '-';
   for (const ChosenStrategy& strategy : plan.strategies) {
-    // If a program's stops are unknown, its entries without one are denied unless the user has chosen a size.
+    // If it is unknown whether a strategy's entries have a stop ratio, require one, unless the user has chosen a position size.
     SubscriptionTerms terms =
         strategy::default_sizing(strategy.stops.always.value_or(!strategy.risk), strategy.slots.has_value());
     terms.risk_fraction = strategy.risk.value_or(terms.risk_fraction);

@@ -72,9 +72,12 @@ void report_other_holdings(const std::vector<std::string>& symbols) {
 class AccountSetup {
  public:
   AccountSetup(const CommandLine& line, const SetupAnswers& answers)
-      : answers_(answers), interactive_(can_prompt() && !answers.yes), draft_(data_directory(line.where)), line_(line) {
-    line_.where = {draft_.path(), {}};
-    line_.json = false;
+      : answers_(answers),
+        interactive_(can_prompt() && !answers.yes),
+        draft_(data_directory(line.where)),
+        draft_command_line_(line) {
+    draft_command_line_.where = {draft_.path(), {}};
+    draft_command_line_.json = false;
     plan_.account = parsed<AccountId>(answers.account, "--account");
     plan_.console = !answers.no_console;
   }
@@ -97,7 +100,7 @@ class AccountSetup {
     else
       import_balances();
     FirstSubscriptions subscriptions = subscribe();
-    std::string plan_summary = record_first_plan(line_, plan_.investor, interactive_);
+    std::string plan_summary = record_first_plan(draft_command_line_, plan_.investor, interactive_);
     draft_.publish();
     return {plan_, std::move(subscriptions), std::move(plan_summary)};
   }
@@ -108,17 +111,18 @@ class AccountSetup {
     answer_question(question, given, interactive_, accept_answer);
   }
 
-  // An account on synthetic prices is a first try, so it takes the defaults for all but five questions.
+  // Whether to prompt for optional settings. An account without a broker is only a trial, so it uses their defaults.
   bool asks_details() const { return interactive_ && plan_.broker; }
   void ask_detail(const SetupQuestion& question, const std::string& given,
                   const std::function<void(const std::string&)>& accept_answer) const {
     answer_question(question, given, asks_details(), accept_answer);
   }
 
-  // until_it_works() retries a step that may fail because of an earlier answer. Given the error, `correction` returns the
+  // retry_with_corrections() retries a step that may fail because of an earlier answer. Given the error, `correction` returns the
   // questions to repeat, or null if there are none.
   using Questions = std::function<void()>;
-  void until_it_works(const std::function<void()>& step, const std::function<Questions(const std::string&)>& correction) const {
+  void retry_with_corrections(const std::function<void()>& step,
+                              const std::function<Questions(const std::string&)>& correction) const {
     for (int attempt = 1;; ++attempt) try {
         return step();
       } catch (const std::runtime_error& error) {
@@ -150,7 +154,7 @@ class AccountSetup {
         });
     require_broker_for_options();
     if (!is_typed) require_node_js();
-    if (plan_.broker) ask_for_money();
+    if (plan_.broker) ask_paper_or_real();
   }
 
   void require_broker_for_options() const {
@@ -163,7 +167,7 @@ class AccountSetup {
           "`tally investor import FILE`");
   }
 
-  void ask_for_money() {
+  void ask_paper_or_real() {
     ask({"--money", "Money (paper or real)", real_money_ ? "real" : "paper"}, answers_.money, [&](const std::string& money) {
       if (money != "paper" && money != "real") throw BadRequest("choose paper or real");
       real_money_ = money == "real";
@@ -202,13 +206,13 @@ class AccountSetup {
   void add_strategy(const std::string& choice) {
     ChosenStrategy strategy;
     int attempts = 0;
-    until_it_works([&] { strategy = choose_strategy(choice, plan_.products); },
-                   [&](const std::string& why) -> Questions {
-                     const bool may_change = answers_.products.empty() && plan_.strategies.empty() &&
-                                             (++attempts == 1 || !answers_.strategies.empty());
-                     if (!may_change || why.find("--product") == std::string::npos) return nullptr;
-                     return [this] { ask_for_products(); };
-                   });
+    retry_with_corrections([&] { strategy = choose_strategy(choice, plan_.products); },
+                           [&](const std::string& why) -> Questions {
+                             const bool may_change = answers_.products.empty() && plan_.strategies.empty() &&
+                                                     (++attempts == 1 || !answers_.strategies.empty());
+                             if (!may_change || why.find("--product") == std::string::npos) return nullptr;
+                             return [this] { ask_for_products(); };
+                           });
     if (std::ranges::count(plan_.strategies, strategy.name, &ChosenStrategy::name) > 0)
       throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
     // Remove the files of an earlier choice.
@@ -234,13 +238,13 @@ class AccountSetup {
 
   void connect() {
     provide_keys();
-    until_it_works(
+    retry_with_corrections(
         [this] {
           read_account_at_broker();
           write_broker_files(plan_, draft_.path());
           check_broker_files(draft_.path());
         },
-        [this](const std::string& why) { return questions_about(why); });
+        [this](const std::string& why) { return questions_to_repeat(why); });
   }
 
   std::optional<std::filesystem::path> given_keys() const { return answers_.keys ? answers_.keys : plan_.broker->key_file(); }
@@ -248,7 +252,7 @@ class AccountSetup {
 
   // The questions to repeat after the error `why`. Only interactive answers are repeated. A broker gives the same error for wrong
   // keys and for keys of the other account type, so a second failure also repeats the choice between paper and real money.
-  Questions questions_about(const std::string& why) {
+  Questions questions_to_repeat(const std::string& why) {
     const auto is_named = [&](const BrokerProduct& product) { return contains_whole_word(why, product.symbol); };
     if (answers_.products.empty() && std::ranges::any_of(plan_.products, is_named))
       return [this] {
@@ -257,14 +261,14 @@ class AccountSetup {
       };
     if (why.starts_with("--product")) return nullptr;
     const bool blames_money = why.find("--money") != std::string::npos;
-    const bool keys = !blames_money && !given_keys() && std::filesystem::exists(draft_.path() / "broker.key");
-    const bool money = answers_.money.empty() && (!keys || ++refused_keys_ > 1);
-    if (!keys && !money) return nullptr;
-    return [this, keys, money] {
+    const bool repeats_keys = !blames_money && !given_keys() && std::filesystem::exists(draft_.path() / "broker.key");
+    const bool repeats_money = answers_.money.empty() && (!repeats_keys || ++key_failures_ > 1);
+    if (!repeats_keys && !repeats_money) return nullptr;
+    return [this, repeats_keys, repeats_money] {
       const bool was_real = real_money_;
-      if (money) ask_for_money();
+      if (repeats_money) ask_paper_or_real();
       if (real_money_ && !was_real) ask_for_strategies();  // real money gets no default strategy
-      if (keys) std::filesystem::remove(draft_.path() / "broker.key");
+      if (repeats_keys) std::filesystem::remove(draft_.path() / "broker.key");
       provide_keys();
     };
   }
@@ -292,9 +296,10 @@ class AccountSetup {
     write_file_atomically(profile, with_notifier(read_file(profile)));
   }
 
-  // Other commands leave a configuration with a notifier for tallyd to record, because they cannot check that file for secrets.
+  // Records the first configuration version if there is a notifier. Other commands would leave that to tallyd, because they
+  // cannot check the notifier's file for secrets.
   void record_with_notifier() const {
-    if (std::filesystem::exists(draft_.path() / default_notifier_file)) record_first_version(line_.where);
+    if (std::filesystem::exists(draft_.path() / default_notifier_file)) record_first_version(draft_command_line_.where);
   }
 
   void ask_for_investor() {
@@ -306,7 +311,8 @@ class AccountSetup {
 
   void ask_for_protection() const {
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
-    write_file_atomically(profile, with_protection(read_file(profile), plan_, answers_.protection, line_.by, asks_details()));
+    write_file_atomically(
+        profile, with_protection(read_file(profile), plan_, answers_.protection, draft_command_line_.by, asks_details()));
   }
 
   void deposit() {
@@ -322,7 +328,7 @@ class AccountSetup {
       std::cerr << "The other " << (available - plan_.cash).text()
                 << " at the broker is a reconciliation break. Record its owners with `tally investor deposit`, and run `tally "
                    "reconcile`.\n";
-    book(*open_node(line_.where), DepositFunds{fresh_key(), plan_.investor, plan_.cash});
+    book(*open_node(draft_command_line_.where), DepositFunds{fresh_key(), plan_.investor, plan_.cash});
   }
 
   void ask_for_opening_balances() {
@@ -339,15 +345,17 @@ class AccountSetup {
         });
   }
 
-  void book(NodeAccess& node, const Message& command) const { require_booked(node.submit(command, line_.producer()), command); }
+  void book(NodeAccess& node, const Message& command) const {
+    require_booked(node.submit(command, draft_command_line_.producer()), command);
+  }
 
   void import_balances() {
     ask_for_opening_balances();
-    until_it_works([this] { import_table(); },
-                   [this](const std::string&) -> Questions {
-                     if (!answers_.opening_balances.empty()) return nullptr;
-                     return [this] { ask_for_opening_balances(); };
-                   });
+    retry_with_corrections([this] { import_table(); },
+                           [this](const std::string&) -> Questions {
+                             if (!answers_.opening_balances.empty()) return nullptr;
+                             return [this] { ask_for_opening_balances(); };
+                           });
   }
 
   // Fills in missing prices from the broker, because the account has no market data yet.
@@ -365,7 +373,7 @@ class AccountSetup {
     }
   }
 
-  // The strategies will trade this investor's cash, so there is no default among several.
+  // Selects the investor whose cash the strategies will trade. If the table lists several, the user must name one.
   void choose_investor_of(const std::vector<OpeningRow>& rows) {
     std::set<InvestorId> investors;
     for (const OpeningRow& row : rows)
@@ -378,7 +386,7 @@ class AccountSetup {
                          "'. Name the one whose cash the strategies trade, as in --investor " +
                          std::string(investors.begin()->text()));
     };
-    until_it_works(require_balance, [this](const std::string&) -> Questions {
+    retry_with_corrections(require_balance, [this](const std::string&) -> Questions {
       if (!answers_.investor.empty()) return nullptr;
       return [this] { ask_for_investor(); };
     });
@@ -396,11 +404,11 @@ class AccountSetup {
     for (const auto& [product, holding] : plan_.survey.holdings) held.positions[product] = holding.quantity;
     // Redirect the import's preview to stderr, so that stdout holds only the result of --json.
     const std::shared_ptr<std::streambuf> restored(std::cout.rdbuf(std::cerr.rdbuf()), [](auto* own) { std::cout.rdbuf(own); });
-    import_opening_balances(line_, opening);
+    import_opening_balances(draft_command_line_, opening);
   }
 
   FirstSubscriptions subscribe() {
-    const auto node = open_node(line_.where);
+    const auto node = open_node(draft_command_line_.where);
     const auto journal = node->journal();
     ShardReading reading(*journal, node->account());
     const Money capital = ask_for_capital(std::max(reading.state<Investor>(plan_.investor.symbol()).unallotted, Money{}));
@@ -442,10 +450,10 @@ class AccountSetup {
   const SetupAnswers& answers_;
   const bool interactive_;
   const AccountDraft draft_;
-  CommandLine line_;  // for commands to the draft
+  CommandLine draft_command_line_;  // for commands to the draft
   AccountPlan plan_;
   bool real_money_ = false;
-  int refused_keys_ = 0;
+  int key_failures_ = 0;
   std::optional<std::string> chosen_strategy_;  // the default if the question is repeated
   std::filesystem::path opening_table_;
 };

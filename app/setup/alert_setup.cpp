@@ -59,17 +59,18 @@ bool passes_delivery_test(const NotifyDestination& destination) {
 // The notifier may be using the present secret, so the new one is tested in another file.
 bool store_if_it_works(NotifyDestination destination, const std::string& secret) {
   const std::filesystem::path file = std::filesystem::absolute(secret_file_of(destination));
-  const std::filesystem::path trial = file.parent_path() / ("new-" + file.filename().string());
-  (destination.command.empty() ? destination.webhook_file : destination.command.back()) = trial.string();
+  const std::filesystem::path test_file = file.parent_path() / ("new-" + file.filename().string());
+  (destination.command.empty() ? destination.webhook_file : destination.command.back()) = test_file.string();
   std::filesystem::create_directories(file.parent_path());
-  write_private_file_atomically(trial, secret + '\n');
+  write_private_file_atomically(test_file, secret + '\n');
   const bool works = passes_delivery_test(destination);
-  std::filesystem::remove(trial);
+  std::filesystem::remove(test_file);
   if (works) write_private_file_atomically(file, secret + '\n');
   return works;
 }
 
-// Returns the destination if it works with the given secret, the stored one or a typed one.
+// Tries the secret from the command line, or else the stored secret and then a prompt. Returns the destination if its test
+// passes.
 std::optional<NotifyDestination> provide_secret(const SecretQuestion& question, bool interactive) {
   if (question.given) {
     if (NotifyDestination given = question.destination(*question.given); store_if_it_works(given, *question.given)) return given;
@@ -87,7 +88,7 @@ std::optional<NotifyDestination> provide_secret(const SecretQuestion& question, 
   return std::nullopt;
 }
 
-std::optional<std::string> secret_in(const std::optional<std::filesystem::path>& file, const std::string& option) try {
+std::optional<std::string> read_secret_option(const std::optional<std::filesystem::path>& file, const std::string& option) try {
   if (file && file->string().find("://") != std::string::npos)
     throw std::runtime_error("other users can see a command's arguments. Put the URL in a private file, and pass that file");
   return file ? std::optional(boost::trim_copy(read_key_file(*file))) : std::nullopt;
@@ -137,7 +138,8 @@ void add_alert_options(Command& command, AlertAnswers& answers) {
 
 AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string& text, const AlertAnswers& answers,
                          bool may_ask) {
-  const auto phone = secret_in(answers.phone, "--phone"), url = secret_in(answers.dead_mans_switch, "--dead-mans-switch");
+  const auto phone = read_secret_option(answers.phone, "--phone"),
+             url = read_secret_option(answers.dead_mans_switch, "--dead-mans-switch");
   const NotifySettings settings = text.empty() ? NotifySettings{} : notify_settings_in(text, "the notifier's file", true);
   const bool interactive = may_ask && can_prompt() && ::isatty(STDERR_FILENO) == 1;
   // The notifier's paths and commands are relative to the data directory. After `sudo -u`, the current directory may be

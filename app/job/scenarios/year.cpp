@@ -35,22 +35,24 @@ class Year {
     return product;
   }
 
-  void on(const char* date, const std::string& text) {
+  void advance_to_step(const char* date, const std::string& text) {
     account_.go_to(date);
     play_.when(iso_date(play_.stage.now) + ": " + text);
   }
 
-  void expect(const std::string& rule, FactKind kind, const Amounts& expected, const std::string& currency = {}) {
+  void expect_amounts(const std::string& rule, FactKind kind, const Amounts& expected, const std::string& currency = {}) {
     const Amounts booked = account_.booked(kind);
     play_.then(rule + ": " + amounts_text(booked), booked == expected && expected.at("ann") != Money{});
     account_.broker_cash[currency] += total_of(expected);
   }
 
-  // A cost or a refund that arises only on the net position.
-  void expect_shared(const std::string& rule, FactKind kind, Money amount, std::initializer_list<const char*> spared) {
+  // Checks that a broker amount on the net position is allocated in full, and that the `exempt_investors` get none of it.
+  void expect_allocated_total(const std::string& rule, FactKind kind, Money amount,
+                              std::initializer_list<const char*> exempt_investors) {
     const Amounts booked = account_.booked(kind);
-    const bool others_spared = std::ranges::all_of(spared, [&](const char* investor) { return booked.at(investor) == Money{}; });
-    play_.then(rule + ": " + amounts_text(booked), total_of(booked) == amount && others_spared);
+    const bool exempt_are_zero =
+        std::ranges::all_of(exempt_investors, [&](const char* investor) { return booked.at(investor) == Money{}; });
+    play_.then(rule + ": " + amounts_text(booked), total_of(booked) == amount && exempt_are_zero);
     account_.broker_cash[""] += amount;
   }
 
@@ -91,42 +93,43 @@ class Year {
   void dividends() {
     account_.define(product_named("ACME"), "100");
     account_.open("ACME", {60'000, 20'200, 30'000, 10'000});
-    on("02-08", "ACME goes ex-dividend with 0.80 per share. It pays a week later, less 15 % tax on the net position");
+    advance_to_step("02-08",
+                    "ACME goes ex-dividend with 0.80 per share. It pays a week later, less 15 % tax on the net position");
     AccountFact dividend = fact_of(FactKind::dividend, "ACME");
     dividend.per_unit = Money::parse("0.8");
     dividend.rate = Ratio::parse("0.15");
     dividend.pay_at = account_.time_on("02-15");
     account_.book(dividend);
-    expect("longs receive it and shorts owe it", FactKind::dividend, account_.per_position("ACME", "0.8"));
+    expect_amounts("longs receive it and shorts owe it", FactKind::dividend, account_.per_position("ACME", "0.8"));
     account_.go_to("02-16");
     const Amounts tax = account_.booked(FactKind::withholding_tax, true);
     const Money withheld = notional(Price::parse("-0.12"), account_.net_position("ACME"), 1);
     play_.then("only the longs bear the tax: " + amounts_text(tax), total_of(tax) == withheld && tax.at("cy") == Money{});
     account_.broker_cash[""] += withheld;
 
-    on("03-01", "10.00 of that tax is refunded");
+    advance_to_step("03-01", "10.00 of that tax is refunded");
     book_total(FactKind::withholding_tax, "ACME", "10");
-    expect_shared("the longs get it back", FactKind::withholding_tax, Money::whole(10), {"cy", "dee"});
+    expect_allocated_total("the longs get it back", FactKind::withholding_tax, Money::whole(10), {"cy", "dee"});
 
-    on("03-05", "ACME returns 2.00 of capital per share");
+    advance_to_step("03-05", "ACME returns 2.00 of capital per share");
     AccountFact capital = fact_of(FactKind::return_of_capital, "ACME");
     capital.per_unit = Money::whole(2);
     account_.book(capital);
-    expect("it is paid like a dividend", FactKind::return_of_capital, account_.per_position("ACME", "2"));
+    expect_amounts("it is paid like a dividend", FactKind::return_of_capital, account_.per_position("ACME", "2"));
   }
 
   void holding_costs() {
     account_.define(product_named("DOOM"), "10");
     account_.open("DOOM", {2'010, 1'010, 8'000, 2'000});
-    on("03-28", "the broker charges 12.50 to borrow DOOM and 14.40 for market data, and pays 900.00 of interest");
+    advance_to_step("03-28", "the broker charges 12.50 to borrow DOOM and 14.40 for market data, and pays 900.00 of interest");
     book_total(FactKind::borrow_fee, "DOOM", "-12.5");
-    expect_shared("the shorts share the borrow fee", FactKind::borrow_fee, Money::parse("-12.5"), {"ann", "bob"});
+    expect_allocated_total("the shorts share the borrow fee", FactKind::borrow_fee, Money::parse("-12.5"), {"ann", "bob"});
     book_total(FactKind::account_charge, "", "-14.4");
-    expect_shared("the charge is shared by equity", FactKind::account_charge, Money::parse("-14.4"), {});
+    expect_allocated_total("the charge is shared by equity", FactKind::account_charge, Money::parse("-14.4"), {});
     book_total(FactKind::interest, "", "900");
-    expect_shared("the interest is shared by cash balance", FactKind::interest, Money::whole(900), {});
+    expect_allocated_total("the interest is shared by cash balance", FactKind::interest, Money::whole(900), {});
 
-    on("04-10", "DOOM is delisted as worthless");
+    advance_to_step("04-10", "DOOM is delisted as worthless");
     book_price(FactKind::delisting, "DOOM", "0");
     expect_positions("all positions are closed at zero", "DOOM", {});
   }
@@ -141,27 +144,27 @@ class Year {
     account_.open("FUT", {60'000, 20'000, 20'000, 20'000});
     account_.open("PERP", {20'000, 12'000, 8'000, 4'000});
 
-    on("04-15", "funding of 0.01 % is due on PERP");
+    advance_to_step("04-15", "funding of 0.01 % is due on PERP");
     AccountFact funding = fact_of(FactKind::funding, "PERP");
     funding.rate = Ratio::parse("0.0001");
     funding.price = Price::whole(2'000);
     account_.book(funding);
-    expect("longs pay it and shorts receive it", FactKind::funding, account_.per_position("PERP", "-0.2"));
+    expect_amounts("longs pay it and shorts receive it", FactKind::funding, account_.per_position("PERP", "-0.2"));
     play_.when("the broker reports a late fee of 3.00 on PERP");
     book_total(FactKind::broker_fee, "PERP", "-3");
-    expect_shared("the net side shares it", FactKind::broker_fee, Money::whole(-3), {"cy", "dee"});
+    expect_allocated_total("the net side shares it", FactKind::broker_fee, Money::whole(-3), {"cy", "dee"});
     account_.close("PERP");
 
     account_.go_to("05-16");
     account_.quote("FUT", "210");
     const Amounts settlement = account_.per_position("FUT", "10500");
-    on("05-18", "FUT, with a multiplier of 50, has expired at 210");
-    expect("it was settled without any report", FactKind::expiry, settlement);
+    advance_to_step("05-18", "FUT, with a multiplier of 50, has expired at 210");
+    expect_amounts("it was settled without any report", FactKind::expiry, settlement);
     expect_positions("nobody holds it any more", "FUT", {});
   }
 
   void split() {
-    on("06-10", "ACME splits 3 for 2 after a close of 120. The account's half share is paid in cash");
+    advance_to_step("06-10", "ACME splits 3 for 2 after a close of 120. The account's half share is paid in cash");
     account_.quote("ACME", "120");
     AccountFact split = fact_of(FactKind::split, "ACME");
     split.new_shares = 3;
@@ -170,18 +173,18 @@ class Year {
     account_.book(split);
     account_.quote("ACME", "80");
     expect_positions("every position is converted", "ACME", {450, 151, -225, -75});
-    expect_shared("bob's half share is sold at 80", FactKind::split, Money::whole(40), {"ann", "cy", "dee"});
+    expect_allocated_total("bob's half share is sold at 80", FactKind::split, Money::whole(40), {"ann", "cy", "dee"});
 
-    on("06-14", "the broker pays 41.00 for that half share, and ACME changes its ticker to ACM");
+    advance_to_step("06-14", "the broker pays 41.00 for that half share, and ACME changes its ticker to ACM");
     book_total(FactKind::cash_in_lieu, "ACME", "41");
-    expect_shared("bob gets the difference", FactKind::cash_in_lieu, Money::whole(1), {"ann", "cy", "dee"});
+    expect_allocated_total("bob gets the difference", FactKind::cash_in_lieu, Money::whole(1), {"ann", "cy", "dee"});
     AccountFact renamed = fact_of(FactKind::ticker_change, "ACME");
     renamed.symbol = "ACM";
     account_.book(renamed);
     expect_positions("the ticker change moves nothing", "ACME", {450, 151, -225, -75});
 
     account_.define(product_named("KID"), "8");
-    on("07-01", "ACME spins off one KID per share, with 10 % of the cost basis");
+    advance_to_step("07-01", "ACME spins off one KID per share, with 10 % of the cost basis");
     AccountFact spin_off = fact_of(FactKind::spin_off, "ACME");
     spin_off.into = ProductId("KID");
     spin_off.new_shares = spin_off.old_shares = 1;
@@ -202,11 +205,11 @@ class Year {
     play_.stage.market[share.product].rate = ExchangeRate{Price::parse("1.25"), "test", play_.stage.now};
     account_.open("EURO", {20'000, 10'000, 5'000, 5'000});
 
-    on("07-03", "EURO, which is quoted in EUR, pays a dividend of 1.50 EUR");
+    advance_to_step("07-03", "EURO, which is quoted in EUR, pays a dividend of 1.50 EUR");
     AccountFact dividend = fact_of(FactKind::dividend, "EURO");
     dividend.per_unit = Money::parse("1.5");
     account_.book(dividend);
-    expect("it is booked in EUR", FactKind::dividend, account_.per_position("EURO", "1.5"), "EUR");
+    expect_amounts("it is booked in EUR", FactKind::dividend, account_.per_position("EURO", "1.5"), "EUR");
     account_.close("EURO");
     play_.when("all close their positions in EURO, and convert their EUR balances to USD");
     for (const char* investor : YearAccount::investors)
@@ -222,22 +225,23 @@ class Year {
     account_.define(call, "5");
     account_.open("CALL", {2'200, 1'200, 80'000, 40'000});
 
-    on("08-15", "one CALL on ACME with strike 70 is assigned early");
+    advance_to_step("08-15", "one CALL on ACME with strike 70 is assigned early");
     AccountFact assignment = fact_of(FactKind::assignment, "CALL");
     assignment.quantity = Quantity::whole(1);
     account_.book(assignment);
-    expect_shared("a writer delivers 100 shares for the strike", FactKind::assignment, Money::whole(7'000), {"ann", "bob"});
+    expect_allocated_total("a writer delivers 100 shares for the strike", FactKind::assignment, Money::whole(7'000),
+                           {"ann", "bob"});
 
     account_.quote("ACME", "90");
     const Amounts strikes = account_.per_position("CALL", "-7000");
-    on("09-21", "CALL has expired with ACME at 90");
-    expect("holders pay the strike and writers receive it", FactKind::exercise, strikes);
+    advance_to_step("09-21", "CALL has expired with ACME at 90");
+    expect_amounts("holders pay the strike and writers receive it", FactKind::exercise, strikes);
     expect_positions("nobody holds the option any more", "CALL", {});
   }
 
   void mergers() {
     account_.define(product_named("BIG"), "4");
-    on("10-15", "BIG takes over KID, with two of its shares for each");
+    advance_to_step("10-15", "BIG takes over KID, with two of its shares for each");
     AccountFact exchange = fact_of(FactKind::share_exchange, "KID");
     exchange.into = ProductId("BIG");
     exchange.new_shares = 2;
@@ -246,14 +250,14 @@ class Year {
     account_.book(exchange);
     expect_positions("all positions move to BIG", "BIG", {900, 302, -450, -150});
 
-    on("11-20", "BIG is bought out for 5.00 per share");
+    advance_to_step("11-20", "BIG is bought out for 5.00 per share");
     const Amounts proceeds = account_.per_position("BIG", "5");
     book_price(FactKind::cash_offer, "BIG", "5");
-    expect("longs receive the price and shorts pay it", FactKind::cash_offer, proceeds);
+    expect_amounts("longs receive the price and shorts pay it", FactKind::cash_offer, proceeds);
   }
 
   void year_end() {
-    on("12-31", "the year ends, and all accrued fees are charged");
+    advance_to_step("12-31", "the year ends, and all accrued fees are charged");
     account_.submit(ChargeFees{account_.fresh_key(), OperatorId("ada")});
     for (const auto& [name, kind] : {std::pair{"management fee", FactKind::management_fee},
                                      {"performance fee", FactKind::performance_fee},

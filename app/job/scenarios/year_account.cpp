@@ -1,5 +1,5 @@
-// The simulated account of the scenario `year`: four investors and a scripted broker. Play records the scenario's given/when/then
-// lines, and Stage runs the account in memory. A fact is a corporate action or a payment that is not a trade.
+// The in-memory account of the scenario `year`, with four investors and a scripted broker. It books corporate actions and
+// non-trade payments (AccountFact), and sums each investor's share of them.
 #include "app/job/scenarios/year_account.hpp"
 
 #include "actors/treasury/treasury.hpp"
