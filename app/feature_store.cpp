@@ -45,7 +45,7 @@ StoredDataset FeatureStore::add_dataset(const advice::FeatureSetPtr& features, s
   for (const std::string& name : features->names()) line.append(",").append(name);
   out.line(line);
   advice::Features computed(features);
-  play(computed, bars, columns, [&](std::size_t i) {
+  replay_features(computed, bars, columns, [&](std::size_t i) {
     if (computed.row().empty()) return;
     line = exact_iso_time(Time{bars[i].closed_at});
     for (const double value : computed.row()) line.append(",").append(shortest_text(value));

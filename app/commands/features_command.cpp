@@ -19,7 +19,7 @@ constexpr std::size_t feature_check_synthetic_bars = 20'000;
 std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const FeatureBars& input) {
   advice::Features features(set);
   std::optional<std::size_t> first;
-  training::play(features, input.bars, input.columns, [&](std::size_t i) {
+  training::replay_features(features, input.bars, input.columns, [&](std::size_t i) {
     if (!first && !features.row().empty()) first = i + 1;
   });
   return first;

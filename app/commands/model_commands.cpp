@@ -76,13 +76,13 @@ struct TrainingInputs {
   advice::FeatureSetPtr features;
   training::Samples samples;
   std::string bars_hash;
-  training::Terms terms;
+  training::TrainingSettings terms;
 };
 
 TrainingInputs prepare_training_inputs(const TrainingOptions& options) {
   TrainingInputs out;
   out.features = training::FeatureStore(options.store).load(options.features);
-  training::Terms& terms = out.terms;
+  training::TrainingSettings& terms = out.terms;
   terms.program = std::string("tally ") + build_version;
   terms.label = label_of(options.label);
   terms.embargo_ns =
@@ -121,7 +121,7 @@ void print_model_evaluation(const CommandLine& line, const ModelHash& hash, cons
   training::print_report(std::cout, facts, on_terminal());
 }
 
-void save_and_print_model(CommandLine& line, const TrainingOptions& options, const training::Written& written) {
+void save_and_print_model(CommandLine& line, const TrainingOptions& options, const training::TrainedModel& written) {
   const ModelHash hash = keep_model(options.models, written.bytes);
   print_model_evaluation(line, hash, written.facts);
   if (!line.json) std::cout << '\n' << options.models << '/' << hash.text() << ".model\n";

@@ -9,10 +9,10 @@
 
 namespace tally::training {
 
-// Platt scaling (Platt, 1999). The probability of a positive label is the logistic function of slope * margin + level.
+// Platt scaling (Platt, 1999). The probability of a positive label is the logistic function of slope * margin + intercept.
 struct Calibration {
   double slope = 0;  // never negative; a model that is worse than chance is treated as uninformative
-  double level = 0;
+  double intercept = 0;
 
   double of(float margin) const;
   // The thresholds for Model::confidence. A margin of at least steps()[k] means a confidence of at least (k + 1) / 100.

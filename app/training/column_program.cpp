@@ -66,10 +66,10 @@ double value_of(std::string_view text, const std::string& where) {
 
 }  // namespace
 
-std::vector<Known> run_column_program(const std::string& command, std::span<const AnchorBar> bars) {
+std::vector<TimedValue> run_column_program(const std::string& command, std::span<const AnchorBar> bars) {
   const TemporaryBarCsv input_file(bars);
   const std::string text = output_of(command, input_file.name());
-  std::vector<Known> values;
+  std::vector<TimedValue> values;
   std::size_t number = 0;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());

@@ -18,6 +18,6 @@ struct ColumnError : std::runtime_error {
 };
 
 // Runs `command` in a shell. Throws ColumnError if it fails or its output is malformed.
-std::vector<Known> run_column_program(const std::string& command, std::span<const AnchorBar> bars);
+std::vector<TimedValue> run_column_program(const std::string& command, std::span<const AnchorBar> bars);
 
 }  // namespace tally::training

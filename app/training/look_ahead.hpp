@@ -11,7 +11,7 @@
 
 namespace tally::training {
 
-inline constexpr std::size_t cuts = 20;  // the number of truncated copies
+inline constexpr std::size_t truncation_count = 20;  // the number of truncated copies
 
 // A feature with look-ahead bias, and the first time at which its value differed.
 struct LookAheadFinding {
@@ -21,15 +21,15 @@ struct LookAheadFinding {
 };
 
 // The first difference, up to `cut_at`, between a column computed from all bars and one computed from the truncated series.
-std::optional<LookAheadFinding> difference(const std::string& name, const std::vector<Known>& whole,
-                                           const std::vector<Known>& shorter, std::int64_t cut_at);
+std::optional<LookAheadFinding> first_column_difference(const std::string& name, const std::vector<TimedValue>& full_series,
+                                                        const std::vector<TimedValue>& truncated, std::int64_t cut_at);
 
 // Computes a column from only the given bars.
-using ColumnMaker = std::function<std::vector<Known>(std::span<const AnchorBar>)>;
+using ColumnMaker = std::function<std::vector<TimedValue>(std::span<const AnchorBar>)>;
 
-// Tests an imported column. `whole` is the result of `make` for all bars.
-std::optional<LookAheadFinding> column_sees_ahead(const std::string& name, const std::vector<Known>& whole,
-                                                  const ColumnMaker& make, std::span<const AnchorBar> bars);
+// Tests an imported column. `full_series` is the result of `compute_column` for all bars.
+std::optional<LookAheadFinding> column_sees_ahead(const std::string& name, const std::vector<TimedValue>& full_series,
+                                                  const ColumnMaker& compute_column, std::span<const AnchorBar> bars);
 
 // Tests the features of a feature set. The expression language should make look-ahead impossible, and this test verifies that.
 std::optional<LookAheadFinding> find_feature_look_ahead(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars,

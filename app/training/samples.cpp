@@ -1,5 +1,4 @@
-// Builds labelled training samples from bars. Labels come either from price barriers or from the results of a strategy's trades.
-// An Answer is one label, and its `asked_at` is the close of the sampled bar.
+// Builds labelled training samples from bars. Labels come either from price barriers or from the P&L of a strategy's trades.
 #include "app/training/samples.hpp"
 
 #include <algorithm>
@@ -14,8 +13,8 @@ using advice::BarrierWatch;
 using advice::Features;
 
 // Feeds the bars and imported columns to `features` in time order, and calls `on_bar` for each accepted bar.
-void play(Features& features, std::span<const AnchorBar> bars, const Columns& columns,
-          const std::function<void(std::size_t)>& on_bar) {
+void replay_features(Features& features, std::span<const AnchorBar> bars, const Columns& columns,
+                     const std::function<void(std::size_t)>& on_bar) {
   std::vector<std::size_t> next(columns.size());
   for (std::size_t i = 0; i < bars.size(); ++i) {
     for (std::size_t c = 0; c < columns.size(); ++c)
@@ -34,11 +33,11 @@ Samples empty_samples(const advice::FeatureSetPtr& features, std::span<const Anc
   return out;
 }
 
-// play(), which also collects the drift samples.
-void play_and_sample(Features& features, std::span<const AnchorBar> bars, const Columns& columns, Matrix& drift_samples,
-                     const std::function<void(std::size_t)>& on_bar) {
+// replay_features(), which also collects the drift samples.
+void replay_with_drift_samples(Features& features, std::span<const AnchorBar> bars, const Columns& columns, Matrix& drift_samples,
+                               const std::function<void(std::size_t)>& on_bar) {
   const std::size_t stride = drift_sample_stride(bars);
-  play(features, bars, columns, [&](std::size_t i) {
+  replay_features(features, bars, columns, [&](std::size_t i) {
     if (i % stride == 0 && !features.row().empty()) drift_samples.add(features.row());
     on_bar(i);
   });
@@ -58,7 +57,7 @@ struct Position {
 }  // namespace
 
 Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& label, std::span<const AnchorBar> bars,
-                        const Columns& columns, std::size_t every) {
+                        const Columns& columns, std::size_t sample_stride) {
   Samples out = empty_samples(set, bars);
   Features features(set);
   BarrierWatch watch(label);
@@ -66,9 +65,9 @@ Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& l
   std::vector<std::int64_t> candidate_times;
   std::vector<Answer> answers;
   std::size_t bar_count = 0;
-  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
+  replay_with_drift_samples(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     watch.take(bars[i].closed_at, bars[i].bar, answers);
-    if (bar_count++ % every != 0 || features.row().empty() || !watch.ask()) return;
+    if (bar_count++ % sample_stride != 0 || features.row().empty() || !watch.ask()) return;
     candidates.add(features.row());
     candidate_times.push_back(bars[i].closed_at);
   });
@@ -98,16 +97,17 @@ Samples entry_samples(const advice::FeatureSetPtr& set, const strategy::Program&
 
   Features features(set);
   std::optional<SampledSignal> pending;
-  std::optional<Position> held;
-  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
+  std::optional<Position> open_trade;
+  replay_with_drift_samples(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     const double open = bars[i].bar.open;
     if (pending) {
-      if (held) {
-        out.rows.add(held->opened.row);
-        out.answers.push_back({held->opened.at, bars[i].closed_at, held->opened.direction * (open / held->entry - 1) > cost});
-        held.reset();
+      if (open_trade) {
+        out.rows.add(open_trade->opened.row);
+        out.answers.push_back(
+            {open_trade->opened.at, bars[i].closed_at, open_trade->opened.direction * (open / open_trade->entry - 1) > cost});
+        open_trade.reset();
       }
-      if (pending->direction != 0 && !pending->row.empty() && open > 0) held = Position{std::move(*pending), open};
+      if (pending->direction != 0 && !pending->row.empty() && open > 0) open_trade = Position{std::move(*pending), open};
       pending.reset();
     }
     if (const auto intent = directions.find(bars[i].closed_at); intent != directions.end())

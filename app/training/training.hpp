@@ -12,7 +12,7 @@
 namespace tally::training {
 
 // The settings of one training run.
-struct Terms {
+struct TrainingSettings {
   std::string program;   // the version recorded in the model file, such as "tally 0.1.0"
   std::string strategy;  // the strategy whose entries were labelled
   advice::Label label;
@@ -24,17 +24,17 @@ struct Terms {
 };
 
 // A serialized model and its metadata.
-struct Written {
+struct TrainedModel {
   advice::ModelFacts facts;
   std::string bytes;  // the contents of the model file
 };
 
-Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,
-              const Terms& terms);
+TrainedModel train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples,
+                   const std::string& bars_hash, const TrainingSettings& terms);
 
 // A model that was trained elsewhere, on bars up to `trained_until`. It is evaluated and calibrated on the later samples.
 // If there are none, its confidences stay uncalibrated.
-Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
-               const std::string& bars_hash, std::int64_t trained_until, const Terms& terms);
+TrainedModel import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
+                    const std::string& bars_hash, std::int64_t trained_until, const TrainingSettings& terms);
 
 }  // namespace tally::training

@@ -53,7 +53,7 @@ struct XgBoost::Functions {
   }
 };
 
-XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
+XgBoost::XgBoost() : api_(std::make_unique<Functions>()) {
   ::setenv("OMP_WAIT_POLICY", "passive", 0);  // otherwise idle OpenMP threads busy-wait
   for (const char* name : names)
     if (!library_) library_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
@@ -65,18 +65,18 @@ XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
       throw TrainerError(std::string("the installed XGBoost is too old. Upgrade it to a version that provides ") + name);
     function = reinterpret_cast<std::remove_reference_t<decltype(function)>>(found);
   };
-  find("XGBGetLastError", call_->last_error);
-  find("XGBoostVersion", call_->version);
-  find("XGDMatrixCreateFromMat", call_->matrix);
-  find("XGDMatrixSetFloatInfo", call_->matrix_floats);
-  find("XGDMatrixFree", call_->free_matrix);
-  find("XGBoosterCreate", call_->booster);
-  find("XGBoosterFree", call_->free_booster);
-  find("XGBoosterSetParam", call_->set);
-  find("XGBoosterUpdateOneIter", call_->add_tree);
-  find("XGBoosterSaveModelToBuffer", call_->save);
-  find("XGBoosterLoadModelFromBuffer", call_->load);
-  find("XGBoosterPredict", call_->predict);
+  find("XGBGetLastError", api_->last_error);
+  find("XGBoostVersion", api_->version);
+  find("XGDMatrixCreateFromMat", api_->matrix);
+  find("XGDMatrixSetFloatInfo", api_->matrix_floats);
+  find("XGDMatrixFree", api_->free_matrix);
+  find("XGBoosterCreate", api_->booster);
+  find("XGBoosterFree", api_->free_booster);
+  find("XGBoosterSetParam", api_->set);
+  find("XGBoosterUpdateOneIter", api_->add_tree);
+  find("XGBoosterSaveModelToBuffer", api_->save);
+  find("XGBoosterLoadModelFromBuffer", api_->load);
+  find("XGBoosterPredict", api_->predict);
 }
 
 // The library is never unloaded, because its threads may still be running.
@@ -84,17 +84,17 @@ XgBoost::~XgBoost() = default;
 
 std::string XgBoost::version() const {
   int major = 0, minor = 0, patch = 0;
-  call_->version(&major, &minor, &patch);
+  api_->version(&major, &minor, &patch);
   return std::to_string(major) + '.' + std::to_string(minor) + '.' + std::to_string(patch);
 }
 
 std::string XgBoost::train(const Matrix& rows, const std::vector<float>& labels, const std::vector<float>& weights,
                            const TreeTerms& terms) const {
-  Functions::ScopedHandle matrix(call_->free_matrix), booster(call_->free_booster);
-  call_->fill(matrix, rows);
-  call_->check(call_->matrix_floats(matrix.handle, "label", labels.data(), labels.size()));
-  call_->check(call_->matrix_floats(matrix.handle, "weight", weights.data(), weights.size()));
-  call_->check(call_->booster(&matrix.handle, 1, &booster.handle));
+  Functions::ScopedHandle matrix(api_->free_matrix), booster(api_->free_booster);
+  api_->fill(matrix, rows);
+  api_->check(api_->matrix_floats(matrix.handle, "label", labels.data(), labels.size()));
+  api_->check(api_->matrix_floats(matrix.handle, "weight", weights.data(), weights.size()));
+  api_->check(api_->booster(&matrix.handle, 1, &booster.handle));
   const std::pair<const char*, std::string> settings[] = {
       {"objective", "binary:logistic"},
       {"base_score", "0.5"},
@@ -108,23 +108,23 @@ std::string XgBoost::train(const Matrix& rows, const std::vector<float>& labels,
       {"subsample", "0.5"},
       {"colsample_bytree", "0.7"},
   };
-  for (const auto& [name, value] : settings) call_->check(call_->set(booster.handle, name, value.c_str()));
-  for (int tree = 0; tree < terms.trees; ++tree) call_->check(call_->add_tree(booster.handle, tree, matrix.handle));
+  for (const auto& [name, value] : settings) api_->check(api_->set(booster.handle, name, value.c_str()));
+  for (int tree = 0; tree < terms.trees; ++tree) api_->check(api_->add_tree(booster.handle, tree, matrix.handle));
   Length length = 0;
   const char* bytes = nullptr;
-  call_->check(call_->save(booster.handle, R"({"format": "json"})", &length, &bytes));
+  api_->check(api_->save(booster.handle, R"({"format": "json"})", &length, &bytes));
   return {bytes, length};
 }
 
 std::vector<float> XgBoost::margins(const std::string& model, const Matrix& rows) const {
-  Functions::ScopedHandle matrix(call_->free_matrix), booster(call_->free_booster);
-  call_->fill(matrix, rows);
-  call_->check(call_->booster(nullptr, 0, &booster.handle));
-  call_->check(call_->load(booster.handle, model.data(), model.size()));
-  call_->check(call_->set(booster.handle, "nthread", "1"));
+  Functions::ScopedHandle matrix(api_->free_matrix), booster(api_->free_booster);
+  api_->fill(matrix, rows);
+  api_->check(api_->booster(nullptr, 0, &booster.handle));
+  api_->check(api_->load(booster.handle, model.data(), model.size()));
+  api_->check(api_->set(booster.handle, "nthread", "1"));
   Length length = 0;
   const float* predictions = nullptr;
-  call_->check(call_->predict(booster.handle, matrix.handle, as_margin, 0, 0, &length, &predictions));
+  api_->check(api_->predict(booster.handle, matrix.handle, as_margin, 0, 0, &length, &predictions));
   return {predictions, predictions + length};
 }
 

@@ -43,7 +43,7 @@ class XgBoost {
  private:
   struct Functions;
   void* library_ = nullptr;
-  std::unique_ptr<Functions> call_;
+  std::unique_ptr<Functions> api_;
 };
 
 }  // namespace tally::training

@@ -1,5 +1,4 @@
-// Converts a model in XGBoost's JSON format to our own trees. Tree::yes is the index of a node's left child, and
-// XgBoostModel::begin is the base margin.
+// Converts a model in XGBoost's JSON format to our own decision trees.
 #include "app/training/xgboost_model.hpp"
 
 #include <algorithm>
@@ -104,7 +103,7 @@ class TreeReader {
       const bool leaf = tree_integer(left_[node]) == -1;
       tree_.feature.push_back(leaf ? -1 : column_of(tree_integer(indices_[node])));
       tree_.value.push_back(static_cast<float>(number(conditions_[node])));
-      tree_.yes.push_back(leaf ? 0 : static_cast<std::int32_t>(source_nodes.size()));
+      tree_.yes.push_back(leaf ? 0 : static_cast<std::int32_t>(source_nodes.size()));  // index of the left child
       if (leaf) continue;
       source_nodes.push_back(child(left_[node]));
       source_nodes.push_back(child(right_[node]));
@@ -144,8 +143,8 @@ XgBoostModel read_xgboost_model(std::string_view bytes, std::span<const std::str
   const float score = base_score(text(root, "learner.learner_model_param.base_score"));
   const std::vector<std::int32_t> columns = model_feature_columns(root, features);
   XgBoostModel model;
-  model.begin = objective == "binary:logitraw" ? score : -std::log(1.0f / score - 1.0f);
-  if (!std::isfinite(model.begin)) refuse("base_score must be strictly between 0 and 1");
+  model.base_margin = objective == "binary:logitraw" ? score : -std::log(1.0f / score - 1.0f);
+  if (!std::isfinite(model.base_margin)) refuse("base_score must be strictly between 0 and 1");
   for (const json::value& tree : list(root, "learner.gradient_booster.model.trees"))
     model.trees.push_back(TreeReader(tree, columns).read());
   return model;

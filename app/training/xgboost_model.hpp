@@ -12,7 +12,7 @@
 namespace tally::training {
 
 struct XgBoostModel {
-  float begin = 0;  // the base margin
+  float base_margin = 0;
   std::vector<advice::Tree> trees;
 };
 

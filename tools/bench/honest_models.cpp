@@ -36,7 +36,7 @@ struct DetectionCounts {
 // Trains a model on each series. That is slow, so it prints the totals after every 20 series.
 void measure_detection(const char* title, const training::XgBoost& xgboost, const advice::FeatureSetPtr& features,
                        const advice::Label& label, int series, std::size_t bars, double strength) {
-  training::Terms terms;
+  training::TrainingSettings terms;
   terms.label = label;
   terms.embargo_ns = label.horizon_ns;
   DetectionCounts found;

@@ -7,7 +7,7 @@
 #include "app/training/look_ahead.hpp"
 
 using namespace tally;
-using training::Known;
+using training::TimedValue;
 
 namespace {
 
@@ -15,7 +15,7 @@ namespace {
 // close.
 training::ColumnMaker mean_of(std::size_t before, std::size_t after, std::size_t known_later = 0) {
   return [=](std::span<const AnchorBar> bars) {
-    std::vector<Known> stamped_values;
+    std::vector<TimedValue> stamped_values;
     for (std::size_t i = before; i + std::max(after, known_later) < bars.size(); ++i) {
       double sum = 0;
       for (std::size_t k = i - before; k <= i + after; ++k) sum += bars[k].bar.close;
@@ -26,12 +26,12 @@ training::ColumnMaker mean_of(std::size_t before, std::size_t after, std::size_t
 }
 
 // A common source of look-ahead: z-scores from the mean and standard deviation of the whole data set.
-std::vector<Known> scaled_at_once(std::span<const AnchorBar> bars) {
+std::vector<TimedValue> scaled_at_once(std::span<const AnchorBar> bars) {
   double sum = 0, squares = 0;
   for (const AnchorBar& bar : bars) sum += bar.bar.close, squares += bar.bar.close * bar.bar.close;
   const double mean = sum / static_cast<double>(bars.size());
   const double deviation = std::sqrt(squares / static_cast<double>(bars.size()) - mean * mean);
-  std::vector<Known> stamped_values;
+  std::vector<TimedValue> stamped_values;
   for (const AnchorBar& bar : bars) stamped_values.push_back({bar.closed_at, (bar.bar.close - mean) / deviation});
   return stamped_values;
 }
@@ -48,7 +48,7 @@ TEST_CASE("A centred mean shows look-ahead at every cutoff") {
   const auto make = mean_of(5, 5);
   for (std::size_t k = 1; k <= 20; ++k) {
     const std::span<const AnchorBar> shorter = std::span(bars).first(k * 95);
-    CHECK(training::difference("column", make(bars), make(shorter), shorter.back().closed_at));
+    CHECK(training::first_column_difference("column", make(bars), make(shorter), shorter.back().closed_at));
   }
   const auto found = find_column_look_ahead(make, bars);
   REQUIRE(found);
