@@ -62,7 +62,7 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   if (days >= 28 && days <= 31 && regular) timeframe_ = "1mo";
   longer_than_months_ = days > 80 && regular;
   if (days_allowed && steps.size() >= 10 && calendar_hour_ns % median_step_ns_ == 0) align_intraday(times);
-  if (days == 0 && steps.size() >= 10 && median_step_ns_ >= calendar_hour_ns / 2) find_cut_bars(times);
+  if (days == 0 && steps.size() >= 10 && median_step_ns_ >= calendar_hour_ns / 2) find_truncated_bars(times);
   if (timeframe_.empty()) return;
   align_days(times);
   if (timeframe_ == "1w") align_weeks(times);
@@ -70,39 +70,39 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   // wrong.
   if (timeframe_ == "1d" && std::ranges::min(steps) >= ns_per_day) return;
   for (std::int64_t& time : times) time = period_of(time).start;
-  const std::size_t shared = std::ranges::unique(times).size();
-  if (shared > 1 + times.size() / 50) timeframe_ = {};
+  const std::size_t collisions = std::ranges::unique(times).size();
+  if (collisions > 1 + times.size() / 50) timeframe_ = {};
 }
 
 void BarCalendar::align_intraday(const std::vector<std::int64_t>& times) {
   const auto phase = [&](std::int64_t time) { return floor_modulo(time, median_step_ns_); };
-  const std::int64_t usual = most_frequent_key(times, phase);
-  if (static_cast<std::size_t>(std::ranges::count(times, usual, phase)) * 5 >= times.size() * 4) phase_ns_ = usual;
+  const std::int64_t most_common = most_frequent_key(times, phase);
+  if (static_cast<std::size_t>(std::ranges::count(times, most_common, phase)) * 5 >= times.size() * 4) phase_ns_ = most_common;
 }
 
 // Finds bars that the start of a session cuts short. Real sessions start at only a few times of day. Irregular timestamps are
 // treated as merely late instead, unless several fall into the same interval.
-void BarCalendar::find_cut_bars(const std::vector<std::int64_t>& times) {
+void BarCalendar::find_truncated_bars(const std::vector<std::int64_t>& times) {
   constexpr std::size_t session_starts_max = 8;
   std::map<std::int64_t, std::int64_t> lengths;
   std::set<std::int64_t> starts;
-  std::size_t whole = 0, shared = 0;
+  std::size_t full_length_bars = 0, collisions = 0;
   for (std::size_t i = 1; i < times.size(); ++i) {
     const Int128 step = Int128{times[i]} - times[i - 1];
-    whole += step == median_step_ns_ ? 1 : 0;
+    full_length_bars += step == median_step_ns_ ? 1 : 0;
     if (step >= median_step_ns_) continue;
     lengths[times[i - 1]] = static_cast<std::int64_t>(step);
     starts.insert(floor_modulo(times[i], ns_per_day));
-    shared += lateness_ns(times[i]) >= step ? 1 : 0;
+    collisions += lateness_ns(times[i]) >= step ? 1 : 0;
   }
-  if ((phase_ns_ && shared < 2) || starts.size() > session_starts_max || whole * 2 < times.size()) return;
-  cut_lengths_ = std::move(lengths);
+  if ((phase_ns_ && collisions < 2) || starts.size() > session_starts_max || full_length_bars * 2 < times.size()) return;
+  truncated_lengths_ = std::move(lengths);
   phase_ns_.reset();
 }
 
 std::int64_t BarCalendar::cut_length_ns(std::int64_t local_ns) const {
-  const auto found = cut_lengths_.find(local_ns);
-  return found == cut_lengths_.end() ? 0 : found->second;
+  const auto found = truncated_lengths_.find(local_ns);
+  return found == truncated_lengths_.end() ? 0 : found->second;
 }
 
 std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {
@@ -112,26 +112,28 @@ std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {
   return floor_modulo(local_ns - *phase_ns_, median_step_ns_);
 }
 
-// A stamp in the afternoon or evening is either the close of its own day or the open of the next one. Weekends show which.
+// Finds the offset from a timestamp to its trading day. An afternoon or evening timestamp is either that day's close or the next
+// day's open. The reading that puts fewer bars on weekends is preferred.
 void BarCalendar::align_days(const std::vector<std::int64_t>& times) {
-  const std::int64_t usual = most_frequent_key(times, [](std::int64_t time) { return floor_modulo(time, ns_per_day); });
-  at_midnight_ = usual == 0;
-  shift_ns_ = 12 * calendar_hour_ns - usual;
-  if (usual < 12 * calendar_hour_ns) return;
+  const std::int64_t most_common = most_frequent_key(times, [](std::int64_t time) { return floor_modulo(time, ns_per_day); });
+  at_midnight_ = most_common == 0;
+  shift_ns_ = 12 * calendar_hour_ns - most_common;
+  if (most_common < 12 * calendar_hour_ns) return;
   const auto on_weekends = [&](std::int64_t later) {
     return std::ranges::count_if(
         times, [&](std::int64_t time) { return weekday_since_monday(trading_day(time) + later) >= weekday_saturday; });
   };
   const auto same_day = on_weekends(0), next_day = on_weekends(1);
   const bool weekends_differ = timeframe_ == "1d" && std::max(same_day, next_day) > 2 * std::min(same_day, next_day);
-  const bool late_evening = usual >= 22 * calendar_hour_ns && usual <= 23 * calendar_hour_ns;
+  const bool late_evening = most_common >= 22 * calendar_hour_ns && most_common <= 23 * calendar_hour_ns;
   if (weekends_differ ? next_day < same_day : late_evening) shift_ns_ += ns_per_day;
 }
 
 // Friday and Saturday end a week. Any other day starts one.
 void BarCalendar::align_weeks(const std::vector<std::int64_t>& times) {
-  const std::int64_t usual = most_frequent_key(times, [&](std::int64_t time) { return weekday_since_monday(trading_day(time)); });
-  first_weekday_ = usual == weekday_friday || usual == weekday_saturday ? 0 : usual;
+  const std::int64_t most_common =
+      most_frequent_key(times, [&](std::int64_t time) { return weekday_since_monday(trading_day(time)); });
+  first_weekday_ = most_common == weekday_friday || most_common == weekday_saturday ? 0 : most_common;
 }
 
 std::int64_t BarCalendar::trading_day(std::int64_t local_ns) const {

@@ -27,7 +27,7 @@ class BarCalendar {
   std::int64_t lateness_ns(std::int64_t local_ns) const;
   // The length of a bar that the next session cuts short, such as 09:00 to 09:30 among hourly bars. Otherwise 0.
   std::int64_t cut_length_ns(std::int64_t local_ns) const;
-  bool has_cut_bars() const { return !cut_lengths_.empty(); }
+  bool has_cut_bars() const { return !truncated_lengths_.empty(); }
   // "1d", "1w" or "1mo". It is empty if the bars are none of these.
   std::string_view timeframe() const { return timeframe_; }
   // The calendar period of the bar with this timestamp. timeframe() must not be empty.
@@ -38,7 +38,7 @@ class BarCalendar {
  private:
   std::int64_t trading_day(std::int64_t local_ns) const;
   void align_intraday(const std::vector<std::int64_t>& times);
-  void find_cut_bars(const std::vector<std::int64_t>& times);
+  void find_truncated_bars(const std::vector<std::int64_t>& times);
   void align_days(const std::vector<std::int64_t>& times);
   void align_weeks(const std::vector<std::int64_t>& times);
 
@@ -48,7 +48,7 @@ class BarCalendar {
   std::int64_t first_weekday_ = 0;  // the first day of a weekly bar; 0 is Monday
   bool at_midnight_ = true, longer_than_months_ = false;
   std::optional<std::int64_t> phase_ns_;  // intraday bars only: the typical timestamp modulo the bar length
-  std::map<std::int64_t, std::int64_t> cut_lengths_;
+  std::map<std::int64_t, std::int64_t> truncated_lengths_;
 };
 
 }  // namespace tally

@@ -1,5 +1,4 @@
-// Converts the user's settings for choosing an option or futures contract into resolver rules and display text. `universe` means
-// that the option chain has greeks but no quotes.
+// Converts the user's settings for choosing an option or futures contract into resolver rules and display text.
 #include "files/chains/contract_options.hpp"
 
 #include "market/instrument_resolver/future_resolver.hpp"
@@ -12,9 +11,9 @@ namespace {
 using namespace instruments;
 
 template <class Read>
-auto parse_contract_setting(const char* setting_name, Read reading) {
+auto parse_contract_setting(const char* setting_name, Read parse_value) {
   try {
-    return reading();
+    return parse_value();
   } catch (const std::invalid_argument& error) {
     throw ContractWordError(setting_name, error.what());
   } catch (const std::runtime_error& error) {
@@ -60,23 +59,23 @@ class ContractSettingsText {
 
 }  // namespace
 
-OptionRule option_rule_of(const ContractOptions& options, bool universe) {
+OptionRule option_rule_of(const ContractOptions& options, bool greeks_only) {
   OptionRule rule;
   rule.right = options.right == "put" ? Right::put : Right::call;
   rule.expiry = parse_contract_setting("expiry", [&] { return expiry_rule_of(options.expiry); });
   rule.choice = choice_of(options);
   // By default a tie between deltas is rejected, because it shows that they are too coarse to choose a contract.
   rule.ties = options.ties.empty() && !options.delta.empty() ? Ties::reject : ties_of(options.ties);
-  rule.liquidity.two_sided = !universe && !options.one_sided;
+  rule.liquidity.two_sided = !greeks_only && !options.one_sided;
   rule.liquidity.spread_max = decimal<Ratio>("max-spread", options.spread_max);
   rule.liquidity.open_interest_min = decimal<Quantity>("min-open-interest", options.open_interest_min);
   rule.liquidity.volume_min = decimal<Quantity>("min-volume", options.volume_min);
   if (options.quote_age_s_max >= 0) rule.liquidity.quote_age_ms_max = ms_of("max-quote-age", options.quote_age_s_max);
   const Ratio default_coverage = Ratio::from_units(900'000'000);
   rule.completeness = {options.contracts, options.expiries,
-                       decimal<Ratio>("min-quoted", options.quoted_min).value_or(universe ? Ratio{} : default_coverage),
+                       decimal<Ratio>("min-quoted", options.quoted_min).value_or(greeks_only ? Ratio{} : default_coverage),
                        decimal<Ratio>("min-greeks", options.greeks_min).value_or(default_coverage)};
-  if (universe) rule.underlying_age_ms_max = 90'000'000;  // the file is for one day, which may have 25 hours
+  if (greeks_only) rule.underlying_age_ms_max = 90'000'000;  // the file is for one day, which may have 25 hours
   if (options.underlying_age_s_max >= 0) rule.underlying_age_ms_max = ms_of("max-underlying-age", options.underlying_age_s_max);
   return rule;
 }

@@ -23,7 +23,7 @@ struct ContractOptions {
   bool one_sided = false;
   // futures only
   std::string roll, held;
-  std::int64_t behind = 0;
+  std::int64_t behind = 0;  // selects the Nth contract after the front month
   // options and futures
   std::string ties, open_interest_min, volume_min;
   std::size_t contracts = 1;
@@ -36,9 +36,8 @@ struct ContractWordError : std::runtime_error {
   std::string word;
 };
 
-// Both throw ContractWordError. An option needs one of rank, strike and delta. Set `universe` if the chain has greeks but no
-// quotes.
-instruments::OptionRule option_rule_of(const ContractOptions& options, bool universe);
+// Both throw ContractWordError. An option needs one of rank, strike and delta. Set `greeks_only` if the chain has no quotes.
+instruments::OptionRule option_rule_of(const ContractOptions& options, bool greeks_only);
 instruments::FutureRule future_rule_of(const ContractOptions& options);
 
 // The settings as display text: "right=put rank=otm:1 expiry=monthly,roll:5".

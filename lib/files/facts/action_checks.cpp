@@ -35,11 +35,13 @@ std::optional<ImpliedDividend> implied_dividend(const ExDates& dates, std::size_
   return ImpliedDividend{before * (1 - 1 / *growth), dates.rows[row].close * (*growth - 1), before * (2 * error + 2e-5)};
 }
 
-// A weekly or monthly bar may show the step one row away, relative to a close that is not in the file.
+// Whether the adjusted close is consistent with a dividend of `amount`. Weekly and monthly bars get more tolerance, because the
+// adjustment may appear in an adjacent row and be based on a close that is not in the file.
 bool adjusted_close_confirms(const ExDates& dates, std::size_t row, double amount) {
-  const std::size_t reach = dates.has_long_bars() ? 1 : 0;
-  for (std::size_t other = row - reach; other <= row + reach; ++other)
-    if (const auto implied = implied_dividend(dates, other); !implied || implied->matches(amount, reach > 0 ? 0.35 : 0.05))
+  const std::size_t row_tolerance = dates.has_long_bars() ? 1 : 0;
+  for (std::size_t other = row - row_tolerance; other <= row + row_tolerance; ++other)
+    if (const auto implied = implied_dividend(dates, other);
+        !implied || implied->matches(amount, row_tolerance > 0 ? 0.35 : 0.05))
       return true;
   return false;
 }
@@ -47,44 +49,45 @@ bool adjusted_close_confirms(const ExDates& dates, std::size_t row, double amoun
 // Vendors confuse pence and pounds in either column. If the two figures differ by a factor of 100, the actual price drop decides
 // which is right. Resolved rows are removed from `differing`. `scale` is the implied dividend divided by the listed one.
 void resolve_pence_mismatches(ExDates& dates, std::vector<std::size_t>& differing, double scale) {
-  constexpr double unmissable_yield = 0.08;
+  constexpr double conspicuous_yield = 0.08;
   std::vector<std::size_t> rows;
-  double yields = 0, falls = 0;
+  double yields = 0, price_drops = 0;
   for (const std::size_t row : differing) {
     const double listed = dates.by_row.at(row).dividend();
     const auto implied = implied_dividend(dates, row);
     if (!implied || !implied->is_step() || !implied->matches(listed * scale, 0.05)) continue;
     rows.push_back(row);
     yields += std::max(listed, listed * scale) / dates.price_before(row);
-    falls += 1 - dates.price_after(row) / dates.price_before(row);
+    price_drops += 1 - dates.price_after(row) / dates.price_before(row);
   }
   const auto count = static_cast<double>(rows.size());
-  const bool larger = falls > yields / 2 && yields > 2 * dates.noise() * std::sqrt(count);
-  if (!larger && !(falls < yields / 4 && yields > unmissable_yield * count)) return;
-  const bool converts = larger == (scale > 1);
+  const bool larger_amount_fits = price_drops > yields / 2 && yields > 2 * dates.volatility() * std::sqrt(count);
+  if (!larger_amount_fits && !(price_drops < yields / 4 && yields > conspicuous_yield * count)) return;
+  const bool uses_implied_amount = larger_amount_fits == (scale > 1);
   const ExDate& first = dates.by_row.at(rows.front());
   dates.note(first.dividends.front()->origin + ": the dividend is " + approximate_text(first.dividend()) +
              ", but the adjusted close implies " + approximate_text(first.dividend() * scale) +
              ". One is in pence and the other in pounds. " + "The prices confirm the " +
-             (converts ? "adjusted close" : "dividend") + ", which is used for all such rows");
+             (uses_implied_amount ? "adjusted close" : "dividend") + ", which is used for all such rows");
   // Yahoo is late in adjusting for the newest dividend, which is then in pence like the others.
   const std::size_t last = differing.back();
   const double last_yield = dates.by_row.at(last).dividend() / dates.price_before(last);
-  if (converts && scale < 1 && last > rows.back() && !implied_dividend(dates, last).value_or(ImpliedDividend{}).is_step() &&
-      last_yield > unmissable_yield && dates.deepest_fall(last) < last_yield / 4) {
+  if (uses_implied_amount && scale < 1 && last > rows.back() &&
+      !implied_dividend(dates, last).value_or(ImpliedDividend{}).is_step() && last_yield > conspicuous_yield &&
+      dates.deepest_fall(last) < last_yield / 4) {
     rows.push_back(last);
     dates.note(dates.where(last) + ": the adjusted close lacks this dividend. It is read as pence, like the earlier ones");
   }
   for (const std::size_t row : rows)
     for (SourcedFact* one : dates.by_row.at(row).dividends) {
       const Int128 units = one->fact.per_unit.value_or(Money{}).units();
-      if (converts) one->fact.per_unit = Money::from_units(scale > 1 ? units * 100 : units / 100);
+      if (uses_implied_amount) one->fact.per_unit = Money::from_units(scale > 1 ? units * 100 : units / 100);
     }
   std::erase_if(differing, [&](std::size_t row) { return std::ranges::binary_search(rows, row); });
 }
 
-// If the prices were converted to another currency, or the company pays in one, all dividends differ by about the exchange rate.
-// A whole factor suggests a split or a double adjustment instead.
+// Detects dividends in another currency than the prices, which all differ from the implied ones by about the exchange rate. An
+// integer factor suggests a split or a double adjustment instead.
 void resolve_currency_mismatches(ExDates& dates, std::vector<std::size_t>& differing) {
   const auto paid = std::ranges::count_if(dates.by_row, [](const auto& date) { return !date.second.dividends.empty(); });
   if (differing.size() < 2 || std::ssize(differing) * 4 < paid * 3 || dates.has_long_bars() || dates.settings.declared) return;
@@ -99,12 +102,12 @@ void resolve_currency_mismatches(ExDates& dates, std::vector<std::size_t>& diffe
     listed_error += (fall - date.dividend()) / before;
     implied_error += (fall - implied->amount) / before;
   }
-  const auto is_whole = [](double rate) {
+  const auto is_near_integer = [](double rate) {
     return std::abs(std::remainder(std::max(rate, 1 / rate), 1)) < 0.02 || std::abs(std::max(rate, 1 / rate) - 100) < 5;
   };
   const auto [low, high] = std::ranges::minmax(rates);
-  const double noise = dates.noise() * std::sqrt(static_cast<double>(rates.size()));
-  if (high > 1.6 * low || (low < 1 && high > 1) || std::ranges::all_of(rates, is_whole) ||
+  const double noise = dates.volatility() * std::sqrt(static_cast<double>(rates.size()));
+  if (high > 1.6 * low || (low < 1 && high > 1) || std::ranges::all_of(rates, is_near_integer) ||
       std::abs(implied_error) > std::abs(listed_error) + 2 * noise)
     return;
   dates.note(dates.settings.file + ": the adjusted close implies " + approximate_text(low) + " to " + approximate_text(high) +
@@ -121,11 +124,11 @@ void report_difference(ExDates& dates, std::size_t row, const std::string& origi
   const std::string problem = origin + ": the dividend is " + approximate_text(listed) + ", but the adjusted close implies " +
                               approximate_text(implied.is_step() ? implied.amount : 0) + ", and " + dates.move_text(row);
   if (dates.tolerates(row, listed - implied.amount, problem)) return;
-  dates.mismatch(row, problem,
-                 std::string("Correct the row, or pass --columns adj_close=none to ignore the adjusted close") +
-                     (in_column && implied.amount > -implied.rounding
-                          ? ". To derive the dividends from it instead, pass --columns dividends=none"
-                          : ""));
+  dates.report_mismatch(row, problem,
+                        std::string("Correct the row, or pass --columns adj_close=none to ignore the adjusted close") +
+                            (in_column && implied.amount > -implied.rounding
+                                 ? ". To derive the dividends from it instead, pass --columns dividends=none"
+                                 : ""));
 }
 
 void check_unlisted_steps(ExDates& dates) {
@@ -143,7 +146,7 @@ void check_unlisted_steps(ExDates& dates) {
 // the same error. This is only a note, because the drop could be a coincidence.
 void note_hundredfold_fall(const ExDates& dates, std::size_t row, double dividend) {
   const double fall = dates.price_before(row) - dates.price_after(row);
-  if (fall < std::max(4 * dates.noise(), 0.01) * dates.price_before(row) || std::abs(fall / dividend - 100) > 40) return;
+  if (fall < std::max(4 * dates.volatility(), 0.01) * dates.price_before(row) || std::abs(fall / dividend - 100) > 40) return;
   dates.note(dates.where(row) + ": " + dates.move_text(row) + ", which is about 100 times the dividend of " +
              approximate_text(dividend) +
              ". If that is in pounds and the price in pence, the results are too low. Correct the dividend");
@@ -156,14 +159,14 @@ void check_repeated_dividends(ExDates& dates) {
   constexpr double amount_tolerance = 0.1;
   std::vector<std::size_t> rows;
   for (const auto& [row, date] : dates.by_row)
-    if (!date.dividends.empty() && !date.dividends.front()->included) rows.push_back(row);
+    if (!date.dividends.empty() && !date.dividends.front()->already_adjusted) rows.push_back(row);
   const auto follows_within = [&](std::size_t i, std::int64_t days) {
     return i > 0 && i < rows.size() &&
            dates.rows[rows[i]].opened_at - dates.rows[rows[i - 1]].opened_at < days * ns_per_day + ns_per_day / 2;
   };
   const auto evidently_falls = [&](std::size_t row) {
     const double before = dates.price_before(row);
-    return before - dates.price_after(row) > std::max(dates.by_row.at(row).dividend() / 2, 2 * dates.noise() * before);
+    return before - dates.price_after(row) > std::max(dates.by_row.at(row).dividend() / 2, 2 * dates.volatility() * before);
   };
   for (std::size_t i = 1; i < rows.size(); ++i) {
     if (!follows_within(i, repeat_days_max)) continue;
@@ -171,16 +174,16 @@ void check_repeated_dividends(ExDates& dates) {
     const ExDate &first = dates.by_row.at(rows[i - 1]), &second = dates.by_row.at(rows[i]);
     if (std::abs(second.dividend() - first.dividend()) > amount_tolerance * first.dividend()) continue;
     if (evidently_falls(rows[i - 1]) && evidently_falls(rows[i])) continue;
-    dates.mismatch(rows[i],
-                   second.dividends.front()->origin + ": the dividend of " + approximate_text(second.dividend()) +
-                       " seems to repeat that of " + approximate_text(first.dividend()) + " at " +
-                       first.dividends.front()->origin + ". On the first date " + dates.move_text(rows[i - 1]) +
-                       ", and on the second " + dates.move_text(rows[i]),
-                   std::string(second.dividends.front()->from_prices && !dates.history.has_column_of(FactKind::dividend)
-                                   ? "List the real dividends in a file for --facts"
-                                   : "Remove the wrong dividend") +
-                       (dates.factor_growth(rows[i]) ? " and pass --columns adj_close=none" : "") +
-                       ". To book both, pass --adjusted none (raw prices) or --adjusted splits");
+    dates.report_mismatch(rows[i],
+                          second.dividends.front()->origin + ": the dividend of " + approximate_text(second.dividend()) +
+                              " seems to repeat that of " + approximate_text(first.dividend()) + " at " +
+                              first.dividends.front()->origin + ". On the first date " + dates.move_text(rows[i - 1]) +
+                              ", and on the second " + dates.move_text(rows[i]),
+                          std::string(second.dividends.front()->from_prices && !dates.history.has_column_of(FactKind::dividend)
+                                          ? "List the real dividends in a file for --facts"
+                                          : "Remove the wrong dividend") +
+                              (dates.factor_growth(rows[i]) ? " and pass --columns adj_close=none" : "") +
+                              ". To book both, pass --adjusted none (raw prices) or --adjusted splits");
   }
 }
 
@@ -211,7 +214,7 @@ void check_against_prices(ExDates& dates) {
   const double yield_max = dates.has_long_bars() ? 0.5 : 0.15;
   for (const auto& [row, date] : dates.by_row) {
     const double close = dates.rows[row - 1].close / date.booked_ratio();
-    const double dividend = date.dividends.empty() || date.dividends.front()->included ? 0 : date.dividend();
+    const double dividend = date.dividends.empty() || date.dividends.front()->already_adjusted ? 0 : date.dividend();
     const double paid = dividend + date.distributed(), fall = close - (1 - dates.deepest_fall(row)) * dates.price_before(row);
     if (dividend > 0 && dates.is_in_period(row)) note_hundredfold_fall(dates, row, dividend);
     if (paid < yield_max * close || fall > paid / 4) continue;
@@ -222,8 +225,9 @@ void check_against_prices(ExDates& dates) {
                                : first.from_prices && dates.factor_growth(row)
                                    ? "If the dividends are in pence, pass --columns dividends=pence,adj_close=none"
                                    : "If the dividends are in pence, pass --columns dividends=pence";
-    dates.mismatch(row, first.origin + ": " + approximate_text(paid) + " per share is paid out, but " + dates.move_text(row),
-                   remedy + ". To book it anyway, pass --adjusted none (raw prices) or --adjusted splits");
+    dates.report_mismatch(row,
+                          first.origin + ": " + approximate_text(paid) + " per share is paid out, but " + dates.move_text(row),
+                          remedy + ". To book it anyway, pass --adjusted none (raw prices) or --adjusted splits");
   }
   check_repeated_dividends(dates);
 }

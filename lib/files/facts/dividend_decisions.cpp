@@ -11,11 +11,11 @@
 namespace tally {
 namespace {
 
-constexpr double quiet_noise = 5e-4;  // prices that move less are synthetic or pegged
+constexpr double dividend_volatility_floor = 5e-4;  // prices that move less are synthetic or pegged
 
 // The log-likelihood ratio of raw against adjusted prices, if moves are normally distributed.
 double raw_price_score(const ExDates& dates, std::size_t row) {
-  const double before = dates.price_before(row), noise = std::max(dates.noise(), quiet_noise);
+  const double before = dates.price_before(row), noise = std::max(dates.volatility(), dividend_volatility_floor);
   const double yield = dates.by_row.at(row).dividend() / before, fall = 1 - dates.price_after(row) / before;
   return yield * (std::clamp(fall, -2 * noise, yield + 2 * noise) - yield / 2) / (noise * noise);
 }
@@ -35,14 +35,15 @@ bool is_on_grid(const ExDates& dates, std::size_t begin, std::size_t end, double
   return count * 2 > end - begin;
 }
 
-// Cheap shares have ticks below one cent.
+// Whether the closes before row `end` miss even the finest plausible tick size, which is below one cent for cheap shares.
 bool is_off_every_grid(const ExDates& dates, std::size_t end) {
   const double price = dates.rows[end].close;
   return !is_on_grid(dates, 0, end, price < 50 ? 0.0001 : price < 500 ? 0.001 : 0.01);
 }
 
-// Vendors scale the prices before the last dividend and leave those after it as they were traded.
-bool leaves_grid_before(const ExDates& dates, std::size_t last) {
+// Whether closes are on a tick grid after the last ex-date, but not before it. That indicates adjusted prices, because vendors
+// scale only the earlier ones.
+bool is_on_grid_only_after(const ExDates& dates, std::size_t last) {
   constexpr std::size_t window = 30, rows_min = 8;
   const std::size_t begin = last - std::min(last, window), end = std::min(last + window, dates.rows.size());
   if (last - begin < rows_min || end - last < rows_min) return false;
@@ -66,8 +67,9 @@ bool unadjusts_to_grid(const ExDates& dates, const std::vector<std::size_t>& ex_
   return closes.size() >= prices_min && std::ranges::any_of(std::array{0.001, 0.005, 0.01, 0.05, 1.0, 10.0}, restores);
 }
 
-// The default download of yfinance has no adjusted close, or one that repeats the close.
-bool is_usually_adjusted(const ExDates& dates) {
+// Whether the file looks like yfinance's default download, which is adjusted. It has no adjusted close, or one that equals the
+// close.
+bool looks_like_adjusted_download(const ExDates& dates) {
   const auto repeats_close = [](const PriceHistory::Row& row) { return std::abs(row.factor - 1) < 1e-6; };
   return dates.history.bar_ns() >= ns_per_day &&
          (dates.history.from_yfinance() || std::ranges::all_of(dates.rows, repeats_close));
@@ -96,12 +98,12 @@ DividendEvidence dividend_evidence(const ExDates& dates) {
   return evidence;
 }
 
-void refuse_to_guess(ExDates& dates, const DividendEvidence& evidence, const std::string& observation) {
+void report_ambiguous_dividends(ExDates& dates, const DividendEvidence& evidence, const std::string& observation) {
   constexpr double negligible_yield = 0.01;
   if (evidence.yield < negligible_yield) return;
   const std::size_t row = *std::ranges::find_if(evidence.rows, [&](std::size_t one) { return dates.is_in_period(one); });
   const ExDate& date = dates.by_row.at(row);
-  dates.mismatch(
+  dates.report_mismatch(
       row,
       date.dividends.front()->origin + ": the dividend is " + approximate_text(date.dividend()) + " and " + dates.move_text(row) +
           ". " + observation,
@@ -110,50 +112,54 @@ void refuse_to_guess(ExDates& dates, const DividendEvidence& evidence, const std
 }
 
 bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence, bool has_raw_split) {
-  constexpr double likely = 2, certain = 7;
+  constexpr double likely_score = 2, certain_score = 7;
   if (unadjusts_to_grid(dates, evidence.rows)) return true;
-  if (evidence.score >= certain) return false;
-  if ((evidence.score < likely || is_usually_adjusted(dates)) && leaves_grid_before(dates, evidence.rows.back())) return true;
-  if (!is_usually_adjusted(dates)) {
-    if (evidence.score <= -certain && dates.noise() > quiet_noise && !dates.has_long_bars())
-      refuse_to_guess(dates, evidence, "The prices do not fall on the ex-dates");
+  if (evidence.score >= certain_score) return false;
+  if ((evidence.score < likely_score || looks_like_adjusted_download(dates)) &&
+      is_on_grid_only_after(dates, evidence.rows.back()))
+    return true;
+  if (!looks_like_adjusted_download(dates)) {
+    if (evidence.score <= -certain_score && dates.volatility() > dividend_volatility_floor && !dates.has_long_bars())
+      report_ambiguous_dividends(dates, evidence, "The prices do not fall on the ex-dates");
     return false;
   }
   const bool off_grid = dates.history.from_yfinance() && is_off_every_grid(dates, evidence.rows.back());
-  if (off_grid && evidence.score < likely) return true;
-  if (has_raw_split && !off_grid && evidence.score > -likely) return false;  // no vendor adjusts for dividends alone
-  const auto is_certain = [&](std::size_t row) { return std::abs(raw_price_score(dates, row)) >= certain; };
-  const bool weak = (off_grid || std::abs(evidence.score) < likely) && !std::ranges::all_of(evidence.rows, is_certain);
-  const bool disputed =
-      evidence.score < 0 && std::max(evidence.partial_fall, evidence.slow_fall) > 0 && dates.noise() > quiet_noise;
-  if (weak || disputed) refuse_to_guess(dates, evidence, "The file does not show whether its prices include the dividends");
+  if (off_grid && evidence.score < likely_score) return true;
+  if (has_raw_split && !off_grid && evidence.score > -likely_score) return false;  // no vendor adjusts for dividends alone
+  const auto is_certain = [&](std::size_t row) { return std::abs(raw_price_score(dates, row)) >= certain_score; };
+  const bool weak = (off_grid || std::abs(evidence.score) < likely_score) && !std::ranges::all_of(evidence.rows, is_certain);
+  const bool is_contradicted = evidence.score < 0 && std::max(evidence.partial_fall, evidence.slow_fall) > 0 &&
+                               dates.volatility() > dividend_volatility_floor;
+  if (weak || is_contradicted)
+    report_ambiguous_dividends(dates, evidence, "The file does not show whether its prices include the dividends");
   return evidence.score < 0;
 }
 
 }  // namespace
 
 void decide_dividends(ExDates& dates, std::span<SourcedFact> facts) {
-  constexpr double unmistakable = 18;  // the score of a six-sigma dividend if the price drops by all or none of it
+  constexpr double conclusive_score = 18;  // the score of a six-sigma dividend if the price drops by all or none of it
   const DividendEvidence evidence = dividend_evidence(dates);
   if (evidence.rows.empty()) return;
   const auto is_raw_split = [&](const SourcedFact& one) {
     const std::size_t row = ex_row_of(dates.history, one.fact.effective_at);
-    return one.fact.kind == FactKind::split && !one.included && row > 0 && row < dates.history.rows().size();
+    return one.fact.kind == FactKind::split && !one.already_adjusted && row > 0 && row < dates.history.rows().size();
   };
-  const bool included = includes_most_dividends(dates, evidence, std::ranges::any_of(facts, is_raw_split));
+  const bool is_adjusted = includes_most_dividends(dates, evidence, std::ranges::any_of(facts, is_raw_split));
   for (SourcedFact& one : facts)
-    if (one.fact.kind == FactKind::dividend) one.included = included;
-  if (!included && !is_usually_adjusted(dates)) return;
+    if (one.fact.kind == FactKind::dividend) one.already_adjusted = is_adjusted;
+  if (!is_adjusted && !looks_like_adjusted_download(dates)) return;
   for (const std::size_t row : evidence.rows) {
     const double score = raw_price_score(dates, row), yield = dates.by_row.at(row).dividend() / dates.price_before(row);
-    if (std::abs(score) < unmistakable || (score < 0 && dates.deepest_fall(row) > yield / 2)) continue;
-    for (SourcedFact* dividend : dates.by_row.at(row).dividends) dividend->included = score < 0;
+    if (std::abs(score) < conclusive_score || (score < 0 && dates.deepest_fall(row) > yield / 2)) continue;
+    for (SourcedFact* dividend : dates.by_row.at(row).dividends) dividend->already_adjusted = score < 0;
   }
-  // A huge dividend without a fall may also be in pence, and not included. check_against_prices() reports it.
-  if (leaves_grid_before(dates, evidence.rows.back()) || is_off_every_grid(dates, evidence.rows.back())) return;
+  // A huge dividend without a price drop may be in pence instead. Treat it as unadjusted, so that check_against_prices() reports
+  // it.
+  if (is_on_grid_only_after(dates, evidence.rows.back()) || is_off_every_grid(dates, evidence.rows.back())) return;
   for (const std::size_t row : evidence.rows)
     if (dates.by_row.at(row).dividend() > dates.price_before(row) / 3)
-      for (SourcedFact* dividend : dates.by_row.at(row).dividends) dividend->included = false;
+      for (SourcedFact* dividend : dates.by_row.at(row).dividends) dividend->already_adjusted = false;
 }
 
 }  // namespace tally

@@ -1,6 +1,5 @@
-// Groups a product's splits, dividends and distributions ("facts") by the price row of their ex-date, and collects their
-// conflicts with the prices. An action is `included` if the prices are already adjusted for it. `noise` is the usual relative
-// price move.
+// Groups a product's splits, dividends and distributions by the price row of their ex-date, and collects their conflicts with the
+// prices.
 #include "files/facts/ex_dates.hpp"
 
 #include <algorithm>
@@ -41,13 +40,14 @@ double value_per_new_share(const std::vector<SourcedFact*>& facts, double ratio)
 double ExDate::booked_ratio() const {
   double ratio = 1;
   for (const SourcedFact* split : splits)
-    if (!split->included) ratio *= SplitRatio{split->fact.new_shares, split->fact.old_shares}.factor();
+    if (!split->already_adjusted) ratio *= SplitRatio{split->fact.new_shares, split->fact.old_shares}.factor();
   return ratio;
 }
 
 double ExDate::dividend() const { return value_per_new_share(dividends, booked_ratio()); }
 double ExDate::distributed() const { return value_per_new_share(distributions, booked_ratio()); }
 
+// With daily bars, an action up to 15 hours after a bar's open still belongs to that bar.
 std::size_t ex_row_of(const PriceHistory& history, Time at) {
   const std::int64_t morning_ns = history.bar_ns() == ns_per_day ? ns_per_day * 15 / 24 - 1 : 0;
   const auto row = std::ranges::lower_bound(history.rows(), at + -morning_ns, {}, &PriceHistory::Row::opened_at);
@@ -64,10 +64,10 @@ ExDates::ExDates(std::span<SourcedFact> facts, const PriceHistory& prices, const
     if (fact.kind == FactKind::dividend && fact.per_unit > Money{}) by_row[row].dividends.push_back(&one);
     if (fact.kind == FactKind::spin_off || fact.kind == FactKind::return_of_capital) by_row[row].distributions.push_back(&one);
   }
-  if (!by_row.empty()) measure_noise();
+  if (!by_row.empty()) measure_volatility();
 }
 
-void ExDates::measure_noise() {
+void ExDates::measure_volatility() {
   std::vector<double> to_open, to_close;
   for (std::size_t row = 1; row < rows.size(); ++row) {
     const bool same_session = rows[row].opened_at - rows[row - 1].opened_at < ns_per_day / 3;
@@ -75,10 +75,12 @@ void ExDates::measure_noise() {
     to_open.push_back(std::pow(rows[row].open / rows[row - 1].close - 1, 2));
     to_close.push_back(std::pow(rows[row].close / rows[row - 1].close - 1, 2));
   }
-  const double gaps = trimmed_deviation(std::move(to_open)), days = trimmed_deviation(std::move(to_close));
+  const double overnight_volatility = trimmed_deviation(std::move(to_open)),
+               daily_volatility = trimmed_deviation(std::move(to_close));
   const auto opens_unchanged = [&](const auto& date) { return rows[date.first].open == rows[date.first - 1].close; };
-  has_gaps_ = !has_long_bars() && (gaps * 5 >= days || std::ranges::count_if(by_row, opens_unchanged) * 2 <= std::ssize(by_row));
-  noise_ = has_gaps_ ? gaps : days;
+  has_overnight_gaps_ = !has_long_bars() && (overnight_volatility * 5 >= daily_volatility ||
+                                             std::ranges::count_if(by_row, opens_unchanged) * 2 <= std::ssize(by_row));
+  volatility_ = has_overnight_gaps_ ? overnight_volatility : daily_volatility;
 }
 
 double ExDates::price_before(std::size_t row) const {
@@ -112,7 +114,7 @@ void ExDates::note(const std::string& text) const {
   if (settings.say) settings.say(text);
 }
 
-void ExDates::mismatch(std::size_t row, const std::string& problem, const std::string& remedy) {
+void ExDates::report_mismatch(std::size_t row, const std::string& problem, const std::string& remedy) {
   constexpr int notes_max = 3;
   if (!is_in_period(row)) return;
   if (!settings.declared) return void(problems_.try_emplace(row, problem + ". " + remedy));

@@ -29,11 +29,11 @@ class ExDates {
   // The previous close after the row's booked splits and distributions.
   double price_before(std::size_t row) const;
   // The open, or the close in a file whose bars open at the previous close.
-  double price_after(std::size_t row) const { return has_gaps_ ? rows[row].open : rows[row].close; }
+  double price_after(std::size_t row) const { return has_overnight_gaps_ ? rows[row].open : rows[row].close; }
   // The fall from price_before() to the lowest open or close of this bar and the next, for thinly traded shares.
   double deepest_fall(std::size_t row) const;
   // The standard deviation of the relative move from a close to price_after() of the next session.
-  double noise() const { return noise_; }
+  double volatility() const { return volatility_; }
   // The growth of adjusted close / close since the previous row, if both have one.
   std::optional<double> factor_growth(std::size_t row) const;
   bool has_long_bars() const { return history.bar_ns() > ns_per_day; }
@@ -44,17 +44,17 @@ class ExDates {
   void note(const std::string& text) const;
   // Records a problem for finish(). If the user declared the adjustment (--adjusted), the first few problems become notes
   // instead.
-  void mismatch(std::size_t row, const std::string& problem, const std::string& remedy);
+  void report_mismatch(std::size_t row, const std::string& problem, const std::string& remedy);
   // Whether a wrong dividend of this size hardly changes the result. If so, it is noted.
   bool tolerates(std::size_t row, double amount, const std::string& problem);
   // Throws ActionMismatch with a line for each problem.
   void finish() const;
 
  private:
-  void measure_noise();
+  void measure_volatility();
 
-  bool has_gaps_ = true;
-  double noise_ = 0;
+  bool has_overnight_gaps_ = true;
+  double volatility_ = 0;
   int mismatches_ = 0;
   std::map<std::size_t, std::string> problems_;  // the first problem of each row
   std::vector<std::string> tolerated_;
@@ -70,7 +70,7 @@ double approximate_value(D value) {
 }
 std::string approximate_text(double value);  // six significant digits
 
-// These set SourcedFact::included.
+// These set SourcedFact::already_adjusted.
 void decide_splits(ExDates& dates, std::span<SourcedFact> facts);     // split_decisions.cpp
 void decide_dividends(ExDates& dates, std::span<SourcedFact> facts);  // dividend_decisions.cpp
 

@@ -1,5 +1,5 @@
-// Decides which of a product's splits and dividends ("facts") a backtest must book. An action that the prices are already
-// adjusted for is marked `included` and dropped, so that it does not count twice.
+// Decides which of a product's splits and dividends a backtest must book. An action that the prices are already adjusted for is
+// dropped, so that it does not count twice.
 #include "files/facts/price_adjustment.hpp"
 
 #include <algorithm>
@@ -59,25 +59,26 @@ void restate_for_splits(std::vector<SourcedFact>& facts, const PriceHistory* his
     const Time at = split.fact.effective_at;
     // Prices that end before a split cannot reveal whether they include it. Assume that they are adjusted like the dividends, as
     // they are if both come from one vendor.
-    const bool unseen = history && ex_row_of(*history, at) == history->rows().size() &&
-                        std::ranges::none_of(facts, [&](const SourcedFact& other) {
-                          const std::size_t row = ex_row_of(*history, other.fact.effective_at);
-                          return other.fact.kind == FactKind::split && row > 0 && row < history->rows().size();
-                        });
+    const bool is_after_last_bar = history && ex_row_of(*history, at) == history->rows().size() &&
+                                   std::ranges::none_of(facts, [&](const SourcedFact& other) {
+                                     const std::size_t row = ex_row_of(*history, other.fact.effective_at);
+                                     return other.fact.kind == FactKind::split && row > 0 && row < history->rows().size();
+                                   });
     for (SourcedFact& one : facts) {
       if (one.from_prices || one.fact.effective_at > at || (one.fact.effective_at == at && !one.fact.per_old_share)) continue;
-      if (split.included && !one.split_adjusted) restate_per_share(one, split.fact.old_shares, split.fact.new_shares);
-      if (!split.included && one.split_adjusted && !unseen) restate_per_share(one, split.fact.new_shares, split.fact.old_shares);
+      if (split.already_adjusted && !one.split_adjusted) restate_per_share(one, split.fact.old_shares, split.fact.new_shares);
+      if (!split.already_adjusted && one.split_adjusted && !is_after_last_bar)
+        restate_per_share(one, split.fact.new_shares, split.fact.old_shares);
     }
   }
 }
 
 // "3 dividends and 1 split", or empty.
-std::string action_counts(std::span<const SourcedFact> facts, bool included) {
+std::string action_counts(std::span<const SourcedFact> facts, bool adjusted) {
   std::string text;
   for (const FactKind kind : {FactKind::dividend, FactKind::split}) {
-    const auto count =
-        std::ranges::count_if(facts, [&](const SourcedFact& one) { return one.fact.kind == kind && one.included == included; });
+    const auto count = std::ranges::count_if(
+        facts, [&](const SourcedFact& one) { return one.fact.kind == kind && one.already_adjusted == adjusted; });
     if (count == 0) continue;
     text += (text.empty() ? "" : " and ") + std::to_string(count) + (kind == FactKind::split ? " split" : " dividend") +
             (count == 1 ? "" : "s");
@@ -86,17 +87,17 @@ std::string action_counts(std::span<const SourcedFact> facts, bool included) {
 }
 
 void note_decisions(const ExDates& dates, std::span<const SourcedFact> facts, bool checked) {
-  const std::string booked = action_counts(facts, false), included = action_counts(facts, true);
+  const std::string booked = action_counts(facts, false), adjusted = action_counts(facts, true);
   const bool from_columns = std::ranges::any_of(facts, &SourcedFact::from_prices);
   const bool unchecked = !checked && std::ranges::any_of(facts, [](const SourcedFact& one) {
-    return one.fact.kind == FactKind::dividend && !one.included;
+    return one.fact.kind == FactKind::dividend && !one.already_adjusted;
   });
-  if (included.empty() && !from_columns && !unchecked) return;
+  if (adjusted.empty() && !from_columns && !unchecked) return;
   const bool guessed =
       !checked && std::ranges::any_of(dates.by_row, [](const auto& date) { return !date.second.dividends.empty(); });
   const std::string guess = std::string(". This is a guess from the prices. If it is wrong, dividends are ") +
                             (unchecked ? "counted twice" : "missing from the results");
-  dates.note(dates.settings.file + ": the prices look " + (included.empty() ? "unadjusted" : "adjusted for " + included) +
+  dates.note(dates.settings.file + ": the prices look " + (adjusted.empty() ? "unadjusted" : "adjusted for " + adjusted) +
              ", which leaves " + (booked.empty() ? "nothing" : booked) + " to book" +
              (from_columns ? " (read from " + dates.history.columns() + ')' : "") + (guessed ? guess : "") +
              (guessed || unchecked ? ". The file has no adjusted close to check the dividends against" : "") +
@@ -110,8 +111,8 @@ std::vector<SourcedFact> adjust_to_prices(ProductId product, std::vector<Sourced
   std::vector<SourcedFact> facts = std::move(listed);
   if (history) add_column_actions(product, facts, *history, settings.file);
   for (SourcedFact& one : facts)
-    one.included = (one.fact.kind == FactKind::split && settings.declared >= PriceAdjustment::splits) ||
-                   (one.fact.kind == FactKind::dividend && settings.declared == PriceAdjustment::all);
+    one.already_adjusted = (one.fact.kind == FactKind::split && settings.declared >= PriceAdjustment::splits) ||
+                           (one.fact.kind == FactKind::dividend && settings.declared == PriceAdjustment::all);
   if (history) {
     ExDates dates(facts, *history, settings);
     if (!settings.declared) decide_splits(dates, facts);
@@ -124,7 +125,7 @@ std::vector<SourcedFact> adjust_to_prices(ProductId product, std::vector<Sourced
   } else {
     restate_for_splits(facts, nullptr);
   }
-  std::erase_if(facts, [](const SourcedFact& one) { return one.included; });
+  std::erase_if(facts, [](const SourcedFact& one) { return one.already_adjusted; });
   return facts;
 }
 
@@ -138,7 +139,8 @@ PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) con
   if (!check_against_adjusted_close(dates)) decide_dividends(dates, sourced);
   PriceAdjustment most = PriceAdjustment::none;
   for (const SourcedFact& one : sourced)
-    if (one.included) most = std::max(most, one.fact.kind == FactKind::split ? PriceAdjustment::splits : PriceAdjustment::all);
+    if (one.already_adjusted)
+      most = std::max(most, one.fact.kind == FactKind::split ? PriceAdjustment::splits : PriceAdjustment::all);
   return most;
 }
 

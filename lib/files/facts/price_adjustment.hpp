@@ -16,7 +16,7 @@ struct SourcedFact {
   bool from_prices = false;           // read from the price file
   bool split_adjusted = false;        // see FactRow
   std::optional<std::int64_t> day{};  // see FactRow
-  bool included = false;              // the prices are already adjusted for this action
+  bool already_adjusted = false;      // the prices are already adjusted for this action
 };
 
 // An action contradicts the prices, the adjusted close or a total, or the prices do not show whether to book it.

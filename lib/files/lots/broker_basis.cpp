@@ -1,5 +1,5 @@
-// Uses the cost basis in a broker's statement during a trade import. It supplies the cost of lots whose purchase is missing, and
-// checks our realized P&L against the broker's (`stated`). LotCost is ordered from the most to the least certain.
+// Applies the cost basis from a broker's statement during a trade import. It supplies the cost of lots whose purchase is missing,
+// and checks our realized P&L against the broker's stated figure.
 #include "files/lots/broker_basis.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ Money to_eight_decimals(Money amount) {
   return Money::from_units(prorated_units(amount.units(), 1, step) * step);
 }
 
-// Covers only the closing part of a trade, net of its commission.
+// The proceeds of the closing part of a trade, net of its commission.
 Money net_proceeds(const ImportedTrade& imported, Quantity closed) {
   return prorated(-imported.paid() - imported.trade.fee.value, abs(closed), imported.trade.quantity.value);
 }
@@ -62,13 +62,14 @@ void BrokerBasis::inherit(const BrokerBasis& from, const Lots& lots, Quantity af
   }
 }
 
-bool BrokerBasis::needs_price(const std::vector<TradeMatch>& matches) const {
+bool BrokerBasis::has_uncertain_cost(const std::vector<TradeMatch>& matches) const {
   return std::ranges::any_of(matches, [&](const TradeMatch& match) { return origin_of(match).cost >= LotCost::estimated; });
 }
 
 // Spreads the difference to the broker's `basis` over the matched lots with the least certain cost. Returns false and changes
 // nothing if the resulting cost is implausible.
-bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matches, Money basis, SourceCosts& costs) const {
+bool BrokerBasis::assign_cost_basis(Restatement& book, const std::vector<TradeMatch>& matches, Money basis,
+                                    SourceCosts& costs) const {
   LotCost least_known = LotCost::estimated;
   for (const TradeMatch& match : matches) least_known = std::max(least_known, origin_of(match).cost);
   Money basis_gap = basis - opening_fees(matches), current_cost;
@@ -97,8 +98,8 @@ bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matche
     // An estimated cost is corrected for the whole lot. An unknown cost is not, because the lot may consist of many purchases.
     const Money rest_added =
         origin.cost == LotCost::estimated ? to_eight_decimals(prorated(added, rest.quantity, match.quantity)) : Money{};
-    rest_cost += costs.known && origin.source != 0 ? -added : rest_added;
-    if (!costs.known) costs.added[origin.source] += added + rest_added;
+    rest_cost += costs.is_applied && origin.source != 0 ? -added : rest_added;
+    if (!costs.is_applied) costs.added[origin.source] += added + rest_added;
     book.lots[i].quantity = match.quantity;
     set_cost_basis(book.lots[i], match.cost + added, book.multiplier);
     if (rest.quantity == Quantity{}) continue;

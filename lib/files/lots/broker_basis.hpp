@@ -8,6 +8,7 @@
 
 namespace tally {
 
+// How reliable a lot's cost is, from the most to the least certain.
 enum class LotCost : std::uint8_t {
   paid,
   other_method,  // the purchase is known, but the broker uses another cost method
@@ -26,7 +27,7 @@ struct LotOrigin {
 struct SourceCosts {
   std::map<std::size_t, Money> added{};
   std::set<std::size_t> unpriced{};  // sources whose cost was needed but is not in the statement
-  bool known = false;                // `added` is from an earlier pass, and is already in the lots
+  bool is_applied = false;           // `added` is from an earlier pass, and is already in the lots
 };
 
 class BrokerBasis {
@@ -36,10 +37,10 @@ class BrokerBasis {
   // Copies the origins of `lots` from `from`, after a corporate action that turns `before` shares into `after`.
   void inherit(const BrokerBasis& from, const Lots& lots, Quantity after, Quantity before);
 
-  bool needs_price(const std::vector<TradeMatch>& matches) const;
+  bool has_uncertain_cost(const std::vector<TradeMatch>& matches) const;
   // Gives the matched lots the broker's `basis`, which is signed like them, and divides a lot that is matched in part. Returns
   // false and changes nothing if that needs a negative cost.
-  bool price(Restatement& book, const std::vector<TradeMatch>& matches, Money basis, SourceCosts& costs) const;
+  bool assign_cost_basis(Restatement& book, const std::vector<TradeMatch>& matches, Money basis, SourceCosts& costs) const;
   void note_unpriced(const std::vector<TradeMatch>& matches, SourceCosts& costs) const;
 
   // Compares a trade's realized P&L with the broker's. Call it before booking the trade. `flat` means that the trade closes all

@@ -25,7 +25,7 @@ class Statement {
   void add_details(ImportedTrade& imported) const;
   std::optional<std::size_t> realized_column() const { return realized_; }
   bool reads_column(std::size_t column) const;
-  // After the last row. Adds the checks of the rows' cash, and refuses a list of orders without an execution.
+  // Call this after the last row. It adds the results of the cash checks, and throws if the file lists only unfilled orders.
   void finish(BrokerStatement& all) const;
 
   // Without this call, read() refuses a row that changes a position and is not a trade.
@@ -52,11 +52,11 @@ class Statement {
   std::vector<PositionRow> position_rows_;
   bool keeps_position_rows_ = false;
   std::string wanted_detail_;
-  bool costs_below_zero_ = false;
-  std::string base_;  // the unit (base asset) of the current row's quantity
+  bool fees_are_negative_ = false;
+  std::string base_asset_;  // the unit (base asset) of the current row's quantity
   RowCash cash_;
   std::optional<std::size_t> status_, filled_;  // columns that a list of orders has
-  bool lists_orders_ = false, marks_fills_ = false;
+  bool lists_orders_ = false, has_filled_status_ = false;
   std::size_t unfilled_ = 0;
 };
 

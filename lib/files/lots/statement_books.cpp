@@ -1,5 +1,5 @@
 // Books the trades, transfers and corporate actions of a broker's statement into FIFO lots, and checks the result against the
-// statement's own figures. A "source" is a lot that was not bought within the statement, so its cost may be unknown.
+// statement's own figures. Lots that were not bought within the statement may have an unknown cost.
 #include "files/lots/statement_books.hpp"
 
 #include <algorithm>
@@ -33,7 +33,7 @@ void spread_cost(Lots& lots, Money amount, Multiplier multiplier) {
   }
 }
 
-// One pass over a statement. Its notes and mismatches go to a statement of their own, so that a pass can be discarded.
+// One booking pass over a statement. It collects its notes and mismatches separately, so that a trial pass can be discarded.
 class StatementPass {
  public:
   StatementPass(const BrokerStatement& statement, const StatementTimeline& timeline, TradeBooks& books, SourceCosts& costs)
@@ -56,7 +56,7 @@ class StatementPass {
         } else if (step.trade->origin == TradeOrigin::transfer) {
           transfer(*step.trade);
         } else {
-          if (!step.repeated) prepare(*step.trade);
+          if (!step.repeated) reconcile_cost_before_trade(*step.trade);
           book_trade(step.trade->trade);
         }
       }
@@ -66,7 +66,7 @@ class StatementPass {
     } catch (const DecimalError& error) {
       throw too_large_to_book(file, line_, error);
     }
-    for (const std::size_t source : costs_.unpriced) findings_.mismatches.push_back(sources_.at(source - 1));
+    for (const std::size_t source : costs_.unpriced) findings_.mismatches.push_back(missing_cost_errors_.at(source - 1));
     return std::move(findings_);
   }
 
@@ -79,14 +79,14 @@ class StatementPass {
   Quantity position(const BookKey& key) const { return books_.at(key).total().position.value; }
 
   // Adds a lot that was not bought within the statement, and returns its cost.
-  Money add_source(const BookKey& key, Lot lot, Money cost, LotCost kind, const std::string& description) {
-    sources_.push_back(
+  Money add_external_lot(const BookKey& key, Lot lot, Money cost, LotCost kind, const std::string& description) {
+    missing_cost_errors_.push_back(
         {line_, "the file has no cost basis for " + lot.quantity.text() + ' ' + key.symbol + ' ' + description, true});
-    if (costs_.known) cost += costs_.added[sources_.size()];
+    if (costs_.is_applied) cost += costs_.added[missing_cost_errors_.size()];
     Restatement book = book_of(key);
     if (cost != cost_basis(lot, book.multiplier)) set_cost_basis(lot, cost, book.multiplier);
     book.realized = receive_lots(book.lots, {lot}, book.multiplier);
-    bases_[key].open(lot.execution, {kind, {}, {}, sources_.size()});
+    bases_[key].open(lot.execution, {kind, {}, {}, missing_cost_errors_.size()});
     books_.restate(key, std::move(book));
     return cost;
   }
@@ -99,17 +99,17 @@ class StatementPass {
       const StatementStep& first = timeline_.steps.front();
       at = std::min(statement_.from.value_or(Time{INT64_MAX}), first.trade ? first.trade->trade.at : first.action->at);
     }
-    add_source(key, {holding.opening, {}, ExecutionId("before-statement"), at}, {}, LotCost::unknown,
-               "from before its period (" + holding.evidence + ')');
+    add_external_lot(key, {holding.opening, {}, ExecutionId("before-statement"), at}, {}, LotCost::unknown,
+                     "from before its period (" + holding.evidence + ')');
     ++findings_
           .notes[holding.closing ? "showing a position from before the statement"
                                  : "showing an earlier position, which may be larger, because the file has no closing positions"];
   }
 
-  // Gives the lots of `matches` the broker's cost basis, if the statement has no other source for it.
-  void price(const BookKey& key, const std::vector<TradeMatch>& matches, std::optional<Money> basis) {
+  // Assigns the broker's cost basis to matched lots whose cost is unknown or estimated.
+  void assign_cost_basis(const BookKey& key, const std::vector<TradeMatch>& matches, std::optional<Money> basis) {
     Restatement book = book_of(key);
-    if (basis && bases_[key].price(book, matches, *basis, costs_)) {
+    if (basis && bases_[key].assign_cost_basis(book, matches, *basis, costs_)) {
       books_.restate(key, std::move(book));
       ++findings_.notes["booked with the broker's cost basis"];
       return;
@@ -121,21 +121,21 @@ class StatementPass {
                                                  ", given the purchases in the file"});
   }
 
-  // A return of capital lowers the broker's cost basis.
+  // Marks the cost of earlier lots as estimated after a return of capital, because that lowers the broker's cost basis.
   void apply_capital_returns(const BookKey& key, Time until) {
     for (auto& times = capital_returns_[key]; !times.empty() && times.front() <= until; times.pop_front())
       bases_[key].mark_estimated(books_.at(key).lots(), times.front());
   }
 
-  void prepare(const ImportedTrade& imported) {
+  void reconcile_cost_before_trade(const ImportedTrade& imported) {
     const Trade& trade = imported.trade;
     BrokerBasis& basis = bases_[trade.key];
     apply_capital_returns(trade.key, trade.at);
     const LotFill fill{imported.change(), trade.price.value, trade.multiplier, trade.id, trade.at, trade.cost};
     std::vector<TradeMatch> matches = matches_of(books_.at(trade.key).lots(), fill);
     const Quantity closed = matched_quantity(matches);
-    if (basis.needs_price(matches)) {
-      price(trade.key, matches, stated_basis(imported, closed));
+    if (basis.has_uncertain_cost(matches)) {
+      assign_cost_basis(trade.key, matches, stated_basis(imported, closed));
       matches = matches_of(books_.at(trade.key).lots(), fill);
     }
     if (imported.effect == TradeEffect::closes && closed != -fill.quantity)
@@ -157,11 +157,11 @@ class StatementPass {
       ++findings_.notes["of outgoing transfers booked without P&L"];
     }
     if (rest == Quantity{} || (imported.exchanges_cash && rest < Quantity{})) return;
-    add_source(trade.key, {rest, trade.price.value, trade.id, trade.at}, prorated(imported.paid(), rest, imported.change()),
-               imported.cost_unknown ? LotCost::unknown
-               : statement_.fifo     ? LotCost::estimated
-                                     : LotCost::paid,
-               "that were transferred in");
+    add_external_lot(trade.key, {rest, trade.price.value, trade.id, trade.at}, prorated(imported.paid(), rest, imported.change()),
+                     imported.cost_unknown ? LotCost::unknown
+                     : statement_.fifo     ? LotCost::estimated
+                                           : LotCost::paid,
+                     "that were transferred in");
     ++findings_.notes[imported.paid() == Money{} ? "of incoming transfers and rewards without a value"
                                                  : "of incoming transfers and rewards booked at market value"];
   }
@@ -183,8 +183,8 @@ class StatementPass {
     Restatement parent = book_of(from);
     const Money available = abs(cost_basis(parent.lots, parent.multiplier));
     const Money value = available == Money{} ? action.value : std::min(action.value, available);
-    const Money cost = add_source(into, {action.after, {}, ExecutionId("line-" + std::to_string(line_)), action.at},
-                                  action.after < Quantity{} ? -value : value, LotCost::estimated, "from a spin-off");
+    const Money cost = add_external_lot(into, {action.after, {}, ExecutionId("line-" + std::to_string(line_)), action.at},
+                                        action.after < Quantity{} ? -value : value, LotCost::estimated, "from a spin-off");
     ++findings_.notes["of spin-offs and rights issues applied"];
     if (held == Quantity{} && action.cash == Money{}) return;
     spread_cost(parent.lots, -cost, parent.multiplier);
@@ -198,20 +198,21 @@ class StatementPass {
     if (action.kind == FactKind::spin_off) return spin_off(action, from, into);
     apply_capital_returns(from, action.at);
     const Quantity held = position(from);
-    const Quantity given = action.partial && held >= action.before ? action.before : held;
+    const Quantity surrendered = action.partial && held >= action.before ? action.before : held;
     if (action.derived && statement_.fifo) check_ratio(action, held, held + action.after - action.before);
-    if (!action.derived && (!action.partial || given != action.before))
-      findings_.check(line_, "the position in " + action.symbol + " before the corporate action", action.before, given);
-    if (given == Quantity{} || action.before == Quantity{}) return;
-    const Quantity after = action.derived ? held + action.after - action.before : prorated(action.after, given, action.before);
+    if (!action.derived && (!action.partial || surrendered != action.before))
+      findings_.check(line_, "the position in " + action.symbol + " before the corporate action", action.before, surrendered);
+    if (surrendered == Quantity{} || action.before == Quantity{}) return;
+    const Quantity after =
+        action.derived ? held + action.after - action.before : prorated(action.after, surrendered, action.before);
     Restatement book = book_of(from);
-    Lots moved = remove_lots(book.lots, given, book.multiplier);
+    Lots moved = remove_lots(book.lots, surrendered, book.multiplier);
     // Cash that the broker does not report as realized adjusts the cost basis. The price paid in a rights issue always does.
-    book.realized = action.realized.value_or(sign(action.cash) == sign(given) ? action.cash : Money{});
+    book.realized = action.realized.value_or(sign(action.cash) == sign(surrendered) ? action.cash : Money{});
     spread_cost(moved, book.realized - action.cash, book.multiplier);
     if (after == Quantity{}) book.realized -= cost_basis(std::exchange(moved, {}), book.multiplier);
     rescale_lots(moved, after, book.multiplier);
-    bases_[into].inherit(bases_[from], moved, after, given);
+    bases_[into].inherit(bases_[from], moved, after, surrendered);
     ++findings_.notes[action.kind == FactKind::split ? "of splits applied" : "of share exchanges applied"];
     if (action.kind == FactKind::split) {
       book.lots = std::move(moved);
@@ -237,11 +238,11 @@ class StatementPass {
     if (holding.closing) findings_.check(line_, "the closing position in " + key.symbol, *holding.closing, held);
     apply_capital_returns(key, Time{INT64_MAX});
     const std::vector<TradeMatch> open = matches_of(books_.at(key).lots(), {-held, {}, holding.multiplier, {}, {}});
-    if (!bases_[key].needs_price(open)) return;
+    if (!bases_[key].has_uncertain_cost(open)) return;
     std::optional<Money> basis;
     if (holding.closing_cost && holding.closing == held)
       basis = held < Quantity{} ? -*holding.closing_cost : *holding.closing_cost;
-    price(key, open, basis);
+    assign_cost_basis(key, open, basis);
   }
 
   const BrokerStatement& statement_;
@@ -251,7 +252,8 @@ class StatementPass {
   BrokerStatement findings_;
   std::map<BookKey, BrokerBasis> bases_;
   std::map<BookKey, std::deque<Time>> capital_returns_;
-  std::vector<StatementMismatch> sources_;  // one per lot without a purchase; reported if its cost is needed but missing
+  std::vector<StatementMismatch>
+      missing_cost_errors_;  // one per lot without a purchase; reported if its cost is needed but missing
   std::size_t line_ = 0;
 };
 
@@ -261,7 +263,7 @@ BrokerStatement trial_pass(const BrokerStatement& statement, const StatementTime
   return StatementPass(statement, timeline, books, costs).run(file, [&](const Trade& trade) { books.book(trade); });
 }
 
-void take_mismatches(const BrokerStatement& findings, BrokerStatement& statement) {
+void merge_statement_findings(const BrokerStatement& findings, BrokerStatement& statement) {
   statement.checked += findings.checked;
   statement.accepted.insert(statement.accepted.end(), findings.accepted.begin(), findings.accepted.end());
   statement.mismatches.insert(statement.mismatches.end(), findings.mismatches.begin(), findings.mismatches.end());
@@ -278,10 +280,10 @@ void book_statement(BrokerStatement& statement, const std::string& file, TradeBo
   const StatementTimeline timeline = statement_timeline(statement);
   SourceCosts costs;
   if (statement.fifo) trial_pass(statement, timeline, file, costs);
-  costs.known = statement.fifo;
+  costs.is_applied = statement.fifo;
   const BrokerStatement findings = StatementPass(statement, timeline, books, costs).run(file, book_trade);
   for (const auto& [note, rows] : findings.notes) statement.notes[note] += rows;
-  take_mismatches(findings, statement);
+  merge_statement_findings(findings, statement);
 } catch (const DecimalError& error) {
   throw too_large_to_book(file, 0, error);
 }
@@ -289,7 +291,7 @@ void book_statement(BrokerStatement& statement, const std::string& file, TradeBo
 void check_statement(BrokerStatement& statement, const std::string& file) try {
   if (statement.spot) return;  // these exports have no P&L and no positions
   SourceCosts costs;
-  take_mismatches(trial_pass(statement, statement_timeline(statement), file, costs), statement);
+  merge_statement_findings(trial_pass(statement, statement_timeline(statement), file, costs), statement);
   std::erase_if(statement.mismatches, [](const StatementMismatch& mismatch) { return mismatch.only_lots; });
 } catch (const DecimalError& error) {
   throw too_large_to_book(file, 0, error);

@@ -1,5 +1,5 @@
-// Puts the trades and corporate actions of a broker's statement into booking order, and determines each symbol's position at the
-// start (`opening`) and the end (`closing`) of the period. An unlisted opening position is inferred from the rows.
+// Puts the trades and corporate actions of a broker's statement into booking order, and determines each symbol's opening and
+// closing position. An unlisted opening position is inferred from the rows.
 #include "files/lots/statement_timeline.hpp"
 
 #include <algorithm>
@@ -18,13 +18,13 @@ class TimelineBuilder {
     for (const ImportedTrade& trade : statement_.trades) {
       add_actions_until(trade.trade.at);
       if (const ImportedAction* delivery = awaited_delivery(trade))
-        waiting_[delivery].push_back(&trade);
+        deferred_trades_[delivery].push_back(&trade);
       else
         add_trade(trade);
     }
     add_actions_until(Time{INT64_MAX});
-    if (statement_.positions) take_closing_positions();
-    if (statement_.has_trades) take_opening_positions();
+    if (statement_.positions) apply_closing_positions();
+    if (statement_.has_trades) apply_opening_positions();
     return std::move(timeline_);
   }
 
@@ -43,7 +43,7 @@ class TimelineBuilder {
   }
 
   // Enlarges the inferred opening position so that at least `needed` is held when the row at `line` is booked.
-  void require(const BookKey& key, Quantity needed, std::size_t line) {
+  void ensure_opening_covers(const BookKey& key, Quantity needed, std::size_t line) {
     StatementHolding& held = timeline_.holdings[key];
     const Quantity position = held.opening + movements_[key].change;
     if (sign(needed - position) != sign(needed) || sign(held.opening) == -sign(needed) ||
@@ -79,8 +79,8 @@ class TimelineBuilder {
     held.closing_line = one.line;
     Movement& moved = movements_[trade.key];
     moved.is_cash = one.exchanges_cash;
-    const bool sells_own = trade.side == Side::sell && !one.exchanges_cash && (statement_.spot || transfers);
-    if (one.effect == TradeEffect::closes || sells_own) require(trade.key, -one.change(), one.line);
+    const bool cannot_be_short_sale = trade.side == Side::sell && !one.exchanges_cash && (statement_.spot || transfers);
+    if (one.effect == TradeEffect::closes || cannot_be_short_sale) ensure_opening_covers(trade.key, -one.change(), one.line);
     const bool opens =
         one.effect == TradeEffect::opens || (one.effect == TradeEffect::unknown && trade.side == Side::buy && !one.realized);
     if (!std::exchange(moved.started, true) && opens) moved.first_side = sign(one.change());
@@ -97,11 +97,11 @@ class TimelineBuilder {
       const Int128 added =
           prorated_units((action.before - position).units(), action.new_shares - action.old_shares, action.old_shares);
       const bool rounded = action.derived && position != Quantity{} && abs(Quantity::from_units(added)) <= below_one_share;
-      if (action.before != Quantity{} && !rounded) require(from, action.before, action.line);
+      if (action.before != Quantity{} && !rounded) ensure_opening_covers(from, action.before, action.line);
       movements_[from].change -= action.before;
       movements_[into].change += action.after;
       movements_[into].started = true;
-      for (const ImportedTrade* trade : waiting_[&action]) add_trade(*trade);
+      for (const ImportedTrade* trade : deferred_trades_[&action]) add_trade(*trade);
     }
   }
 
@@ -116,12 +116,12 @@ class TimelineBuilder {
     return std::nullopt;
   }
 
-  void take_closing_positions() {
-    std::set<std::string> shared;
+  void apply_closing_positions() {
+    std::set<std::string> multi_account_symbols;
     for (const ImportedPosition& position : *statement_.positions) {
       const auto key = key_of(position);
       if (!key) {
-        shared.insert(position.symbol);
+        multi_account_symbols.insert(position.symbol);
         continue;
       }
       StatementHolding& held = holding(*key, position.currency, position.line);
@@ -132,7 +132,7 @@ class TimelineBuilder {
     }
     for (auto& [key, held] : timeline_.holdings) {
       const Movement& moved = movements_[key];
-      if (moved.is_cash || shared.contains(key.symbol)) continue;
+      if (moved.is_cash || multi_account_symbols.contains(key.symbol)) continue;
       held.closing = held.closing.value_or(Quantity{});
       const Quantity opening = *held.closing - moved.change;
       if (sign(opening) * moved.first_side < 0) continue;
@@ -142,7 +142,7 @@ class TimelineBuilder {
     }
   }
 
-  void take_opening_positions() {
+  void apply_opening_positions() {
     std::map<BookKey, Quantity> listed;
     for (const ImportedPosition& position : statement_.opening) {
       const auto key = key_of(position);
@@ -160,7 +160,7 @@ class TimelineBuilder {
   std::vector<ImportedAction>::const_iterator next_action_;
   StatementTimeline timeline_;
   std::map<BookKey, Movement> movements_;
-  std::map<const ImportedAction*, std::vector<const ImportedTrade*>> waiting_;
+  std::map<const ImportedAction*, std::vector<const ImportedTrade*>> deferred_trades_;
   std::multimap<std::string, std::string> accounts_;  // by symbol
   Time instant_;
   std::set<std::tuple<BookKey, std::string, std::string>> seen_;  // trades at `instant_`, to detect duplicates
