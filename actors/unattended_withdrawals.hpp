@@ -1,5 +1,5 @@
-// Withdrawals that no operator started, or that are booked after their command has returned. Only an operator can send the money,
-// so each is tracked as a transfer even if no transfer policy is enabled.
+// Identifies unattended withdrawals: those that an investor or the system started, and those that complete after the operator's
+// command has returned. Only an operator can send the money, so each gets a transfer record even without a transfer policy.
 #pragma once
 
 #include "actors/rule_changes.hpp"
@@ -10,10 +10,10 @@ namespace tally {
 inline constexpr std::string_view loss_limit_key_prefix = "loss-limit-";
 inline constexpr std::string_view supplement_key_prefix = "tally:supplement:";
 
-// The API names the investor as the requester if one of their logins sent the command.
+// Whether the investor requested the withdrawal. The API sets `by` to the investor's name in that case.
 inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.text() == command.investor.text(); }
 
-// Resubmitting an open withdrawal with this requester name creates its transfer. It never starts a new withdrawal.
+// A reserved requester name. Resubmitting an open withdrawal under it only creates the transfer record, never a new withdrawal.
 inline constexpr std::string_view unattended_requester = "tally:unattended";
 inline bool is_left_unattended(const WithdrawFunds& command) { return command.by.text() == unattended_requester; }
 inline WithdrawFunds left_unattended(WithdrawFunds command) {

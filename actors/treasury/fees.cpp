@@ -21,12 +21,12 @@ FactRefusal unknown_fee_payer(InvestorId investor) {
   return {Code::UNKNOWN_INVESTOR, "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
 }
 
-// Returns why the equity of `named` cannot be valued reliably now, if there is a reason. An empty `named` checks all investors.
-std::optional<FactRefusal> doubt_about_payer(const TreasuryState& state, InvestorId named, Time now) {
+// Returns a refusal if the payer's equity cannot be valued reliably now. An empty `payer` checks all investors.
+std::optional<FactRefusal> check_payer_valuation(const TreasuryState& state, InvestorId payer, Time now) {
   if (!delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
-  if (!named.empty()) return valuation_doubt(state, state.account_index.at(named), now);
+  if (!payer.empty()) return valuation_doubt(state, state.account_index.at(payer), now);
   for (const auto& [investor, index] : state.account_index)
-    if (auto doubt = valuation_doubt(state, index, now)) return doubt;
+    if (auto problem = valuation_doubt(state, index, now)) return problem;
   return std::nullopt;
 }
 
@@ -59,28 +59,29 @@ const FeeTerms* replacement_for(const TreasuryState& state, const SetFeeTerms& c
     if (terms.kind != scope.kind || terms.source != scope.source) continue;
     if (terms.investor == scope.investor || (terms.investor.empty() && !next && !state.fees.terms.contains(scope))) next = &terms;
   }
-  const FeeTerms* present = fee_terms_of(state.fees, scope);
-  const bool same = next && present && next->rate == present->rate && next->recipient == present->recipient &&
-                    next->period_months == present->period_months && next->hurdle_rate() == present->hurdle_rate();
+  const FeeTerms* current = fee_terms_of(state.fees, scope);
+  const bool same = next && current && next->rate == current->rate && next->recipient == current->recipient &&
+                    next->period_months == current->period_months && next->hurdle_rate() == current->hurdle_rate();
   return same ? nullptr : next;
 }
 
 bool raises_a_fee(const TreasuryState& state, const SetFeeTerms& command) {
   return std::ranges::any_of(command.terms, [&](const FeeTerms& terms) {
-    const FeeTerms* present = fee_terms_of(state.fees, {terms.investor, terms.kind, terms.source});
-    if (present && terms.rate > Ratio{} && terms.hurdle_rate() < present->hurdle_rate()) return true;
-    return present ? terms.rate > present->rate || terms.recipient != present->recipient : terms.rate > Ratio{};
+    const FeeTerms* current = fee_terms_of(state.fees, {terms.investor, terms.kind, terms.source});
+    if (current && terms.rate > Ratio{} && terms.hurdle_rate() < current->hurdle_rate()) return true;
+    return current ? terms.rate > current->rate || terms.recipient != current->recipient : terms.rate > Ratio{};
   });
 }
 
-void add_investors(const TreasuryState& state, const std::vector<FeeTerms>& terms, FeeAssessment& assessment) {
-  std::set<InvestorId> named;
-  for (const FeeTerms& fee : terms) named.insert(fee.investor);
-  if (!named.contains({})) return void(std::ranges::for_each(named, [&](InvestorId investor) { assessment.add(investor); }));
+// Adds the investors to whom the terms apply. Terms without an investor apply to everybody.
+void add_fee_payers(const TreasuryState& state, const std::vector<FeeTerms>& terms, FeeAssessment& assessment) {
+  std::set<InvestorId> payers;
+  for (const FeeTerms& fee : terms) payers.insert(fee.investor);
+  if (!payers.contains({})) return void(std::ranges::for_each(payers, [&](InvestorId investor) { assessment.add(investor); }));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
 }
 
-// The recipient cannot change while a fee is due: the fee stays owed to the recipient who earned it, and a balance has only one.
+// The recipient cannot change while a fee is due. The fee is owed to whoever earned it, and a balance stores only one recipient.
 std::optional<FactRefusal> check_recipients(const TreasuryState& state, const SetFeeTerms& command,
                                             const FeeAssessment& under_old_terms) {
   std::map<FeeScope, FeeBalance> balances;
@@ -100,15 +101,15 @@ std::optional<FactRefusal> check_recipients(const TreasuryState& state, const Se
 }
 
 void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool approved, TreasuryDraft& draft) {
-  const KeyStanding standing = standing_in(state.fees.keys, command.key, fee_terms_digest(command.terms));
-  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft, "for another fee command")) return;
+  const KeyStanding key_status = standing_in(state.fees.keys, command.key, fee_terms_digest(command.terms));
+  if (!passes_gate(TreasuryCommand::setting, key_status, command.key, command.by, draft, "for another fee command")) return;
   if (const auto refused = check_fee_command(state, command, draft.now()))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   accrue_waiting_days(draft.now(), draft);
   FeeAssessment under_old_terms(draft.state(), {FeeOccasion::terms, draft.now(), true, [&](const FeeBalance& balance) {
                                                   return replacement_for(state, command, balance) != nullptr;
                                                 }});
-  add_investors(state, command.terms, under_old_terms);
+  add_fee_payers(state, command.terms, under_old_terms);
   if (const auto refused = check_recipients(draft.state(), command, under_old_terms))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   if (state.second_approval && !approved && raises_a_fee(state, command))
@@ -118,8 +119,8 @@ void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool 
   begin_fee_terms({command.key, command.by, command.terms, draft.now()}, draft);
 }
 
-// A group (subscriptions that share a capital pool) moves capital into a member at each entry and out at each exit. Only its
-// first allotment needs an assessment.
+// Updates the signal provider's profit share after capital moves into or out of a subscription. Subscriptions in a group share a
+// capital pool and move capital on every trade, so only the group's first move is assessed.
 void assess_capital_move(const TreasuryState& state, InvestorId investor, SubscriptionId subscription, TreasuryDraft& draft) {
   if (state.fees.terms.empty() || !state.subscription_index.contains(subscription)) return;
   const SubscriptionBook& book = state.book_of(subscription);
@@ -131,16 +132,17 @@ void assess_capital_move(const TreasuryState& state, InvestorId investor, Subscr
 }
 
 // The investors whose fees cannot be charged at a day's end, each with the reason.
-std::map<InvestorId, FactRefusal> doubted_payers(const TreasuryState& books, Time day_end, bool ends_month, bool lacks_marks) {
-  std::map<InvestorId, FactRefusal> doubts;
-  for (const auto& [investor, index] : books.account_index) {
-    if (!ends_month && !books.fees.delayed.contains(investor)) continue;
-    if (lacks_marks && !(books.accounts[index].positions.empty() && books.accounts[index].foreign.empty()))
-      doubts[investor] = {Code::MARK_STALE, "the day's closing marks are missing"};
-    else if (auto doubt = valuation_doubt(books, index, day_end))
-      doubts[investor] = *std::move(doubt);
+std::map<InvestorId, FactRefusal> unreliable_valuations(const TreasuryState& valued_state, Time day_end, bool ends_month,
+                                                        bool lacks_marks) {
+  std::map<InvestorId, FactRefusal> problems;
+  for (const auto& [investor, index] : valued_state.account_index) {
+    if (!ends_month && !valued_state.fees.delayed.contains(investor)) continue;
+    if (lacks_marks && !(valued_state.accounts[index].positions.empty() && valued_state.accounts[index].foreign.empty()))
+      problems[investor] = {Code::MARK_STALE, "the day's closing marks are missing"};
+    else if (auto problem = valuation_doubt(valued_state, index, day_end))
+      problems[investor] = *std::move(problem);
   }
-  return doubts;
+  return problems;
 }
 
 }  // namespace
@@ -157,7 +159,7 @@ std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const S
   }
   for (const FeeTerms& terms : command.terms)
     if (terms.kind != FactKind::management_fee)
-      if (auto doubt = doubt_about_payer(state, terms.investor, now)) return doubt;
+      if (auto problem = check_payer_valuation(state, terms.investor, now)) return problem;
   return std::nullopt;
 }
 
@@ -166,17 +168,19 @@ void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft) {
   start_daily_accruals(draft.base(), draft);
   const TreasuryState& with_terms = draft.state();
   FeeAssessment under_new_terms(with_terms, {FeeOccasion::terms, draft.now()});
-  add_investors(with_terms, set.terms, under_new_terms);
+  add_fee_payers(with_terms, set.terms, under_new_terms);
   under_new_terms.emit(draft);
 }
 
-// The prices have not been validated, so the investor is marked as doubted and delayed periods stay uncharged.
+// Accrues the investor's fees at unvalidated prices. Listing the investor in `doubted` prevents deferred fees from being charged.
 void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
   FeeAssessment assessment(draft.state(), {.effective_at = draft.now(), .doubted = {investor}});
   assessment.add(investor);
   assessment.emit(draft);
 }
 
+// Accrues all fees at the end of a day, and charges those whose billing period has ended. A charge is deferred if the valuation
+// is unreliable. `close` holds the day's closing prices, and may be null.
 void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   // On a bar-driven clock, the terms may have been set before the first bar, while the clock read zero.
   const bool is_first_day = state.fees.charged_until.ns < ns_per_day && (day_end > Time{} || !trades_before_1970(state.rules));
@@ -186,27 +190,28 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   std::optional<TreasuryState> at_close;
   if (close || (lacks_marks && ends_month && !state.waiting.overflowed()))
     at_close = books_at_close(state, close ? *close : ClosingMarksRecorded{day_end, {}});
-  const TreasuryState& books = at_close ? *at_close : state;
+  const TreasuryState& valued_state = at_close ? *at_close : state;
   const bool by_investor = delays_fees_by_investor(draft.moment().rules);
-  std::optional<FactRefusal> doubt = ends_month && !by_investor ? valuation_doubt(books, day_end) : std::nullopt;
+  std::optional<FactRefusal> problem = ends_month && !by_investor ? valuation_doubt(valued_state, day_end) : std::nullopt;
   const auto period_ends = [&](const FeeBalance& balance) {
     const FeeTerms* terms = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source});
     const std::int64_t months = terms ? terms->period_months : 0;
-    return !doubt && months > 0 && month / months > charged_month / months;
+    return !problem && months > 0 && month / months > charged_month / months;
   };
   FeeRequest request{FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr};
-  const auto doubts = doubted_payers(books, day_end, ends_month && by_investor, lacks_marks);
-  for (const auto& [investor, reason] : doubts) request.doubted.insert(investor);
+  const auto problems = unreliable_valuations(valued_state, day_end, ends_month && by_investor, lacks_marks);
+  for (const auto& [investor, reason] : problems) request.doubted.insert(investor);
   FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
-  if (!doubts.empty() && (!ends_month || assessment.delays())) doubt = doubts.begin()->second;
+  if (!problems.empty() && (!ends_month || assessment.delays())) problem = problems.begin()->second;
   FeesAssessed assessed;
-  assessed.deferred = doubt.has_value();
+  assessed.deferred = problem.has_value();
   assessment.emit(draft, assessed, ends_month || is_first_day);
-  if (doubt)
-    draft.alert(Code::FEES_DEFERRED, Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
+  if (problem)
+    draft.alert(Code::FEES_DEFERRED, Severity::warning, "fees", "Fees are not charged yet, because " + problem->reason + ".");
 }
 
+// Updates an investor's fees after a deposit, a withdrawal or a move of capital.
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   if (state.fees.terms.empty() && !state.fees.balances.contains(investor)) return;
@@ -227,13 +232,13 @@ void Treasury::decide(const State& state, const CommandApproved& approved, const
 
 void Treasury::decide(const State& state, const ChargeFees& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, "for another fee command")) return;
+  const KeyStanding key_status = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
+  if (!passes_gate(TreasuryCommand::other, key_status, command.key, command.by, draft, "for another fee command")) return;
   if (state.fees.terms.empty())
     return deny(command.key, Code::NO_FEE_TERMS, "the account has no fees. Set them with `tally fee set`", out);
   const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);
   if (const auto refused =
-          is_unknown ? unknown_fee_payer(command.investor) : doubt_about_payer(state, command.investor, moment.now))
+          is_unknown ? unknown_fee_payer(command.investor) : check_payer_valuation(state, command.investor, moment.now))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
 
   accrue_waiting_days(moment.now, draft);

@@ -1,5 +1,5 @@
-// Decides when a deposit is invested, and when a rebalance proceeds from its sales to its purchases. Both always happen on a
-// deadline, because that input carries the current prices and no other command of the investor is in progress.
+// Decides when a deposit is invested, and when a rebalance proceeds from its sales to its purchases. Both run from a timer event,
+// because that event carries the current prices and never interrupts another command of the investor.
 #include <algorithm>
 
 #include "actors/treasury/fee_assessment.hpp"
@@ -9,9 +9,9 @@ namespace tally {
 namespace {
 
 // The longest that one investor's purchases wait for the sales of others. It covers a long weekend.
-constexpr std::int64_t rebalance_wait_ns = 4 * ns_per_day;
+constexpr std::int64_t rebalance_timeout_ns = 4 * ns_per_day;
 
-bool is_unposted(const PlanRegister& plans, const WaitingInvestment& waiting) {
+bool is_deposit_in_transit(const PlanRegister& plans, const WaitingInvestment& waiting) {
   return plans.unposted.contains({waiting.investor, waiting.key});
 }
 
@@ -19,25 +19,25 @@ bool can_invest(const TreasuryState& state, const WaitingInvestment& waiting) {
   const auto includes_investor = [&](const auto& open) {
     return std::ranges::binary_search(open.second.investors, waiting.investor);
   };
-  // A recall (of a reversed deposit) cancels purchases, so it need not wait for a payout that has finished raising cash.
+  // A recall step cancels the purchases of a reversed deposit. It need not wait for a withdrawal whose sales are complete.
   const auto payout = state.payouts.find(waiting.investor);
   if (payout != state.payouts.end() && !(waiting.step == InvestmentStep::recall && payout->second.due)) return false;
-  return !is_unposted(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor);
+  return !is_deposit_in_transit(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor);
 }
 
 std::vector<InvestorId> investors_to_buy_for(const TreasuryState& state, const OpenRebalance& rebalance, Time now) {
   std::vector<InvestorId> investors;
-  if (rebalance.open_sales > 0 && now - rebalance.at < rebalance_wait_ns) return investors;
-  const auto sells = [&](SubscriptionId subscription) { return state.book_of(subscription).rebalance != 0; };
+  if (rebalance.open_sales > 0 && now - rebalance.at < rebalance_timeout_ns) return investors;
+  const auto is_selling = [&](SubscriptionId subscription) { return state.book_of(subscription).rebalance != 0; };
   std::ranges::copy_if(rebalance.investors, std::back_inserter(investors), [&](InvestorId investor) {
     return !state.payouts.contains(investor) &&
            (rebalance.open_sales == 0 ||
-            std::ranges::none_of(state.accounts[state.account_index.at(investor)].subscriptions, sells));
+            std::ranges::none_of(state.accounts[state.account_index.at(investor)].subscriptions, is_selling));
   });
   return investors;
 }
 
-// Each investor entity applies the fee payment before deciding on purchases, because both are in one journal entry.
+// Collects overdue fees before the purchases. Both share one journal entry, so the purchases see the reduced cash.
 void collect_unpaid_fees(const std::vector<InvestmentRow>& rows, TreasuryDraft& draft) {
   FeeAssessment assessment(
       draft.base(), {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = true});
@@ -55,11 +55,12 @@ Money unpaid_fees(const TreasuryState& state, InvestorId investor) {
   return sum;
 }
 
+// Sums each investor's deposits that have not reached the broker or are waiting to be invested.
 InvestorAmounts reserved_deposits(const PlanRegister& plans) {
   InvestorAmounts reserved;
   for (const auto& [deposit, amount] : plans.unposted) reserved[deposit.first] += amount;
   for (const WaitingInvestment& waiting : plans.waiting)
-    if (!is_unposted(plans, waiting)) reserved[waiting.investor] += waiting.amount;
+    if (!is_deposit_in_transit(plans, waiting)) reserved[waiting.investor] += waiting.amount;
   return reserved;
 }
 
@@ -78,8 +79,8 @@ void make_due_investments(TreasuryDraft& draft) {
   if (!state.stopped.empty() || draft.moment().since < draft.now()) return;  // follow_up sets the deadline again
   InvestorAmounts reserved = reserved_deposits(state.plans);
   for (const auto& [number, rebalance] : state.plans.rebalances) {
-    if (rebalance.open_sales > 0 && draft.now() - rebalance.at < rebalance_wait_ns)
-      draft.set_deadline("rebalance", rebalance.at + rebalance_wait_ns);
+    if (rebalance.open_sales > 0 && draft.now() - rebalance.at < rebalance_timeout_ns)
+      draft.set_deadline("rebalance", rebalance.at + rebalance_timeout_ns);
     const std::vector<InvestorId> investors = investors_to_buy_for(state, rebalance, draft.now());
     if (investors.empty()) continue;
     InvestmentDue purchases = next_investment(state, InvestmentStep::purchase, &rebalance.plan, draft.now());
@@ -102,6 +103,7 @@ void make_due_investments(TreasuryDraft& draft) {
   }
 }
 
+// Sets an immediate timer if a deposit or a rebalance is ready to proceed.
 void Treasury::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
   const PlanRegister& plans = state.plans;
   if (plans.timer_set || !state.stopped.empty()) return;

@@ -1,5 +1,7 @@
-// Final payouts of leavers: investors who are closed or being closed. Their fractional lots and cash remainders are pooled so
-// that they can be sold or paid. Money that becomes available after the closure is paid in a supplementary payout.
+// Final payouts to leavers, meaning investors whose accounts are closed or being closed.
+//
+// A fraction of a lot cannot be sold, and a fraction of a cent cannot be paid, so the fractions of several leavers are pooled.
+// Money that becomes available after the closure is paid in a supplementary payout.
 #include "actors/treasury/leavers.hpp"
 
 #include <algorithm>
@@ -23,33 +25,33 @@ bool is_lot_fraction(const HeldMarket& market, Quantity position) {
   return position != Quantity{} && abs(position) < market.terms.lot;
 }
 
-// Whether the investor is a leaver (closed or being closed) who cannot have an open order.
-bool is_idle_leaver(const TreasuryState& state, InvestorId investor) {
+// `state.leavers` maps to true once the payout has ended. A payout is `due` once its sales are complete.
+bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor) {
   const auto leaver = state.leavers.find(investor);
   const auto payout = state.payouts.find(investor);
   return leaver != state.leavers.end() && (payout == state.payouts.end() ? leaver->second : payout->second.due);
 }
 
-ConvertedRow pooled_row(const HeldMarket& market, const FactHolder& holder, Quantity after, Money cash) {
+ConvertedRow fraction_transfer_row(const HeldMarket& market, const FactHolder& holder, Quantity after, Money cash) {
   const WholeUnits parts = whole_units(cash, market.terms.minimum_unit);
   return {holder.investor, holder.subscription, holder.position, after, {}, {}, parts.whole, parts.residual};
 }
 
 // The rows that transfer leavers' fractional lots to `buyer`. Empty unless the buyer ends up flat or with exactly one lot.
-std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
+std::vector<ConvertedRow> fraction_transfer_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
   std::vector<ConvertedRow> rows;
   Quantity position = buyer.position;
   Money paid;
   for (const FactHolder& seller : present_holders(state, market.terms.product)) {
     if (seller.subscription == buyer.subscription || !is_lot_fraction(market, seller.position) ||
-        !is_idle_leaver(state, seller.investor))
+        !is_leaver_without_orders(state, seller.investor))
       continue;
-    const Quantity part = std::clamp(position + seller.position, -market.terms.lot, market.terms.lot) - position;
-    rows.push_back(pooled_row(market, seller, seller.position - part, market_value(market, part)));
-    position += part;
-    paid += market_value(market, part);
+    const Quantity transferred = std::clamp(position + seller.position, -market.terms.lot, market.terms.lot) - position;
+    rows.push_back(fraction_transfer_row(market, seller, seller.position - transferred, market_value(market, transferred)));
+    position += transferred;
+    paid += market_value(market, transferred);
     if (is_lot_fraction(market, position)) continue;
-    rows.push_back(pooled_row(market, buyer, position, -paid));
+    rows.push_back(fraction_transfer_row(market, buyer, position, -paid));
     std::ranges::sort(rows, {}, [](const ConvertedRow& row) { return std::tuple(row.investor, row.subscription); });
     return rows;
   }
@@ -66,7 +68,7 @@ void pool_cash_fractions(const TreasuryState& state, InvestorId departing, Treas
     if (investor == departing) continue;
     const Money equity = equity_of(state, index);
     if (equity < Money{} || equity >= state.minimum_unit) return;
-    if (!is_idle_leaver(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
+    if (!is_leaver_without_orders(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
     rows.emplace_back(CashRow{investor, {}}).cash = -equity;
     sum += equity;
   }
@@ -76,8 +78,8 @@ void pool_cash_fractions(const TreasuryState& state, InvestorId departing, Treas
   emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
 }
 
-// Closing an investor converts foreign cash in whole lots of the currency pair, so only whole lots count.
-Money leavers_cash(const TreasuryState& state, const InvestorAccount& account) {
+// The investor's cash, plus the foreign cash that can be converted in whole lots of the currency pair.
+Money payable_cash_balance(const TreasuryState& state, const InvestorAccount& account) {
   Money cash = account.cash;
   if (!pays_leavers(state.rules) || account.foreign.empty()) return cash;
   for (const SubscriptionId subscription : account.subscriptions) {
@@ -95,6 +97,7 @@ Money leavers_cash(const TreasuryState& state, const InvestorAccount& account) {
 
 }  // namespace
 
+// Lets the departing investor buy other leavers' fractions of one product to complete a lot. Returns true if positions moved.
 bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
   const auto leaver = state.leavers.find(departing);
   if (!pays_fractions_at_closing(draft.moment().rules) || leaver == state.leavers.end() || leaver->second) return false;
@@ -106,7 +109,7 @@ bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDr
     if (!is_lot_fraction(market, position) || !market.price || market.ended || is_mark_stale(state, book.product, draft.now()))
       continue;
     PositionsConverted pooled;
-    pooled.rows = pooled_rows(state, market, {departing, subscription, position});
+    pooled.rows = fraction_transfer_rows(state, market, {departing, subscription, position});
     if (pooled.rows.empty()) continue;
     pooled.sequence = draft.next_sequence();
     pooled.kind = FactKind::cash_in_lieu;
@@ -130,7 +133,7 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
 
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
   const InvestorAccount& account = state.accounts[investor];
-  const Money cash = std::min(leavers_cash(state, account) + std::min(account.unpaid, Money{}),
+  const Money cash = std::min(payable_cash_balance(state, account) + std::min(account.unpaid, Money{}),
                               equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
   return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
 }
@@ -140,13 +143,14 @@ bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money sho
          state.accounts[investor].positions.empty();
 }
 
-// A reserve shrinks daily, and an investor's share of a hold moves with prices. Neither may cause a stream of small payouts.
+// Pays closed investors who have received income, or whose held-back money was released. The held-back amount changes a little
+// every day, so the conditions below avoid a stream of small payouts.
 void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
   if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
   const Money payout_min = small_balance_limit(state.minimum_unit);
   std::uint64_t count = state.supplements.count;
   Solvencies solvency;
-  for (const auto& [investor, last] : state.supplements.awaited) {
+  for (const auto& [investor, last_payout] : state.supplements.awaited) {
     const InvestorIndex index = state.account_index.at(investor);
     if (!state.leavers.contains(investor) || state.payouts.contains(investor) ||
         payable_to_leaver(state, index, {}) < payout_min || payout_hold(state, index, draft.now()))
@@ -154,15 +158,16 @@ void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
     if (solvency.empty()) solvency = solvency_of(state, draft.now());
     const InvestorSolvency& funds = solvency[index];
     const Money amount = payable_to_leaver(state, index, funds.held_back());
-    const bool has_income = leavers_cash(state, state.accounts[index]) - last.cash >= payout_min;
-    const bool may_repeat = !last.paid_nothing || draft.now() - last.at >= ns_per_day;
-    const bool is_released = funds.reserve == Money{} && (last.had_reserve || (may_repeat && amount > funds.held_back()));
+    const bool has_income = payable_cash_balance(state, state.accounts[index]) - last_payout.cash >= payout_min;
+    const bool may_repeat = !last_payout.paid_nothing || draft.now() - last_payout.at >= ns_per_day;
+    const bool is_released = funds.reserve == Money{} && (last_payout.had_reserve || (may_repeat && amount > funds.held_back()));
     if (amount >= payout_min && (has_income || is_released))
       draft(LeaverPayoutDue{IdempotencyKey(std::string(supplement_key_prefix) + std::to_string(++count)), investor,
                             state.minimum_unit});
   }
 }
 
+// Alerts if a withdrawal still awaits the broker's confirmation, or if the reserve for a leaver's unbilled costs has expired.
 void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
   if (!name.starts_with(payout_deadline_prefix) && !name.starts_with(reserve_deadline_prefix)) return;
   const TreasuryState& state = draft.state();
@@ -175,8 +180,9 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
                       " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
                       "`tally reconcile`. It is then booked automatically, and you must send the money.");
     const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
-    const WithdrawFunds open = left_unattended({request.key, investor, request.amount, request.immediate, request.minimum_unit});
-    draft(ApprovalRequested{open.key, open.by, {.withdrawal = open}, draft.now()});
+    const WithdrawFunds withdrawal =
+        left_unattended({request.key, investor, request.amount, request.immediate, request.minimum_unit});
+    draft(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, draft.now()});
     return;
   }
   if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor) || pays_leavers(draft.moment().rules))
@@ -197,7 +203,7 @@ void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
 
 void Treasury::evolve(State& state, const InvestorClosed& closed) {
   state.supplements.awaited[closed.investor] = {
-      closed.at, leavers_cash(state, state.accounts[state.account_index.at(closed.investor)]),
+      closed.at, payable_cash_balance(state, state.accounts[state.account_index.at(closed.investor)]),
       reserves_of(state, closed.at).contains(closed.investor), closed.paid == Money{} && is_supplementary_payout(closed.key)};
 }
 

@@ -1,5 +1,5 @@
-// Withdrawal holds under rules version 8 and earlier, kept so that old journals replay. They infer which deposits and withdrawals
-// (flows) are still in transit from the broker's balance. A drift is a reconciliation break.
+// Withdrawal holds under rules version 8 and earlier, kept so that old journals replay. These rules compare the broker's balance
+// with the books to infer which deposits and withdrawals are still in transit.
 #include "actors/treasury/legacy_cash_holds.hpp"
 
 #include <algorithm>
@@ -10,35 +10,38 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t combined_flows_max = 12;
+constexpr std::size_t subset_amounts_max = 12;
 
-// All subset sums. An amount beyond the first combined_flows_max is only combined with all the amounts before it.
-std::vector<Money> combined_flows(const std::vector<Money>& amounts) {
+// Returns the sum of every subset of `amounts`. To bound the work, each amount after the first subset_amounts_max adds only a
+// running total.
+std::vector<Money> transfer_subset_sums(const std::vector<Money>& amounts) {
   std::vector<Money> sums{Money{}};
   for (std::size_t next = 0; next < amounts.size(); ++next)
-    for (std::size_t count = sums.size(), i = next < combined_flows_max ? 0 : count - 1; i < count; ++i)
+    for (std::size_t count = sums.size(), i = next < subset_amounts_max ? 0 : count - 1; i < count; ++i)
       sums.push_back(sums[i] + amounts[next]);
   return sums;
 }
 
-bool is_untracked_flow(const Booking& booking) {
+// Whether the booking is a deposit or withdrawal that was recorded directly, without the transfer workflow.
+bool is_untracked_transfer(const Booking& booking) {
   const bool is_transfer = booking.id.kind == BookingKind::deposit || booking.id.kind == BookingKind::withdrawal;
   return is_transfer && booking.transfer == 0 && !booking.reversed_by && !booking.rows.empty();
 }
 
-// The bookings that make up the last reconciliation's in-transit totals, newest first. A withdrawal is positive, because it
-// leaves a surplus. Transfers may arrive out of order, so those shortly before the newest one count too.
-std::vector<Money> flows_in_transit(const TreasuryState& state) {
+// Returns the amounts that may have been in transit at the last reconciliation, newest first. Withdrawals are positive and
+// deposits negative, matching their effect on the broker's surplus. Transfers may arrive out of order, so those booked shortly
+// before the newest transfer are included too.
+std::vector<Money> transfer_amounts_in_transit(const TreasuryState& state) {
   InvestorAmounts totals;  // by depositor. The withdrawals have the empty id
   for (const DepositInTransit& deposit : state.cash_check.depositors) totals[deposit.investor] += deposit.amount;
   if (state.cash_check.withdrawals > Money{}) totals[InvestorId{}] = state.cash_check.withdrawals;
   std::map<InvestorId, Time> newest;
-  std::vector<Money> flows;
+  std::vector<Money> transfers;
   for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
     if (totals.empty()) break;
-    if (serial > state.bookings.compared || !is_untracked_flow(booking)) continue;
-    const auto& [place, row] = *booking.rows.begin();
-    const auto total = totals.find(booking.id.kind == BookingKind::deposit ? place.first : InvestorId{});
+    if (serial > state.bookings.compared || !is_untracked_transfer(booking)) continue;
+    const auto& [holder, row] = *booking.rows.begin();
+    const auto total = totals.find(booking.id.kind == BookingKind::deposit ? holder.first : InvestorId{});
     if (total == totals.end()) continue;
     const Time last = newest.try_emplace(total->first, booking.at).first->second;
     if (total->second <= Money{} && (last - booking.at) / ns_per_ms >= default_cash_transit_ms) {
@@ -46,26 +49,27 @@ std::vector<Money> flows_in_transit(const TreasuryState& state) {
       continue;
     }
     total->second -= abs(row.amount);
-    flows.push_back(-row.amount);
+    transfers.push_back(-row.amount);
   }
-  return flows;
+  return transfers;
 }
 
 }  // namespace
 
+// If some recorded deposits add up to a deficit within the bounds, marks them as not yet received and returns true.
 bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money deficit_max) {
   std::vector<DepositInTransit> deposits = state.cash_check.depositors;
   std::vector<Money> amounts;
-  for (const Money flow : flows_in_transit(state))
-    if (flow < Money{} && -flow <= state.cash_check.deposits) amounts.push_back(-flow);
+  for (const Money transfer : transfer_amounts_in_transit(state))
+    if (transfer < Money{} && -transfer <= state.cash_check.deposits) amounts.push_back(-transfer);
   for (const auto& [serial, booking] : state.bookings.kept) {
-    if (serial <= state.bookings.compared || booking.id.kind != BookingKind::deposit || !is_untracked_flow(booking)) continue;
+    if (serial <= state.bookings.compared || booking.id.kind != BookingKind::deposit || !is_untracked_transfer(booking)) continue;
     const DepositInTransit deposit{booking.rows.begin()->first.first, booking.rows.begin()->second.amount, booking.at};
     amounts.insert(amounts.begin(), deposit.amount);
     if (std::ranges::count(state.cash_check.depositors, deposit) == 0) deposits.push_back(deposit);
   }
   Money awaited;
-  for (const Money sum : combined_flows(amounts))
+  for (const Money sum : transfer_subset_sums(amounts))
     if (sum >= deficit_min && sum <= deficit_max) awaited = std::max(awaited, sum);
   if (awaited == Money{}) return false;
   state.cash_check.awaited = state.cash_check.deposits = awaited;
@@ -73,6 +77,7 @@ bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money
   return true;
 }
 
+// Returns the largest cash deficit that transfers in transit may be masking. Zero if a set of transfers explains the balance.
 Money hidden_deficit(const TreasuryState& state) {
   const CashCheck& check = state.cash_check;
   if (!proves_cash(state.rules) || state.proof.doubt || check.missing > Money{}) return {};
@@ -80,20 +85,21 @@ Money hidden_deficit(const TreasuryState& state) {
   Money unexplained;
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::cash && drift.product.empty() && drift.currency.empty()) unexplained += drift.origin.unexplained;
-  // An open position drift suspends the cash drift, so the last reconciliation's figures are used.
+  // An open position break suspends the cash break, so the last reconciliation's figures are used.
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (check.deposits == Money{} && std::ranges::any_of(state.drifts, is_position))
     unexplained = check.withdrawals + check.surplus;
-  const std::vector<Money> flows = unexplained == Money{} ? std::vector<Money>() : flows_in_transit(state);
-  if (flows.empty()) return {};
+  const std::vector<Money> transfers = unexplained == Money{} ? std::vector<Money>() : transfer_amounts_in_transit(state);
+  if (transfers.empty()) return {};
   Money expected;
-  for (const Money flow : flows) expected += std::max(flow, Money{});
-  const Money noise = std::max(transfer_noise(flows), state.minimum_unit);
-  for (const Money sum : combined_flows(flows))
-    if (abs(sum - unexplained) <= std::min(noise, abs(expected - unexplained))) expected = sum;
+  for (const Money transfer : transfers) expected += std::max(transfer, Money{});
+  const Money tolerance = std::max(transfer_noise(transfers), state.minimum_unit);
+  for (const Money sum : transfer_subset_sums(transfers))
+    if (abs(sum - unexplained) <= std::min(tolerance, abs(expected - unexplained))) expected = sum;
   return whole_units(std::max(expected - unexplained, Money{}), state.minimum_unit).whole;
 }
 
+// Blocks the withdrawal of deposits that have not arrived. Returns the amount that the depositors' equity does not cover.
 Money hold_back_deposits(const TreasuryState& state, Solvencies& solvencies) {
   const Money awaited = awaited_deposits(state);
   Money uncovered = awaited;

@@ -1,5 +1,6 @@
-// The weights for allocating securities lending income: each long holder's share of the market value of the account's net long
-// position. An empty `product` sums all products except contracts and margined ones, per investor.
+// Returns the weights for allocating securities lending income. Only the account's net long position can be lent, so its market
+// value is divided among the long holders in proportion to their positions.
+// If `product` is empty, the weights are summed per investor over all products except derivatives and margined products.
 #include "actors/treasury/lending.hpp"
 
 #include <algorithm>

@@ -14,7 +14,7 @@ namespace tally {
 namespace {
 
 // If there is no performance fee yet, a zero-rate balance stores the high-water mark for later fee terms.
-void book_opening_mark(const BooksAmended& event, TreasuryDraft& draft) {
+void book_opening_high_water_mark(const BooksAmended& event, TreasuryDraft& draft) {
   const Booking& opening = *standing_opening(draft.base().bookings, event.investor);
   draft(event);
   assess_fees_now(event.investor, draft);
@@ -23,25 +23,27 @@ void book_opening_mark(const BooksAmended& event, TreasuryDraft& draft) {
     const Money change = *event.high_water_mark - opening.high_water_mark;
     return book_restated_fees(replay_fees(state, {.revision = opening_mark_revision(state, opening, change)}), nullptr, draft);
   }
-  const Money mark = mark_from_flows(state, event.investor, {0, FeeOccasion::terms, draft.now(), state.bookings.count});
-  const FeeBalance balance{event.investor, FactKind::performance_fee, {}, {}, {}, mark};
+  const Money high_water_mark =
+      mark_from_flows(state, event.investor, {0, FeeOccasion::terms, draft.now(), state.bookings.count});
+  const FeeBalance balance{event.investor, FactKind::performance_fee, {}, {}, {}, high_water_mark};
   draft(FeesAssessed{draft.next_sequence(), FeeOccasion::terms, {}, {}, draft.now(), false, {balance}, draft.now()});
 }
 
-std::optional<FactRefusal> plan_opening_mark(const TreasuryState& state, const Booking& opening, Money mark,
-                                             AmendmentPlan& plan) {
-  if (mark < Money{} || mark > boundary::amount_max)
+std::optional<FactRefusal> plan_opening_high_water_mark(const TreasuryState& state, const Booking& opening, Money high_water_mark,
+                                                        AmendmentPlan& plan) {
+  if (high_water_mark < Money{} || high_water_mark > boundary::amount_max)
     return invalid_amendment("the high-water mark is out of range. Give the highest equity on which a fee was paid");
   if (state.fees.history.dropped > opening.at)
     return FactRefusal{Code::BOOKING_TOO_OLD,
                        "the fees since the import are too old to be computed again. Book the difference as a charge"};
-  mark = std::max(mark, opening.rows.begin()->second.amount);
-  if (mark == opening.high_water_mark)
-    return invalid_amendment("the imported high-water mark is " + recorded_money_text(mark) +
+  high_water_mark = std::max(high_water_mark, opening.rows.begin()->second.amount);
+  if (high_water_mark == opening.high_water_mark)
+    return invalid_amendment("the imported high-water mark is " + recorded_money_text(high_water_mark) +
                              " already. It is never below the opening equity");
-  plan.event.high_water_mark = mark;
-  plan.event.title += "high-water mark from " + recorded_money_text(opening.high_water_mark) + " to " + recorded_money_text(mark);
-  plan.book = book_opening_mark;
+  plan.event.high_water_mark = high_water_mark;
+  plan.event.title +=
+      "high-water mark from " + recorded_money_text(opening.high_water_mark) + " to " + recorded_money_text(high_water_mark);
+  plan.book = book_opening_high_water_mark;
   return std::nullopt;
 }
 
@@ -86,17 +88,17 @@ std::optional<FactRefusal> plan_opening_cost(const TreasuryState& state, const B
     return invalid_amendment("the cost is negative or out of range. Give the purchase price of one unit");
   // The lot's cost is corrected by scaling it. That is impossible if a corporate action has since moved or reduced the cost, or
   // if the cost was zero before a split.
-  const std::uint64_t later = find_fact(state.facts, command.product, [&](const FactRecord& record) {
+  const std::uint64_t later_action = find_fact(state.facts, command.product, [&](const FactRecord& record) {
     const FactKind kind = record.fact.kind;
     const bool moves_cost =
         kind == FactKind::return_of_capital || (kind >= FactKind::share_exchange && kind <= FactKind::assignment);
     return record.status != FactStatus::scheduled && record.fact.effective_at >= opening.at &&
            (moves_cost || (kind == FactKind::split && imported.lot.cost == Money{}));
   });
-  if (later != 0)
-    return FactRefusal{
-        Code::LATER_BOOKING,
-        "fact " + std::to_string(later) + " has changed the lot's cost since. Reverse it first, and book it again afterwards"};
+  if (later_action != 0)
+    return FactRefusal{Code::LATER_BOOKING,
+                       "fact " + std::to_string(later_action) +
+                           " has changed the lot's cost since. Reverse it first, and book it again afterwards"};
   plan.event.title += "cost of " + lot_text(imported.lot) + " from " + recorded_money_text(abs(imported.lot.cost)) + " to " +
                       recorded_money_text(abs(cost()));
   plan.book = std::bind_front(book_opening_cost, imported, cost());
@@ -115,7 +117,7 @@ std::optional<FactRefusal> plan_opening_correction(const TreasuryState& state, c
   plan.event.value_at.reset();
   plan.event.title = "the correction of " + name + "'s opening ";
   return command.cost ? plan_opening_cost(state, *opening, command, plan)
-                      : plan_opening_mark(state, *opening, *command.high_water_mark, plan);
+                      : plan_opening_high_water_mark(state, *opening, *command.high_water_mark, plan);
 }
 
 }  // namespace tally

@@ -11,27 +11,27 @@ namespace tally {
 
 using InvestorAmounts = std::map<InvestorId, Money>;
 
-// The uncertainty about the account's cash after the last reconciliation. Used since rules version 9 (cash_doubt.hpp).
+// The cash that may be missing at the broker, as of the last reconciliation. Used since rules version 9 (cash_doubt.hpp).
 struct CashDoubt {
-  CashRange range{};        // the still-open transfers, and the possible loss as of the last exact reconciliation
+  CashRange range{};        // pending transfers, and the possible loss at the last exact reconciliation
   Money beside_drifts{};    // the possible loss while positions differ from the broker's
-  Money income{};           // booked by operators since the broker's balance last matched
-  InvestorAmounts flows{};  // deposits minus withdrawals since the pro-rata hold began
+  Money income{};           // income that operators booked since the broker's balance last matched
+  InvestorAmounts flows{};  // net deposits since the possible loss was first held back from withdrawals
   bool stops_payouts = false;
   bool is_worse = false;  // compared with the previous reconciliation
 };
 BOOST_DESCRIBE_STRUCT(CashDoubt, (), (range, beside_drifts, income, flows, stops_payouts, is_worse))
 
-// How far the broker's balance has confirmed the books (cash_proof.hpp). The first four fields are reconciliation request
-// numbers.
+// Tracks which bookings the broker's cash balance has confirmed (cash_proof.hpp). Reconciliations are numbered in request order,
+// and the first four fields hold such numbers.
 struct CashProof {
   std::uint64_t requested = 0;       // the latest reconciliation that was requested
   std::uint64_t answered = 0;        // the latest reconciliation that was completed
   std::uint64_t compared = 0;        // the latest reconciliation during which no cash moved
   std::uint64_t before_booking = 0;  // the latest reconciliation started before the last manual booking
   std::uint64_t reported_fact = 0;   // number of the payment or corporate action being booked, if the broker reported it
-  InvestorAmounts new_income{};      // booked since `compared`
-  InvestorAmounts doubted_income{};  // booked before `compared`, but not confirmed by it
+  InvestorAmounts new_income{};      // income booked after reconciliation `compared`
+  InvestorAmounts doubted_income{};  // income booked earlier, which that reconciliation did not confirm
   std::optional<CashDoubt> doubt{};
 };
 BOOST_DESCRIBE_STRUCT(CashProof, (),
@@ -54,6 +54,7 @@ struct BorrowingSpan {
 };
 BOOST_DESCRIBE_STRUCT(BorrowingSpan, (), (from, until, borrowings))
 
+// The borrowing history, used to reserve money for interest and borrow fees that are not billed yet. Days are UTC day numbers.
 struct ReserveRegister {
   bool real_broker = false;
   std::int64_t today = 0;  // `spans` covers the days in [kept_from, today); 0 if no day is recorded
@@ -63,6 +64,7 @@ struct ReserveRegister {
 };
 BOOST_DESCRIBE_STRUCT(ReserveRegister, (), (real_broker, today, kept_from, spans, released))
 
+// An investor's negative equity that was charged to other investors.
 struct WriteOff {
   Time lost_at{};
   Money amount{};
@@ -70,6 +72,7 @@ struct WriteOff {
 };
 BOOST_DESCRIBE_STRUCT(WriteOff, (), (lost_at, amount, shares))
 
+// Shortfalls (negative investor equity) and their write-offs.
 struct ShortfallRegister {
   std::map<InvestorId, Time> since{};  // when each open shortfall began
   std::map<InvestorId, WriteOff> last_write_offs{};
@@ -88,6 +91,7 @@ struct LastPayout {
 };
 BOOST_DESCRIBE_STRUCT(LastPayout, (), (at, cash, had_reserve, paid_nothing))
 
+// Supplementary payouts, which pay out money that becomes available after an investor's account is closed.
 struct SupplementRegister {
   std::uint64_t count = 0;
   std::map<InvestorId, LastPayout> awaited{};  // closed investors who get supplementary payouts automatically

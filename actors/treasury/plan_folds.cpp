@@ -1,5 +1,5 @@
-// The event handlers that maintain the register of investment plans (model portfolios). An unposted deposit has not reached the
-// broker yet. A kept deposit stays in cash instead of being invested.
+// Event handlers that maintain the state of investment plans (model portfolios): who follows each plan, which deposits wait to be
+// invested, and which rebalances are in progress.
 #include <algorithm>
 
 #include "actors/transfer_keys.hpp"
@@ -9,20 +9,20 @@
 namespace tally {
 namespace {
 
-constexpr Ratio joining_deviation_max = Ratio::from_units(50'000'000);  // five percentage points
+constexpr Ratio plan_weight_tolerance = Ratio::from_units(50'000'000);  // five percentage points
 
-void remember_plan_command(TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest) {
+void record_plan_command_key(TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest) {
   const std::uint64_t fingerprint = fingerprint_of(key.text());
   // The key is already known if the command was held for approval.
   if (!state.bookings.keys.find(fingerprint)) state.bookings.keys.add(fingerprint, digest);
 }
 
-// False before the first reconciliation, because the answer is not known yet.
+// Whether the broker never reports a cash balance. Returns false until the first reconciliation has shown that.
 bool broker_reports_no_cash(const TreasuryState& state) {
   return state.proof.compared > 0 && !state.balance_reported && !state.proof.doubt;
 }
 
-void keep_deposit(PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit) {
+void keep_deposit_in_cash(PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit) {
   std::vector<IdempotencyKey>& keys = plans.kept[investor].keys;
   if (keys.size() == kept_deposits_max) keys.erase(keys.begin());
   keys.push_back(deposit);
@@ -44,6 +44,7 @@ void drop_from_rebalances(PlanRegister& plans, const std::vector<InvestorId>& in
   std::erase_if(plans.rebalances, [](const auto& open) { return open.second.investors.empty(); });
 }
 
+// Records which rebalance waits for this subscription's sale (0 for none), and updates the rebalances' counts of open sales.
 void set_open_sale(TreasuryState& state, SubscriptionBook& book, std::uint64_t rebalance) {
   auto& open = state.plans.rebalances;
   if (const auto before = open.find(std::exchange(book.rebalance, rebalance)); before != open.end()) --before->second.open_sales;
@@ -57,7 +58,7 @@ void forget_open_sales(TreasuryState& state, InvestorId investor) {
     set_open_sale(state, state.subscriptions[state.subscription_index.at(subscription)], 0);
 }
 
-void list_unposted_deposits(TreasuryState& state) {
+void record_deposits_in_transit(TreasuryState& state) {
   for (const auto& [serial, booking] : state.bookings.kept) {
     if (booking.id.kind != BookingKind::deposit || booking.reversed_by || (!booking.pending && state.proof.compared > 0))
       continue;
@@ -68,18 +69,19 @@ void list_unposted_deposits(TreasuryState& state) {
 
 // A strategy's first roll moves from the underlying to a contract, whose name is the underlying's name plus a suffix.
 bool is_contract_roll(const TreasuryState& state, ProductId from, ProductId to) {
-  const auto is_dated = [&](ProductId product) {
+  const auto is_contract = [&](ProductId product) {
     return state.markets.contains(product) && state.markets.at(product).terms.contract;
   };
-  return is_dated(to) && (is_dated(from) || to.text().starts_with(std::string(from.text()) + '-'));
+  return is_contract(to) && (is_contract(from) || to.text().starts_with(std::string(from.text()) + '-'));
 }
 
-// Whether a part of the plan exceeds its target weight, measured against total equity or against the equity of the single-product
-// parts. A group's pool counts as free cash here.
+// Whether the investor holds too much of any component (PlanPart) of the plan. Each component is compared with total equity. A
+// single-product component (slots == 0) is also compared with the sum of all such components. The uninvested capital of a
+// multi-product component counts as free cash.
 bool has_overweight_part(const TreasuryState& state, InvestorIndex investor, const InvestmentPlan& plan) {
   std::vector<Money> equities;
-  Money single_equity;
-  Ratio single_weight;
+  Money single_product_equity;
+  Ratio single_product_weight;
   for (const PlanPart& part : plan.parts) {
     Money& sum = equities.emplace_back();
     for (const SubscriptionId subscription : state.accounts[investor].subscriptions)
@@ -88,15 +90,15 @@ bool has_overweight_part(const TreasuryState& state, InvestorIndex investor, con
           (part.slots > 0 ? book.in_group : !book.in_group && book.product == part.products.front()))
         sum += std::max(equity(stake_of(state, book), mark_of(state, book)), Money{});
     if (part.slots > 0) continue;
-    single_equity += sum;
-    single_weight += part.weight;
+    single_product_equity += sum;
+    single_product_weight += part.weight;
   }
-  const Money total = std::max(equity_of(state, investor), single_equity);
+  const Money total = std::max(equity_of(state, investor), single_product_equity);
   for (std::size_t i = 0; i < equities.size(); ++i) {
-    const Ratio weight_max = plan.parts[i].weight + joining_deviation_max;
+    const Ratio weight_max = plan.parts[i].weight + plan_weight_tolerance;
     if (equities[i] > scaled(total, weight_max, Ratio::whole(1), Rounding::up)) return true;
-    if (plan.parts[i].slots == 0 && weight_max < single_weight &&
-        equities[i] > scaled(single_equity, weight_max, single_weight, Rounding::up))
+    if (plan.parts[i].slots == 0 && weight_max < single_product_weight &&
+        equities[i] > scaled(single_product_equity, weight_max, single_product_weight, Rounding::up))
       return true;
   }
   return false;
@@ -110,19 +112,20 @@ void leave_plan(PlanRegister& plans, InvestorId investor) {
   drop_from_rebalances(plans, {investor});
 }
 
-void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& moved) {
+// Queues a follower's deposit for investment. A negative deposit is a reversal, and queues a recall of the invested money.
+void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& update) {
   PlanRegister& plans = state.plans;
-  if (plans.offered.empty() || moved.reason != LedgerReason::deposit || state.opening.contains(moved.investor)) return;
-  const bool follows = plans.followers.contains(moved.investor);
-  if (moved.amount < Money{}) {
-    if (follows && !is_kept_deposit(plans, moved.investor, moved.key))
-      plans.waiting.push_back({moved.investor, moved.key, InvestmentStep::recall, {}, moved.at});
+  if (plans.offered.empty() || update.reason != LedgerReason::deposit || state.opening.contains(update.investor)) return;
+  const bool follows = plans.followers.contains(update.investor);
+  if (update.amount < Money{}) {
+    if (follows && !is_kept_deposit(plans, update.investor, update.key))
+      plans.waiting.push_back({update.investor, update.key, InvestmentStep::recall, {}, update.at});
     return;
   }
-  const bool is_confirmed = transfer_of_deposit_key(moved.key) != 0;
-  if (!is_confirmed && !broker_reports_no_cash(state)) plans.unposted[{moved.investor, moved.key}] = moved.amount;
-  if (follows && !is_kept_deposit(plans, moved.investor, moved.key))
-    plans.waiting.push_back({moved.investor, moved.key, InvestmentStep::deposit, moved.amount, moved.at});
+  const bool is_confirmed = transfer_of_deposit_key(update.key) != 0;
+  if (!is_confirmed && !broker_reports_no_cash(state)) plans.unposted[{update.investor, update.key}] = update.amount;
+  if (follows && !is_kept_deposit(plans, update.investor, update.key))
+    plans.waiting.push_back({update.investor, update.key, InvestmentStep::deposit, update.amount, update.at});
 }
 
 void note_in_plans(TreasuryState& state, const TransferUpdated& updated) {
@@ -146,21 +149,22 @@ void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
   state.plans.unposted.erase({reversed.investor, key});
   const bool was_waiting = drop_waiting_investment(state.plans, reversed.investor, key);
-  if (!was_waiting && reversed.rebooked_to == reversed.investor) keep_deposit(state.plans, reversed.investor, reversed.key);
+  if (!was_waiting && reversed.rebooked_to == reversed.investor)
+    keep_deposit_in_cash(state.plans, reversed.investor, reversed.key);
 }
 
 // After a contract roll, a plan switches to the new contract once all its followers, or all investors, have left the old one.
-void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved) {
-  if (!moved.previous_product || !is_contract_roll(state, *moved.previous_product, moved.product)) return;
+void note_in_plans(TreasuryState& state, const SubscriptionUpdated& update) {
+  if (!update.previous_product || !is_contract_roll(state, *update.previous_product, update.product)) return;
   for (auto& [name, plan] : state.plans.offered) {
     InvestmentPlan rolled = plan;
     for (PlanPart& part : rolled.parts)
-      if (part.source == moved.source) std::ranges::replace(part.products, *moved.previous_product, moved.product);
-    const auto follows = [&, own = &plan](InvestorId investor) { return plan_of(state, investor) == own; };
+      if (part.source == update.source) std::ranges::replace(part.products, *update.previous_product, update.product);
+    const auto follows = [&, this_plan = &plan](InvestorId investor) { return plan_of(state, investor) == this_plan; };
     const auto remains_in_old_contract = [&](const SubscriptionBook& book) {
-      return book.source == moved.source && book.product == moved.previous_product &&
+      return book.source == update.source && book.product == update.previous_product &&
              (book.cash != Money{} || book.foreign.cash != Money{} || stake_of(state, book).position != Quantity{}) &&
-             (!follows(moved.investor) || follows(state.accounts[book.investor].investor));
+             (!follows(update.investor) || follows(state.accounts[book.investor].investor));
     };
     if (rolled != plan && std::ranges::none_of(state.subscriptions, remains_in_old_contract) && !check_plan(state, rolled))
       plan = std::move(rolled);
@@ -169,9 +173,9 @@ void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved) {
 
 void Treasury::evolve(State& state, const PlanSet& set) {
   PlanRegister& plans = state.plans;
-  remember_plan_command(state, set.key, set.digest);
+  record_plan_command_key(state, set.key, set.digest);
   if (set.action == PlanAction::remove) return void(plans.offered.erase(set.plan.name));
-  if (plans.offered.empty()) list_unposted_deposits(state);
+  if (plans.offered.empty()) record_deposits_in_transit(state);
   if (std::exchange(plans.offered[set.plan.name], set.plan).parts == set.plan.parts) return;
   for (auto& [investor, follower] : plans.followers)
     if (follower.plan == set.plan.name) follower.differs = true;
@@ -181,7 +185,7 @@ void Treasury::evolve(State& state, const PlanSet& set) {
 void Treasury::evolve(State& state, const PlanFollowed& followed) {
   PlanRegister& plans = state.plans;
   const InvestorId investor = followed.investor;
-  remember_plan_command(state, followed.key, followed.digest);
+  record_plan_command_key(state, followed.key, followed.digest);
   if (followed.plan.name.empty()) return leave_plan(plans, investor);
   const auto [follower, is_new] = plans.followers.try_emplace(investor);
   if (follower->second.plan == followed.plan.name) return;
@@ -197,13 +201,13 @@ void Treasury::evolve(State& state, const PlanFollowed& followed) {
 
 void Treasury::evolve(State& state, const CashKept& kept) {
   PlanRegister& plans = state.plans;
-  remember_plan_command(state, kept.key, kept.digest);
+  record_plan_command_key(state, kept.key, kept.digest);
   if (kept.deposit.empty())
     plans.kept[kept.investor].until = kept.at;
   else
-    keep_deposit(plans, kept.investor, kept.deposit);
+    keep_deposit_in_cash(plans, kept.investor, kept.deposit);
   for (const auto& [deposit, amount] : plans.unposted)  // otherwise a plan that the investor joins later would invest them
-    if (kept.deposit.empty() && deposit.first == kept.investor) keep_deposit(plans, kept.investor, deposit.second);
+    if (kept.deposit.empty() && deposit.first == kept.investor) keep_deposit_in_cash(plans, kept.investor, deposit.second);
   std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
     return waiting.investor == kept.investor && waiting.step == InvestmentStep::deposit &&
            (kept.deposit.empty() || is_kept_deposit(plans, waiting.investor, waiting.key));
@@ -219,7 +223,7 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   for (const InvestmentRow& row : due.rows) investors.push_back(row.investor);
   drop_from_rebalances(plans, investors);
   if (due.step == InvestmentStep::purchase) return;
-  remember_plan_command(state, due.key, due.digest);
+  record_plan_command_key(state, due.key, due.digest);
   for (const InvestorId investor : investors) forget_open_sales(state, investor);
   for (auto& [investor, follower] : plans.followers)
     if (follower.differs && std::ranges::binary_search(investors, investor)) follower.differs = false;

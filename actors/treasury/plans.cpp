@@ -21,7 +21,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t member_product_length_max = Symbol::length_max - 12;  // leaves room for the group's name
-constexpr std::size_t titled_products_max = 20;                             // products listed in a group's title
+constexpr std::size_t title_products_max = 20;                              // products listed in a group's title
 
 FactRefusal invalid_plan(std::string reason) { return {Code::PLAN_INVALID, std::move(reason)}; }
 
@@ -59,10 +59,11 @@ std::uint32_t content_digest(Command command) {
   return static_cast<std::uint32_t>(fingerprint_of({reinterpret_cast<const char*>(bytes.data()), bytes.size()}));
 }
 
+// Returns false if the command is a retry or was denied.
 template <class Command>
-bool passes_plan_gate(TreasuryCommand kind, const Command& command, TreasuryDraft& draft) {
-  const KeyStanding standing = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
-  if (!passes_gate(kind, standing, command.key, command.by, draft)) return false;
+bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft) {
+  const KeyStanding key_status = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
+  if (!passes_gate(kind, key_status, command.key, command.by, draft)) return false;
   if (offers_plans(draft.moment().rules)) return true;
   draft(CommandDenied{command.key, Code::UPGRADE_PENDING,
                       "the account still follows an older release's rules. Upgrade every node first"});
@@ -123,8 +124,8 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
 }
 
 // Rebalancing a plan skips the investors who have an open payout.
-std::optional<FactRefusal> list_rebalanced(const TreasuryState& state, const RebalanceInvestors& command, Time now,
-                                           std::vector<InvestorId>& investors) {
+std::optional<FactRefusal> select_investors_to_rebalance(const TreasuryState& state, const RebalanceInvestors& command, Time now,
+                                                         std::vector<InvestorId>& investors) {
   if (command.investor.empty() == command.plan.empty())
     return FactRefusal{Code::NAME_MISSING, "specify either an investor or a plan"};
   if (command.plan.empty() && !state.account_index.contains(command.investor)) return unknown_plan_investor(command.investor);
@@ -157,7 +158,7 @@ bool is_leveraged(const InvestmentPlan& plan) {
 
 std::string part_title(const PlanPart& part) {
   std::string text = std::string(part.source.text()) + " in ";
-  const std::size_t shown = std::min(part.products.size(), titled_products_max);
+  const std::size_t shown = std::min(part.products.size(), title_products_max);
   for (std::size_t i = 0; i < shown; ++i) text.append(i == 0 ? "" : ", ").append(part.products[i].text());
   if (shown < part.products.size()) text += " and " + std::to_string(part.products.size() - shown) + " more";
   const SubscriptionTerms& terms = part.terms;
@@ -185,13 +186,14 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
   std::set<std::pair<SignalSourceId, ProductId>> followed;  // an empty product marks the source's group
   for (std::size_t i = 0; i < plan.parts.size(); ++i) {
     const PlanPart& part = plan.parts[i];
-    const std::string place = "part " + std::to_string(i + 1) + " (" + std::string(part.source.text()) + "): ";
-    if (const std::string error = part_error(state, part); !error.empty()) return invalid_plan(place + error);
+    const std::string error_prefix = "part " + std::to_string(i + 1) + " (" + std::string(part.source.text()) + "): ";
+    if (const std::string error = part_error(state, part); !error.empty()) return invalid_plan(error_prefix + error);
     if (part.slots > 0 && !followed.emplace(part.source, ProductId{}).second)
-      return invalid_plan(place + "the plan has a group of this source already. Merge the two");
+      return invalid_plan(error_prefix + "the plan has a group of this source already. Merge the two");
     for (const ProductId product : part.products)
       if (!followed.emplace(part.source, product).second)
-        return invalid_plan(place + "the plan follows this source in " + std::string(product.text()) + " twice. Remove one");
+        return invalid_plan(error_prefix + "the plan follows this source in " + std::string(product.text()) +
+                            " twice. Remove one");
     total += part.weight;
   }
   if (total <= Ratio::whole(1)) return std::nullopt;
@@ -232,7 +234,7 @@ std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, Treasury
 
 void Treasury::decide(const State& state, const SetPlan& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!passes_plan_gate(TreasuryCommand::setting, command, draft)) return;
+  if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
   if (const auto refused = check_plan_command(state, command))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
   const bool is_sensitive =
@@ -245,7 +247,7 @@ void Treasury::decide(const State& state, const SetPlan& command, const Moment& 
 
 void Treasury::decide(const State& state, const FollowPlan& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!passes_plan_gate(TreasuryCommand::other, command, draft)) return;
+  if (!admit_plan_command(TreasuryCommand::other, command, draft)) return;
   if (const auto refused = check_plan_command(state, command))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
   if (!state.second_approval || command.plan.empty() || (command.deposit && !is_leveraged(state.plans.offered.at(command.plan))))
@@ -259,7 +261,7 @@ void Treasury::decide(const State& state, const FollowPlan& command, const Momen
 
 void Treasury::decide(const State& state, const KeepCash& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!passes_plan_gate(TreasuryCommand::setting, command, draft)) return;
+  if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
   if (command.deposit.empty() && !state.account_index.contains(command.investor)) {
     const FactRefusal refused = unknown_plan_investor(command.investor);
     return out(CommandDenied{command.key, refused.rule, refused.reason});
@@ -269,9 +271,9 @@ void Treasury::decide(const State& state, const KeepCash& command, const Moment&
 
 void Treasury::decide(const State& state, const RebalanceInvestors& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!passes_plan_gate(TreasuryCommand::other, command, draft)) return;
+  if (!admit_plan_command(TreasuryCommand::other, command, draft)) return;
   std::vector<InvestorId> investors;
-  if (const auto refused = list_rebalanced(state, command, moment.now, investors))
+  if (const auto refused = select_investors_to_rebalance(state, command, moment.now, investors))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
 
   InvestmentDue sales = next_investment(state, InvestmentStep::sale, plan_of(state, investors.front()), moment.now);

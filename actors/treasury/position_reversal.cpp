@@ -14,15 +14,15 @@
 namespace tally {
 namespace {
 
-bool concerns_a_holder(const BookedRow& row) {
+bool involves_position(const BookedRow& row) {
   return !row.product.empty() && (row.quantity != Quantity{} || row.position_after != Quantity{});
 }
 
-bool builds_on(const Booking& later, const Booking& booking) {
+bool changes_same_positions(const Booking& later, const Booking& booking) {
   const auto same_product = [&](const auto& mark) { return later.marks.contains(mark.first); };
   const auto same_position = [&](const auto& row) {
     const auto earlier_row = booking.rows.find(row.first);
-    return earlier_row != booking.rows.end() && concerns_a_holder(earlier_row->second) &&
+    return earlier_row != booking.rows.end() && involves_position(earlier_row->second) &&
            earlier_row->second.product == row.second.product;
   };
   return !later.reversed_by &&
@@ -39,16 +39,16 @@ FactRefusal reverse_first(BookingId later, const std::string& why) {
 std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state, const Booking& booking) {
   for (const auto& [serial, later] : std::views::reverse(state.bookings.kept)) {
     if (later.id == booking.id) break;
-    if (builds_on(later, booking)) return reverse_first(later.id, "has changed the same positions since");
+    if (changes_same_positions(later, booking)) return reverse_first(later.id, "has changed the same positions since");
   }
-  for (const auto& [place, row] : booking.rows) {
-    if (!concerns_a_holder(row)) continue;
-    const std::string name(place.second.text());
+  for (const auto& [holder_key, row] : booking.rows) {
+    if (!involves_position(row)) continue;
+    const std::string name(holder_key.second.text());
     const HeldMarket& market = state.markets.at(row.product);
-    if (state.book_of(place.second).product != row.product && market.terms.base_currency.empty())
+    if (state.book_of(holder_key.second).product != row.product && market.terms.base_currency.empty())
       return FactRefusal{Code::TRADED_SINCE, "subscription " + name + " has moved to another product since " +
                                                  booking_name(booking.id) + ". Correct a settlement price by booking it again"};
-    const ProductHolder& holder = market.holders.at(place.second);
+    const ProductHolder& holder = market.holders.at(holder_key.second);
     if (holder.position != row.position_after || holder.traded_at != row.traded_after)
       return FactRefusal{Code::TRADED_SINCE, "subscription " + name + " has traded " + std::string(row.product.text()) +
                                                  " since " + booking_name(booking.id) +
@@ -91,12 +91,12 @@ void emit_position_reversal(const TreasuryState& state, std::uint64_t number, Tr
     event.mark = (has_newer_price ? market.price : mark.price).value_or(Price{});
     event.price = is_settlement(fact.kind) ? fact.price.value_or(Price{}) : event.mark;
     event.reversal = true;
-    for (const auto& [place, row] : booking.rows) {
-      if (row.product != product || (state.book_of(place.second).product != product && row.amount == Money{})) continue;
-      const Quantity position = market.holders.at(place.second).position;
+    for (const auto& [holder_key, row] : booking.rows) {
+      if (row.product != product || (state.book_of(holder_key.second).product != product && row.amount == Money{})) continue;
+      const Quantity position = market.holders.at(holder_key.second).position;
       const WholeUnits cash = whole_units(-row.amount, market.terms.minimum_unit);
       event.rows.push_back(
-          {place.first, place.second, position, position - row.quantity, {}, {}, cash.whole, cash.residual, -row.fee});
+          {holder_key.first, holder_key.second, position, position - row.quantity, {}, {}, cash.whole, cash.residual, -row.fee});
       event.broker_cash -= row.amount;
     }
     draft(std::move(event));

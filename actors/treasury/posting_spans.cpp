@@ -1,5 +1,6 @@
-// Infers which days a broker's posting of interest or borrow fees covers. Brokers date a posting on the last day of its period,
-// on the next day, or on the day they pay it.
+// Infers the billing period of a posting, which is the broker's charge or credit for interest or borrow fees. Brokers date a
+// posting on the last day of its period, on the next day, or on the payment date. If several periods are plausible, the period
+// whose daily accruals are closest to the posted amount wins.
 #include <algorithm>
 #include <cstdlib>
 
@@ -9,44 +10,48 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t same_date_ns = 14 * 3'600 * ns_per_s;  // sources agree on a date, but not on its time zone
+constexpr std::int64_t date_tolerance_ns = 14 * 3'600 * ns_per_s;  // two sources may give the same date in different time zones
 constexpr std::int64_t posted_early_max_ns = 2 * ns_per_day;
 
-bool is_same_date(Time a, Time b) { return std::abs(a - b) <= same_date_ns; }
+bool is_same_date(Time a, Time b) { return std::abs(a - b) <= date_tolerance_ns; }
 bool is_about_a_month(Time from, Time to) { return to - from > posting_delay_max_ns; }
 
-class PostingDates {
+class BillingPeriodInference {
  public:
-  PostingDates(const TreasuryState& state, const AccountFact& fact)
+  BillingPeriodInference(const TreasuryState& state, const AccountFact& fact)
       : state_(state),
         fact_(fact),
-        month_(start_of_month(state, fact.effective_at)),
-        day_(start_of_day(state, fact.effective_at)) {
+        month_start_(start_of_month(state, fact.effective_at)),
+        day_start_(start_of_day(state, fact.effective_at)) {
     const AccrualKey key{fact.kind, fact.product, fact.currency};
     for (const AccrualSpan& span : spans_of(state, key))
-      if (span.posted && span.dated <= fact.effective_at + same_date_ns && (!last_ || span.to >= last_->to)) last_ = span;
-    days_ = accrued_amounts(state, std::min(previous_month(), fact.period_from.value_or(month_)), day_)[key];
+      if (span.posted && span.dated <= fact.effective_at + date_tolerance_ns && (!previous_ || span.to >= previous_->to))
+        previous_ = span;
+    daily_accruals_ =
+        accrued_amounts(state, std::min(previous_month(), fact.period_from.value_or(month_start_)), day_start_)[key];
   }
 
+  // Returns the start and the end of the billing period.
   std::pair<Time, Time> bounds() const {
-    if (!fact_.period_from && last_ && adds_to_last()) return {last_->from, last_->to};
-    const Time from = fact_.period_from ? named_start() : assumed_start();
-    const Time next_month = end_of_month(state_, month_);
-    if (last_ && last_->from == from && is_same_date(last_->dated, fact_.effective_at)) return {from, last_->to};
-    if (next_month - fact_.effective_at <= (is_about_a_month(from, day_) ? posted_early_max_ns : 0)) return {from, next_month};
-    if (from >= month_ || !follows_month_end()) return {from, day_};
+    if (!fact_.period_from && previous_ && supplements_previous_posting()) return {previous_->from, previous_->to};
+    const Time from = fact_.period_from ? stated_start() : assumed_start();
+    const Time next_month = end_of_month(state_, month_start_);
+    if (previous_ && previous_->from == from && is_same_date(previous_->dated, fact_.effective_at)) return {from, previous_->to};
+    if (next_month - fact_.effective_at <= (is_about_a_month(from, day_start_) ? posted_early_max_ns : 0))
+      return {from, next_month};
+    if (from >= month_start_ || !follows_month_end()) return {from, day_start_};
     const bool crosses_months =
-        from != start_of_month(state_, from) && accrual_mismatch(from, day_) < accrual_mismatch(from, month_);
-    return {from, crosses_months ? day_ : month_};
+        from != start_of_month(state_, from) && accrual_mismatch(from, day_start_) < accrual_mismatch(from, month_start_);
+    return {from, crosses_months ? day_start_ : month_start_};
   }
 
  private:
-  Time previous_month() const { return start_of_month(state_, month_ + -1); }
-  bool follows_month_end() const { return fact_.effective_at - month_ <= posting_delay_max_ns; }
+  Time previous_month() const { return start_of_month(state_, month_start_ + -1); }
+  bool follows_month_end() const { return fact_.effective_at - month_start_ <= posting_delay_max_ns; }
 
   Money accrued(Time from, Time to) const {
     Money sum;
-    for (auto day = days_.upper_bound(from); day != days_.end() && day->first <= to; ++day)
+    for (auto day = daily_accruals_.upper_bound(from); day != daily_accruals_.end() && day->first <= to; ++day)
       for (const FactHolder& holder : day->second) sum += holder.weight;
     return sum;
   }
@@ -54,45 +59,47 @@ class PostingDates {
     return abs(posted + fact_.broker_amount.value_or(Money{}) - accrued(from, to));
   }
 
-  // Whether the fact is an additional line for the previous posting's days, rather than a posting for the days since.
-  bool adds_to_last() const {
-    if (is_same_date(last_->dated, fact_.effective_at) || last_->to >= day_) return true;
-    if (is_about_a_month(last_->to, fact_.effective_at)) return false;
-    if (is_about_a_month(last_->from, last_->to) && last_->side != side_of_posting(fact_, state_.rules)) return true;
+  // Whether this posting is an extra charge for the previous billing period, rather than the charge for a new period.
+  bool supplements_previous_posting() const {
+    if (is_same_date(previous_->dated, fact_.effective_at) || previous_->to >= day_start_) return true;
+    if (is_about_a_month(previous_->to, fact_.effective_at)) return false;
+    if (is_about_a_month(previous_->from, previous_->to) && previous_->side != side_of_posting(fact_, state_.rules)) return true;
     Money posted;
     for (const AccrualSpan& span : spans_of(state_, {fact_.kind, fact_.product, fact_.currency}))
-      if (const auto record = state_.facts.records.find(span.fact); span.to == last_->to && record != state_.facts.records.end())
+      if (const auto record = state_.facts.records.find(span.fact);
+          span.to == previous_->to && record != state_.facts.records.end())
         posted += record->second.fact.broker_amount.value_or(Money{});
-    return accrual_mismatch(last_->from, last_->to, posted) < accrual_mismatch(last_->to, day_);
+    return accrual_mismatch(previous_->from, previous_->to, posted) < accrual_mismatch(previous_->to, day_start_);
   }
 
-  // A period that begins on the date of the previous posting continues it.
-  Time named_start() const {
+  // The start that the broker stated. If that is the date of an earlier posting, the period starts where that posting's ended.
+  Time stated_start() const {
     const Time from = *fact_.period_from, next_month = end_of_month(state_, from);
     for (const AccrualSpan& span : spans_of(state_, {fact_.kind, fact_.product, fact_.currency}))
-      if (span.posted && is_same_date(span.dated, from) && span.to < day_) return span.to;
-    return is_same_date(from, next_month) && next_month < day_ ? next_month : start_of_day(state_, from);
+      if (span.posted && is_same_date(span.dated, from) && span.to < day_start_) return span.to;
+    return is_same_date(from, next_month) && next_month < day_start_ ? next_month : start_of_day(state_, from);
   }
 
-  // The previous month may seem to have no accruals only because a backdated change has not arrived yet.
+  // The start if the broker stated none. A previous month without accruals is not ruled out, because a backdated change may still
+  // add some.
   Time assumed_start() const {
-    const bool began_this_month =
-        (days_.empty() || days_.begin()->first > month_) &&
-        (state_.facts.accrued.began >= month_ || accrual_mismatch(month_, day_) < abs(accrued(month_, day_)));
-    const bool has_older_estimate = state_.facts.accrued.from >= month_;
-    const Time start = follows_month_end() && (!began_this_month || has_older_estimate) ? previous_month() : month_;
-    return last_ && !is_about_a_month(last_->to, start) ? last_->to : start;
+    const bool began_this_month = (daily_accruals_.empty() || daily_accruals_.begin()->first > month_start_) &&
+                                  (state_.facts.accrued.began >= month_start_ ||
+                                   accrual_mismatch(month_start_, day_start_) < abs(accrued(month_start_, day_start_)));
+    const bool has_older_estimate = state_.facts.accrued.from >= month_start_;
+    const Time start = follows_month_end() && (!began_this_month || has_older_estimate) ? previous_month() : month_start_;
+    return previous_ && !is_about_a_month(previous_->to, start) ? previous_->to : start;
   }
 
   const TreasuryState& state_;
   const AccountFact& fact_;
-  Time month_;                       // start of the posting's month
-  Time day_;                         // start of the posting's day
-  std::optional<AccrualSpan> last_;  // the days covered by the previous posting
-  AccrualsByDay days_;
+  Time month_start_;
+  Time day_start_;
+  std::optional<AccrualSpan> previous_;  // the days covered by the previous posting
+  AccrualsByDay daily_accruals_;
 };
 
-bool had_rate(const TreasuryState& state, const AccruedDay& day, const AccountFact& fact) {
+bool had_accrual_rate(const TreasuryState& state, const AccruedDay& day, const AccountFact& fact) {
   if (fact.kind == FactKind::borrow_fee) return std::ranges::count(day.borrow_rates, fact.product, &BorrowRate::product) > 0;
   return std::ranges::any_of(day.interest, [&](const InterestTerms& terms) {
     return (terms.currency == state.currency ? "" : terms.currency) == fact.currency;
@@ -112,20 +119,21 @@ std::optional<AccrualSpan> span_of_posting(const TreasuryState& state, const Acc
   const AccrualLedger& ledger = state.facts.accrued;
   if (!ledger.began || fact.investor || (fact.kind != FactKind::interest && fact.kind != FactKind::borrow_fee))
     return std::nullopt;
-  const auto [from, to] = PostingDates(state, fact).bounds();
+  const auto [from, to] = BillingPeriodInference(state, fact).bounds();
   const int side = fact.broker_amount.value_or(Money{}) == Money{} ? 0 : side_of_posting(fact, state.rules);
   for (auto day = ledger.days.upper_bound(from); day != ledger.days.end() && day->first <= to; ++day)
-    if (had_rate(state, day->second, fact))
+    if (had_accrual_rate(state, day->second, fact))
       return AccrualSpan{0,  fact.kind, fact.product, fact.currency,    std::max(from, ledger.from.value_or(from)),
                          to, true,      side,         fact.effective_at};
   // The posting's days may still be waiting for their closing marks.
   const auto waiting = state.waiting.ends.upper_bound(from);
   if (waiting == state.waiting.ends.end() || *waiting > to || ledger.days.empty() ||
-      !had_rate(state, ledger.days.rbegin()->second, fact))
+      !had_accrual_rate(state, ledger.days.rbegin()->second, fact))
     return std::nullopt;
   return AccrualSpan{0, fact.kind, fact.product, fact.currency, from, to, true, side, fact.effective_at};
 }
 
+// Returns the number of an already booked posting with the same amount and period, or 0.
 std::uint64_t repeated_posting(const TreasuryState& state, const AccountFact& fact, const AccrualSpan& span) {
   for (const AccrualSpan& recorded : spans_of(state, {fact.kind, fact.product, fact.currency})) {
     const auto record = state.facts.records.find(recorded.fact);
@@ -144,6 +152,7 @@ AccrualSpan estimate_span(const TreasuryState& state, std::uint64_t fact, const 
   return {fact, key.kind, key.product, key.currency, std::max(from, state.facts.accrued.from.value_or(from)), month_end};
 }
 
+// Whether a billing period already extends to the day that ends at `day_end`.
 bool is_posted_ahead(const TreasuryState& state, Time day_end) {
   return std::ranges::any_of(state.facts.accrued.spans, [day_end](const auto& span) { return span.second.to >= day_end; });
 }

@@ -1,6 +1,5 @@
-// Matches daily accruals of interest and borrow fees with postings, which are the broker's actual charges and credits. A month
-// that ends without a posting is booked as an estimate. A span is the range of days that a posting or estimate covers, and its
-// side is debit or credit.
+// Matches our daily accruals of interest and borrow fees with the broker's postings (its actual charges and credits), so that
+// each posting is allocated to the investors who accrued it. A month that ends without a posting is booked as an estimate.
 #include "actors/treasury/postings.hpp"
 
 #include <algorithm>
@@ -24,14 +23,15 @@ void add_weights(HolderWeights& weights, const std::vector<FactHolder>& holders,
 
 bool covers_day(const AccrualSpan& span, Time day_end) { return span.from < day_end && day_end <= span.to; }
 
-bool is_on_side(const AccrualSpan& span, const std::vector<FactHolder>& day) {
+// Whether the day's accruals and the posting are both debits or both credits. A side of 0 matches either.
+bool has_posting_sign(const AccrualSpan& span, const std::vector<FactHolder>& day) {
   return span.side == 0 || (sum_of_weights(day) < Money{}) == (span.side < 0);
 }
 
 // Determines which posting each accrued day belongs to, for one kind of accrual. postings.hpp lists the rules.
-class DayOwners {
+class AccrualMatcher {
  public:
-  DayOwners(const TreasuryState& state, const AccrualKey& key, AccrualsByDay days) : state_(state), days_(std::move(days)) {
+  AccrualMatcher(const TreasuryState& state, const AccrualKey& key, AccrualsByDay days) : state_(state), days_(std::move(days)) {
     for (const AccrualSpan& span : spans_of(state, key))
       if (const auto record = state.facts.records.find(span.fact); span.posted)
         add(span, record == state.facts.records.end() ? std::nullopt : record->second.fact.broker_amount);
@@ -41,19 +41,19 @@ class DayOwners {
     postings_[posting.fact] = {posting, amount.value_or(Money{})};
   }
 
-  // Sets the record's holders. An additional posting for the same days owns no accruals, and is allocated in proportion to those
-  // days' accruals. If nothing accrued on its side (debit or credit), it is allocated by the daily balances.
+  // Sets the record's allocation weights from the accruals matched to it. A second posting for the same days has no matched
+  // accruals, so it uses all accruals of its sign in the period. If there are none, it uses the daily balances.
   void allocate(const AccrualSpan& span, FactRecord& record) const {
-    HolderWeights owned, shared;
+    HolderWeights matched, in_period;
     for (const auto& [end, day] : days_) {
       if (!covers_day(span, end)) continue;
-      if (owner_of(end) == (span.posted ? span.fact : 0)) add_weights(owned, day);
-      if (is_on_side(span, day)) add_weights(shared, day, span.kind == FactKind::borrow_fee);
+      if (posting_for_day(end) == (span.posted ? span.fact : 0)) add_weights(matched, day);
+      if (has_posting_sign(span, day)) add_weights(in_period, day, span.kind == FactKind::borrow_fee);
     }
-    record.holders = weighted_holders(owned);
+    record.holders = weighted_holders(matched);
     record.accrued = !record.holders->empty() || !record.fact.broker_amount;
     if (record.accrued) return;
-    if (!record.fact.rate) record.holders = weighted_holders(shared);
+    if (!record.fact.rate) record.holders = weighted_holders(in_period);
     if (!record.holders->empty()) return;
     const int side = side_of_posting(record.fact, state_.rules);
     const bool awaits_days = !state_.facts.accrued.has_day_after(span.from);
@@ -65,7 +65,7 @@ class DayOwners {
   std::map<Time, HolderWeights> unposted() const {
     std::map<Time, HolderWeights> months;
     for (const auto& [end, day] : days_)
-      if (owner_of(end) == 0) add_weights(months[end_of_month(state_, end + -1)], day);
+      if (posting_for_day(end) == 0) add_weights(months[end_of_month(state_, end + -1)], day);
     return months;
   }
 
@@ -75,28 +75,29 @@ class DayOwners {
     Money amount;
   };
 
-  std::uint64_t owner_of(Time end) const {
-    for (const bool by_side : {true, false})
+  // The number of the posting that covers the day ending at `end`, or 0. A posting of the same sign is preferred.
+  std::uint64_t posting_for_day(Time end) const {
+    for (const bool match_sign : {true, false})
       for (const auto& [number, posting] : postings_)
         if (covers_day(posting.span, end) &&
-            (by_side ? is_on_side(posting.span, days_.at(end)) : !awaits_other_side(posting.span)))
+            (match_sign ? has_posting_sign(posting.span, days_.at(end)) : !expects_opposite_posting(posting.span)))
           return number;
     return 0;
   }
 
-  // A separate posting for the other side is expected if the amount fits its own side's accruals better than the net of both
-  // sides. The wait ends when the next month is posted.
-  bool awaits_other_side(const AccrualSpan& span) const {
-    Money amount, same_side, other_side;
+  // Whether the broker seems to post debits and credits separately. That is assumed if the posted amount is closer to the
+  // accruals of its own sign than to the net accruals, until the next month is posted.
+  bool expects_opposite_posting(const AccrualSpan& span) const {
+    Money amount, same_sign_total, opposite_sign_total;
     for (const auto& [number, posting] : postings_) {
       if (posting.span.to - span.to > posting_delay_max_ns) return false;
       if (posting.span.to == span.to && posting.span.side == span.side) amount += posting.amount;
     }
     for (auto day = days_.upper_bound(span.from); day != days_.end() && day->first <= span.to; ++day)
-      (is_on_side(span, day->second) ? same_side : other_side) += sum_of_weights(day->second);
-    const Money error = abs(amount - same_side);
-    return error < abs(amount - same_side - other_side) &&
-           (error + error < abs(other_side) || sign(amount) == -sign(same_side + other_side));
+      (has_posting_sign(span, day->second) ? same_sign_total : opposite_sign_total) += sum_of_weights(day->second);
+    const Money error = abs(amount - same_sign_total);
+    return error < abs(amount - same_sign_total - opposite_sign_total) &&
+           (error + error < abs(opposite_sign_total) || sign(amount) == -sign(same_sign_total + opposite_sign_total));
   }
 
   const TreasuryState& state_;
@@ -104,14 +105,14 @@ class DayOwners {
   std::map<std::uint64_t, Posting> postings_;
 };
 
-// Dates the amounts within the day that ends at `end`, for the fee restatement.
+// Backdates the amounts to just before `end`, so that fees are recalculated with them on the right day.
 void redate_accruals(const std::string& currency, Time end, const HolderWeights& amounts, TreasuryDraft& draft) {
   for (const FactHolder& holder : weighted_holders(amounts))
     draft.redated.push_back(
         {end + -1, holder.investor, holder.subscription, {}, currency, {}, {}, holder.weight, ChangeCause::cash_fact});
 }
 
-// Books a posting or an estimate. Its accruals affect equity on the days they accrued, not when they move between facts.
+// Books a posting or an estimate. The accruals that it absorbs keep their original dates in the equity history.
 std::optional<FactRefusal> book_posting_or_estimate(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft) {
   if (auto refused = book_change(state, change, draft)) return refused;
   HolderWeights moved;
@@ -121,11 +122,12 @@ std::optional<FactRefusal> book_posting_or_estimate(const TreasuryState& state, 
   return std::nullopt;
 }
 
-void book_span_again(const TreasuryState& state, const DayOwners& owners, const AccrualSpan& span, TreasuryDraft& draft) {
+void reallocate_billing_period(const TreasuryState& state, const AccrualMatcher& matcher, const AccrualSpan& span,
+                               TreasuryDraft& draft) {
   const auto record = state.facts.records.find(span.fact);
   if (record == state.facts.records.end() || !is_booked(record->second) || span.from < state.facts.accrued.from) return;
   FactChange change{span.fact, record->second, record->second};
-  owners.allocate(span, change.after);
+  matcher.allocate(span, change.after);
   if (!span.posted && !state.facts.accrued.has_day_after(span.to + -1)) {  // the clock was set back
     change.after.status = FactStatus::reversed;
     change.after.holders.emplace();
@@ -155,7 +157,7 @@ void book_estimate(const TreasuryState& state, const AccrualKey& key, Time month
   draft(AccrualsRecorded{draft.now(), {}, {span}});
 }
 
-// The latest start of a month, at or before `at`, that no posting spans.
+// The latest start of a month, at or before `at`, that is not inside a billing period.
 Time start_of_recomputation(const TreasuryState& state, Time at) {
   const Time start = start_of_month(state, at);
   for (const auto& [number, span] : state.facts.accrued.spans)
@@ -195,16 +197,18 @@ std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, Tre
   span.fact = change.number != 0 ? change.number : state.facts.count + 1;
 
   const AccrualKey key{span.kind, span.product, span.currency};
-  const Time since = start_of_recomputation(state, span.from + -1);  // the previous posting may stop waiting for its other side
-  DayOwners owners(state, key, accrued_amounts(state, since)[key]);
-  owners.add(span, fact.broker_amount);
-  owners.allocate(span, record);
+  // Include the previous posting, because it may now absorb days of the opposite sign.
+  const Time since = start_of_recomputation(state, span.from + -1);
+  AccrualMatcher matcher(state, key, accrued_amounts(state, since)[key]);
+  matcher.add(span, fact.broker_amount);
+  matcher.allocate(span, record);
   if (auto refused = book_posting_or_estimate(state, change, draft)) return refused;
   draft(AccrualsRecorded{draft.now(), {}, {span}});
   book_accruals_again(since, draft);
   return std::nullopt;
 }
 
+// Matches all days after `since` again, and books the differences. No estimate is booked for the month ending at `open_until`.
 void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> open_until) {
   const TreasuryState& state = draft.state();
   const AccrualLedger& ledger = state.facts.accrued;
@@ -213,10 +217,10 @@ void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> o
   for (const auto& [key, open] : state.facts.accruals) accruals.try_emplace(key);
   for (const auto& [number, span] : ledger.spans) accruals.try_emplace({span.kind, span.product, span.currency});
   for (auto& [key, days] : accruals) {
-    const DayOwners owners(state, key, std::move(days));
-    std::map<Time, HolderWeights> months = owners.unposted();
+    const AccrualMatcher matcher(state, key, std::move(days));
+    std::map<Time, HolderWeights> months = matcher.unposted();
     for (const AccrualSpan& span : spans_of(state, key)) {
-      if (span.to > since) book_span_again(state, owners, span, draft);
+      if (span.to > since) reallocate_billing_period(state, matcher, span, draft);
       if (!span.posted && ledger.has_day_after(span.to + -1)) months.erase(span.to);
     }
     HolderWeights open;
@@ -241,9 +245,9 @@ void restate_accrued_days(AccrualsRecorded change, TreasuryDraft& draft) {
     since = std::min(since, span.from + -1);
     if (!draft.base().facts.records.contains(number)) continue;
     const FactRecord& record = draft.base().facts.records.at(number);
-    HolderWeights freed;
-    if (record.accrued) add_weights(freed, *record.holders);
-    redate_accruals(span.currency, record.fact.effective_at, freed, draft);
+    HolderWeights unmatched;
+    if (record.accrued) add_weights(unmatched, *record.holders);
+    redate_accruals(span.currency, record.fact.effective_at, unmatched, draft);
   }
   if (change.days.empty() && change.spans.empty() && !change.drops_future_days) return;
 

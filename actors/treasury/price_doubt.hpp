@@ -6,8 +6,8 @@
 
 namespace tally {
 
-// The value of BrokerDoubt::request for a price jump while longs and shorts netted to zero. No reconciliation can rule out a
-// split then, because the broker's position stays zero.
+// A sentinel for BrokerDoubt::request, which normally names the reconciliation that can rule out a split. It is used if longs and
+// shorts netted to zero during the jump, because the broker's position is then zero with or without a split.
 inline constexpr std::uint64_t no_request_settles = UINT64_MAX;
 
 // Whether the product's price recently jumped as in a split, and neither a booked split nor an operator has explained it. A clean

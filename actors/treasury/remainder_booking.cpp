@@ -18,7 +18,7 @@ constexpr std::int64_t reward_period_ns = 7 * ns_per_day;
 
 using CoinShares = std::map<SubscriptionId, Quantity>;
 
-// `weights` are positive.
+// Divides `quantity` in proportion to the positive `weights`, and adds the parts to `shares`.
 void add_coin_shares(CoinShares& shares, Quantity quantity, const CoinShares& weights) {
   accounting::Weights units;
   for (const auto& [subscription, weight] : weights) units.push_back(weight.units());
@@ -28,7 +28,7 @@ void add_coin_shares(CoinShares& shares, Quantity quantity, const CoinShares& we
     if (const Int128 share = *part++; share != 0) shares[subscription] += Quantity::from_units(share);
 }
 
-// The positions of the week before the last trade.
+// Each subscription's peak position if it traded in the week before the product's last trade, and otherwise its current position.
 CoinShares last_holdings(const HeldMarket& market) {
   Time last;
   for (const auto& [subscription, holder] : market.holders)
@@ -83,6 +83,7 @@ FactRecord record_of_remainder(const TreasuryState& state, const Remainder& rema
 
 }  // namespace
 
+// Records which previous holders are owed a reward that arrived while nobody held the coin.
 void note_unheld_reward(TreasuryState& state, const Remainder& remainder) {
   if (remainder.product.empty()) return;
   HeldMarket& market = state.markets[remainder.product];

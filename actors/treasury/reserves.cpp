@@ -17,18 +17,18 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t borrowing_days_max = 400;
-constexpr std::int64_t postable_days_max = 75;  // a month, and the time that its posting may take
+constexpr std::int64_t unbilled_days_max = 75;  // a month, plus the broker's longest billing delay
 constexpr std::size_t borrowing_rows_max = 200'000;
 constexpr std::int64_t reserve_days_per_year = 360;
-constexpr Ratio assumed_borrowing_rate = Ratio::from_units(100'000'000);
-constexpr std::int64_t borrowing_rate_max = 10;  // 1,000 % a year
+constexpr Ratio assumed_borrowing_rate = Ratio::from_units(100'000'000);  // 10 % a year
+constexpr std::int64_t borrowing_rate_max = 10;                           // 1,000 % a year
 
 using BorrowingSpans = std::vector<const BorrowingSpan*>;
 
 // A posting is dated at midnight in the account's time zone.
 std::int64_t nearest_utc_day(Time at) { return (at.ns + ns_per_day / 2) / ns_per_day; }
 
-std::map<AccrualKey, Borrowing> present_borrowings(const TreasuryState& state) {
+std::map<AccrualKey, Borrowing> current_borrowings(const TreasuryState& state) {
   std::map<AccrualKey, Borrowing> borrowings;
   const auto add = [&](const AccrualKey& key, const std::vector<FactHolder>& balances) {
     Borrowing borrowing;
@@ -44,8 +44,8 @@ std::map<AccrualKey, Borrowing> present_borrowings(const TreasuryState& state) {
   std::set<std::string> currencies{""};
   for (const auto& [product, market] : state.markets) {
     currencies.insert(market.terms.currency);
-    const bool is_lent = market.terms.borrow_rate || (!market.terms.contract && !market.terms.margin);
-    if (market.open == 0 || !is_lent) continue;
+    const bool has_borrow_cost = market.terms.borrow_rate || (!market.terms.contract && !market.terms.margin);
+    if (market.open == 0 || !has_borrow_cost) continue;
     std::vector<FactHolder> holders = present_holders(state, product);
     for (FactHolder& holder : holders) holder.weight = market_value(market, holder.position);
     add({FactKind::borrow_fee, product, market.terms.currency}, holders);
@@ -59,7 +59,7 @@ struct LastPosting {
   std::int64_t from = 0;
   std::int64_t until = 0;
   Money cost{};
-  bool names_product = true;
+  bool is_for_one_product = true;
 };
 
 LastPosting last_posting(const TreasuryState& state, const AccrualKey& key) {
@@ -83,19 +83,19 @@ LastPosting last_posting(const TreasuryState& state, const AccrualKey& key) {
 struct ReserveTerms {
   std::int64_t posted_until = 0;
   Ratio rate = assumed_borrowing_rate;
-  bool on_net = false;  // only the investor's share of the account's net borrowing counts
+  bool uses_net_borrowing = false;  // only the investor's share of the account's net borrowing counts
 };
 
-// A broker may charge interest even though the account as a whole has cash. Interest is therefore based on the net debit only if
-// a posting has shown that.
-ReserveTerms posted_terms(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans) {
+// Derives the annual rate from the last posting: its cost divided by the amount borrowed in its period. A broker may charge
+// interest even if the account as a whole has cash, so interest uses the net debit only if a posting has shown that.
+ReserveTerms terms_from_last_posting(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans) {
   const LastPosting last = last_posting(state, key);
   Int128 net = 0, gross = 0;
   for (const BorrowingSpan* span : spans) {
     const std::int64_t days = std::min(span->until, last.until) - std::max(span->from, last.from);
     if (days <= 0) continue;
     for (const auto& [other, borrowing] : span->borrowings) {
-      if (other.kind != key.kind || other.currency != key.currency || (last.names_product && other != key)) continue;
+      if (other.kind != key.kind || other.currency != key.currency || (last.is_for_one_product && other != key)) continue;
       net += borrowing.net.units() / reserve_days_per_year * days;
       gross += borrowing.gross.units() / reserve_days_per_year * days;
     }
@@ -106,7 +106,7 @@ ReserveTerms posted_terms(const TreasuryState& state, const AccrualKey& key, con
   return {last.until, prorated(Ratio::whole(1), last.cost, Money::from_units(basis)), net > 0};
 }
 
-Ratio accruing_rate(const TreasuryState& state, const AccrualKey& key) {
+Ratio configured_accrual_rate(const TreasuryState& state, const AccrualKey& key) {
   if (key.kind == FactKind::borrow_fee) return state.markets.at(key.product).terms.borrow_rate.value_or(Ratio{});
   for (const InterestTerms& terms : state.interest)
     if ((terms.currency == state.currency ? "" : terms.currency) == key.currency) return terms.debit_rate;
@@ -114,16 +114,16 @@ Ratio accruing_rate(const TreasuryState& state, const AccrualKey& key) {
 }
 
 // An investor's borrowing on days not yet billed. `basis` is the amount that would cost the same if borrowed for a year.
-struct UnpostedDays {
+struct UnbilledBorrowing {
   Money basis{};
-  std::int64_t lapses_on = 0;
+  std::int64_t expiry_day = 0;
 };
 
 void add_reserves(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans, std::int64_t today,
                   InvestorAmounts& reserves) {
-  const ReserveTerms terms = posted_terms(state, key, spans);
-  const std::int64_t days_max = reserves_recent_days(state.rules) ? postable_days_max : borrowing_days_max;
-  std::map<InvestorId, UnpostedDays> unposted;
+  const ReserveTerms terms = terms_from_last_posting(state, key, spans);
+  const std::int64_t days_max = reserves_recent_days(state.rules) ? unbilled_days_max : borrowing_days_max;
+  std::map<InvestorId, UnbilledBorrowing> unposted;
   for (const BorrowingSpan* span : spans) {
     const auto found = span->borrowings.find(key);
     if (span->until <= terms.posted_until || found == span->borrowings.end()) continue;
@@ -131,17 +131,17 @@ void add_reserves(const TreasuryState& state, const AccrualKey& key, const Borro
       const auto released = state.reserves.released.find(investor);
       const std::int64_t from = std::max(
           {span->from, terms.posted_until, today - days_max, released == state.reserves.released.end() ? 0 : released->second});
-      const Money share = terms.on_net ? prorated(amount, found->second.net, found->second.gross) : amount;
+      const Money share = terms.uses_net_borrowing ? prorated(amount, found->second.net, found->second.gross) : amount;
       if (from >= span->until || share == Money{}) continue;
-      UnpostedDays& unbilled = unposted[investor];
-      if (unbilled.lapses_on <= from) unbilled.basis = {};
+      UnbilledBorrowing& unbilled = unposted[investor];
+      if (unbilled.expiry_day <= from) unbilled.basis = {};
       unbilled.basis += Money::from_units(prorated_units(share.units(), span->until - from, reserve_days_per_year));
-      unbilled.lapses_on = span->until + reserve_days;
+      unbilled.expiry_day = span->until + reserve_days;
     }
   }
-  const Ratio rate = std::max(Ratio::from_units(terms.rate.units() * 3 / 2) - accruing_rate(state, key), Ratio{});
+  const Ratio rate = std::max(Ratio::from_units(terms.rate.units() * 3 / 2) - configured_accrual_rate(state, key), Ratio{});
   for (const auto& [investor, unbilled] : unposted) {
-    const Money reserve = unbilled.lapses_on > today ? accounting::at_rate(unbilled.basis, rate) : Money{};
+    const Money reserve = unbilled.expiry_day > today ? accounting::at_rate(unbilled.basis, rate) : Money{};
     reserves[investor] += key.currency.empty() ? reserve : in_account_currency(reserve, rate_of(state, key.currency));
   }
 }
@@ -167,7 +167,7 @@ std::uint32_t release_digest(InvestorId investor) {
 void record_ended_days(TreasuryState& state, Time now) {
   ReserveRegister& reserves = state.reserves;
   if (!has_postings(state) || now.ns / ns_per_day <= reserves.today) return;
-  BorrowingSpan span{reserves.today, now.ns / ns_per_day, present_borrowings(state)};
+  BorrowingSpan span{reserves.today, now.ns / ns_per_day, current_borrowings(state)};
   reserves.today = span.until;
   if (span.from == 0 || span.borrowings.empty()) return;
   if (!reserves.spans.empty() && reserves.spans.back().until == span.from && reserves.spans.back().borrowings == span.borrowings)
@@ -188,7 +188,7 @@ InvestorAmounts reserves_of(const TreasuryState& state, Time now) {
   InvestorAmounts reserves;
   if (!reserves_accrued_costs(state.rules) || state.reserves.today == 0) return reserves;
   BorrowingSpan unrecorded{state.reserves.today, std::max(state.reserves.today, now.ns / ns_per_day)};
-  if (unrecorded.from < unrecorded.until) unrecorded.borrowings = present_borrowings(state);
+  if (unrecorded.from < unrecorded.until) unrecorded.borrowings = current_borrowings(state);
   BorrowingSpans spans;
   for (const BorrowingSpan& span : state.reserves.spans) spans.push_back(&span);
   spans.push_back(&unrecorded);
@@ -209,20 +209,22 @@ InvestorAmounts uncovered_reserves(const TreasuryState& state, Time now) {
   return reserves;
 }
 
-// After a write-off, a day's accrual is enough to cause the shortfall.
+// Whether the debtor's negative equity comes from a cost that was reserved for. That cost is either interest or a borrow fee
+// booked just now, or a daily accrual after the debtor's earlier debt was written off.
 bool is_reserved_shortfall(const TreasuryState& state, InvestorId debtor, Time now) {
   for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
     if (booking.at != now) break;
     const auto record = state.facts.records.find(booking.id.number);
     if (booking.id.kind != BookingKind::fact || record == state.facts.records.end()) continue;
     const FactKind kind = record->second.fact.kind;
-    const auto is_debtors = [&](const auto& row) { return row.first.first == debtor; };
-    if ((kind == FactKind::borrow_fee || kind == FactKind::interest) && std::ranges::any_of(booking.rows, is_debtors))
+    const auto belongs_to_debtor = [&](const auto& row) { return row.first.first == debtor; };
+    if ((kind == FactKind::borrow_fee || kind == FactKind::interest) && std::ranges::any_of(booking.rows, belongs_to_debtor))
       return true;
   }
   return state.shortfalls.recoverable.contains(debtor) && uncovered_reserves(state, now).contains(debtor);
 }
 
+// `state.flows` holds the net deposits since a shortfall or an uncovered reserve began. Clears it once neither remains.
 void drop_settled_flows(TreasuryState& state, Time now) {
   if (!state.flows.empty() && state.insolvent.empty() && uncovered_reserves(state, now).empty()) state.flows.clear();
 }

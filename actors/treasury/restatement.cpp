@@ -1,6 +1,5 @@
-// Restatement: a ledger change that is booked late must give the same result as if it had been booked on time. Facts (dividends,
-// charges and similar payments) are reallocated first, then accruals, then fees. A posting is the broker's actual charge or
-// credit for accrued interest or borrow fees.
+// Restatement: a ledger change that is booked late must give the same result as if it had been booked on time. Dividends, charges
+// and similar payments (AccountFact) are reallocated first, then accrued interest and borrow fees, then the manager's fees.
 #include "actors/treasury/restatement.hpp"
 
 #include <algorithm>
@@ -19,7 +18,8 @@ namespace {
 
 using DatedChanges = std::vector<accounting::DatedChange>;
 
-// A dividend follows a split of the same ex-date, unless it is per old share.
+// Whether the change alters who is entitled to the payment. A split on a dividend's ex-date counts, unless the dividend is quoted
+// per pre-split share.
 bool changes_holders(const accounting::DatedChange& change, const AccountFact& fact) {
   if (change.product != fact.product || change.quantity == Quantity{}) return false;
   const bool is_payout = fact.kind == FactKind::dividend || fact.kind == FactKind::return_of_capital;
@@ -40,9 +40,9 @@ void add_missed_accruals(const TreasuryState& state, const CostPeriod& period, i
     record.holders->push_back({holder.investor, holder.subscription, {}, factor < 0 ? -holder.weight : holder.weight});
 }
 
-// Backdated changes may cancel all of a posting's accruals. The broker's amount is then allocated by the daily balances, as it
-// would have been if the changes had been booked on time.
-void share_if_nothing_accrued(const TreasuryState& state, FactRecord& record) {
+// Backdated changes may cancel all the accruals behind a broker's charge. The charge is then allocated by the daily balances, as
+// it would have been if the changes had been booked on time.
+void allocate_by_balance_if_no_accruals(const TreasuryState& state, FactRecord& record) {
   if (!record.accrued || !record.holders->empty() || !record.fact.broker_amount) return;
   record.accrued = false;
   record.holders = period_holders(state, record.fact, *record.period);
@@ -51,11 +51,11 @@ void share_if_nothing_accrued(const TreasuryState& state, FactRecord& record) {
 std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange& change, TreasuryDraft& draft,
                                          const DailyAccruals& days = {}) {
   if (auto refused = validate_holders(state, change.after.fact, *change.after.holders)) return refused;
-  share_if_nothing_accrued(state, change.after);
+  allocate_by_balance_if_no_accruals(state, change.after);
   if (change.after.holders == change.before->holders && change.after.fact == change.before->fact) return std::nullopt;
   if (auto refused = book_change(state, change, draft)) return refused;
-  for (const auto& [place, amount] : days) {
-    const auto& [end, investor, subscription] = place;
+  for (const auto& [day_key, amount] : days) {
+    const auto& [end, investor, subscription] = day_key;
     if (amount != Money{})
       draft.redated.push_back(
           {end + -1, investor, subscription, {}, change.after.fact.currency, {}, {}, amount, ChangeCause::cash_fact});
@@ -63,11 +63,11 @@ std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange&
   return std::nullopt;
 }
 
-std::optional<FactRefusal> restate_holders(const TreasuryState& state, std::uint64_t number, const DatedChanges& late,
+std::optional<FactRefusal> restate_holders(const TreasuryState& state, std::uint64_t number, const DatedChanges& late_changes,
                                            TreasuryDraft& draft) {
   const FactRecord& record = state.facts.records.at(number);
   FactChange change{number, record, record};
-  for (const accounting::DatedChange& moved : late)
+  for (const accounting::DatedChange& moved : late_changes)
     if (changes_holders(moved, record.fact))
       change.after.holders->push_back({moved.investor, moved.subscription, moved.quantity});
   if (record.fact.kind == FactKind::withholding_tax && record.fact.period_from)
@@ -76,12 +76,12 @@ std::optional<FactRefusal> restate_holders(const TreasuryState& state, std::uint
   return book_restated(state, change, draft);
 }
 
-std::optional<FactRefusal> restate_period(const TreasuryState& state, std::uint64_t number, const DatedChanges& late,
+std::optional<FactRefusal> restate_period(const TreasuryState& state, std::uint64_t number, const DatedChanges& late_changes,
                                           TreasuryDraft& draft) {
   const FactRecord& record = state.facts.records.at(number);
   const CostPeriod& period = *record.period;
   PeriodChangeSums sums(record.fact, period);
-  for (const accounting::DatedChange& moved : late)
+  for (const accounting::DatedChange& moved : late_changes)
     if (moved.at < record.fact.effective_at) sums.add(moved, period.to);
   const CostPeriod added{period.from, period.to, period.days, period.assumed, sums.changes()};
   if (added.changes.empty() && (!period.assumed || record.fact.period_from == period_start(state, record.fact, period)))
@@ -117,7 +117,7 @@ void restate_or_alert(std::uint64_t number, TreasuryDraft& draft, Restate restat
                     ". Reverse it and book it again.");
 }
 
-void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<PositionsConverted>& conversions) {
+void collect_late_changes(TreasuryDraft& draft, DatedChanges& late_changes, std::vector<PositionsConverted>& conversions) {
   const FactRegister& facts = draft.state().facts;
   const auto pay_date = [&](std::uint64_t number) -> std::optional<Time> {
     const auto record = facts.records.find(number);
@@ -126,16 +126,17 @@ void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<Pos
   };
   for (const Message& event : std::exchange(draft.late_events, {})) {
     const Time recorded_at = std::holds_alternative<InternalNettingSettled>(event) ? draft.moment().since : draft.now();
-    std::ranges::copy(accounting::dated_changes(event, recorded_at, facts.drift_dates, pay_date), std::back_inserter(late));
+    std::ranges::copy(accounting::dated_changes(event, recorded_at, facts.drift_dates, pay_date),
+                      std::back_inserter(late_changes));
     if (const auto* converted = std::get_if<PositionsConverted>(&event)) conversions.push_back(*converted);
   }
 }
 
 // The facts that were known before this decision and may depend on the changes, oldest first.
-std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, const DatedChanges& late) {
+std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, const DatedChanges& late_changes) {
   Time earliest{INT64_MAX};
   std::set<ProductId> products;
-  for (const accounting::DatedChange& change : late) {
+  for (const accounting::DatedChange& change : late_changes) {
     earliest = std::min(earliest, change.at);
     if (change.quantity != Quantity{}) products.insert(change.product);
   }
@@ -156,8 +157,8 @@ bool corrects_accruals(const TreasuryState& state, const accounting::DatedChange
          }) != 0;
 }
 
-// Whether the change is a row of an accrual estimate or a posting. The cash of such a row counts from when it was booked.
-bool carries_accrued_days(const TreasuryState& state, const accounting::DatedChange& change) {
+// Whether the change books a period's interest or borrow fees, estimated or billed. Such cash counts from its booking time.
+bool is_accrual_booking(const TreasuryState& state, const accounting::DatedChange& change) {
   if (change.cause != ChangeCause::cash_fact || (change.kind != FactKind::interest && change.kind != FactKind::borrow_fee))
     return false;
   return std::ranges::any_of(spans_of(state, {change.kind, change.product, change.currency}), [&](const AccrualSpan& span) {
@@ -187,50 +188,50 @@ bool precedes_a_fact_or_fee(const TreasuryState& state, ProductId product, Time 
   return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
 }
 
-void restate_facts(DatedChanges& late, std::vector<PositionsConverted>& conversions, TreasuryDraft& draft) {
-  for (const auto& dependent : dependent_facts(draft, late)) {
+void restate_facts(DatedChanges& late_changes, std::vector<PositionsConverted>& conversions, TreasuryDraft& draft) {
+  for (const auto& dependent : dependent_facts(draft, late_changes)) {
     const std::uint64_t number = dependent.second;
     const TreasuryState& state = draft.state();
     if (!state.facts.records.contains(number)) continue;
     restate_or_alert(number, draft, [&] {
-      return (state.facts.records.at(number).period ? restate_period : restate_holders)(state, number, late, draft);
+      return (state.facts.records.at(number).period ? restate_period : restate_holders)(state, number, late_changes, draft);
     });
-    take_late_changes(draft, late, conversions);
+    collect_late_changes(draft, late_changes, conversions);
   }
 }
 
 // Restates facts, then accruals, then fees. Each step's differences are late changes for the next step.
 void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draft) {
-  FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed};
-  std::optional<InvestorLedgerUpdated> flow;
+  FeeNews fee_inputs{{}, reversed ? reversed->at : draft.now(), {}, reversed};
+  std::optional<InvestorLedgerUpdated> backdated_transfer;
   for (const Message& event : draft.late_events)
     if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event); moved && moved->value_at && !moved->reverses)
-      flow = *moved;
-  DatedChanges& late = news.changes;
+      backdated_transfer = *moved;
+  DatedChanges& late_changes = fee_inputs.changes;
   std::vector<PositionsConverted> conversions;
-  take_late_changes(draft, late, conversions);
-  restate_facts(late, conversions, draft);
+  collect_late_changes(draft, late_changes, conversions);
+  restate_facts(late_changes, conversions, draft);
 
-  news.prices = changed_prices(draft.state(), conversions, reversed);
-  DatedChanges balances;
-  for (const accounting::DatedChange& change : late)
-    if (may_change_accruals(draft.base(), change.cause, change.at) && !carries_accrued_days(draft.state(), change))
-      balances.push_back(change);
-  AccrualsRecorded days = late_days(draft.state(), balances, news.prices, draft.now());
+  fee_inputs.prices = changed_prices(draft.state(), conversions, reversed);
+  DatedChanges balance_changes;
+  for (const accounting::DatedChange& change : late_changes)
+    if (may_change_accruals(draft.base(), change.cause, change.at) && !is_accrual_booking(draft.state(), change))
+      balance_changes.push_back(change);
+  AccrualsRecorded days = late_days(draft.state(), balance_changes, fee_inputs.prices, draft.now());
   days.drops_future_days = clock_set_back && draft.base().facts.accrued.began;
   restate_accrued_days(std::move(days), draft);
-  take_late_changes(draft, late, conversions);  // adds no conversion, so the references in news.prices stay valid
+  collect_late_changes(draft, late_changes, conversions);  // adds no conversion, so the references in news.prices stay valid
 
-  restate_delayed_positions(late, draft);
+  restate_delayed_positions(late_changes, draft);
   // A month's accruals are posted at its end, before its fees are assessed. Their corrections are dated before that assessment
   // too.
-  for (accounting::DatedChange& change : late)
+  for (accounting::DatedChange& change : late_changes)
     if ((change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) ||
-        carries_accrued_days(draft.base(), change) || carries_accrued_days(draft.state(), change))
+        is_accrual_booking(draft.base(), change) || is_accrual_booking(draft.state(), change))
       change.at = change.at + -1;
-  std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late));
-  if (clock_set_back) news.revision = set_back_revision(draft.state(), draft.now());
-  restate_fees(std::move(news), flow, draft);
+  std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late_changes));
+  if (clock_set_back) fee_inputs.revision = set_back_revision(draft.state(), draft.now());
+  restate_fees(std::move(fee_inputs), backdated_transfer, draft);
 }
 
 bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change; }
@@ -241,6 +242,7 @@ bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) 
   return state.facts.accrued.has_day_after(at) || precedes_a_fact_or_fee(state, product, at);
 }
 
+// Queues the event for restatement if it takes effect before something that is already booked.
 void TreasuryDraft::note(Message event) {
   if (!restates_facts(moment_.rules)) return;
   bool is_late = false;
@@ -256,13 +258,14 @@ void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
   if (!draft.late_events.empty() || !draft.redated.empty() || reversed) recompute(reversed, false, draft);
 }
 
+// Reverses the interest and fees of days that ended while the clock was wrongly ahead, if the history reaches back far enough.
 void take_back_future_days(TreasuryDraft& draft) {
   const TreasuryState& state = draft.base();
   const Time now = draft.now(), today_end = end_of_day(state, now);
-  const bool is_ahead = state.day_end > today_end;
-  const bool is_kept =
+  const bool clock_was_ahead = state.day_end > today_end;
+  const bool has_history =
       accruals_fixed_until(state, *state.day_end + -1) <= start_of_month(state, now) && state.fees.history.dropped <= now;
-  if (!is_ahead || !is_kept) {
+  if (!clock_was_ahead || !has_history) {
     draft.set_deadline(std::string(treasury_deadline::day_end), *state.day_end);
     if (*state.day_end - now > 2 * ns_per_day)
       draft.alert(Code::ACCRUED_AHEAD, Severity::critical, "",

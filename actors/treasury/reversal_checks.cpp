@@ -25,19 +25,19 @@ std::vector<const Booking*> bookings_after(const TreasuryState& state, const Boo
   return later;
 }
 
-const InvestorAccount& account_named(const TreasuryState& state, InvestorId investor) {
+const InvestorAccount& account_of_investor(const TreasuryState& state, InvestorId investor) {
   return state.accounts[state.account_index.at(investor)];
 }
 
 // Without the transfer workflow, only the broker's balance shows whether the withdrawal was paid.
-bool has_left_broker(const TreasuryState& state, const Booking& withdrawal) {
+bool was_paid_out(const TreasuryState& state, const Booking& withdrawal) {
   if (withdrawal.transfer != 0 || withdrawal.sent) return withdrawal.sent;
   return state.bookings.serials.at(withdrawal.id) <= state.bookings.compared &&
          state.cash_check.withdrawals + state.cash_check.surplus < -withdrawal.rows.begin()->second.amount;
 }
 
 FactRefusal blocked_by(const TreasuryState& state, const Booking& later, const std::string& why) {
-  if (later.id.kind != BookingKind::withdrawal || !has_left_broker(state, later)) return reverse_first(later.id, why);
+  if (later.id.kind != BookingKind::withdrawal || !was_paid_out(state, later)) return reverse_first(later.id, why);
   return {Code::PAID_OUT, booking_name(later.id) + ' ' + why +
                               ", and has been paid out. Settle the difference with the investor, "
                               "and book it as a deposit, a withdrawal or a charge"};
@@ -57,9 +57,10 @@ std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Bo
   return std::nullopt;
 }
 
+// Refuses if an affected investor is withdrawing, or has already withdrawn money that the reversal would take back.
 std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> equities = equity_from(state, booking), cash;
-  for (const auto& [place, row] : booking.rows) {
+  for (const auto& [holder_key, row] : booking.rows) {
     if (booking.currency.empty()) cash[row.investor] += row.amount;
     const auto payout = state.payouts.find(row.investor);
     if (payout != state.payouts.end() && (is_flow(booking.id.kind) || !payout->second.due))
@@ -70,7 +71,7 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
   for (const Booking* later : bookings_after(state, booking)) {
     if (later->id.kind != BookingKind::withdrawal) continue;
     const InvestorId investor = later->rows.begin()->second.investor;
-    const InvestorAccount& account = account_named(state, investor);
+    const InvestorAccount& account = account_of_investor(state, investor);
     const bool lacks_equity = equities[investor] > std::max(equity_of(state, state.account_index.at(investor)), Money{});
     const bool lacks_cash = account.cash >= Money{} && cash[investor] > account.cash + std::max(account.unpaid, Money{});
     if (lacks_equity || lacks_cash)
@@ -80,12 +81,12 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
   return std::nullopt;
 }
 
-// A recipient who lacks cash only because of charges or earlier refunds does not block a reversal.
+// Whether the fee recipient may have withdrawn or invested the fee. A lack of cash for other reasons does not block a reversal.
 bool may_have_spent(const TreasuryState& state, InvestorId recipient, const Booking& booking) {
   const auto is_own_withdrawal = [&](const Booking* later) {
     return later->id.kind == BookingKind::withdrawal && later->rows.contains({recipient, {}});
   };
-  return state.payouts.contains(recipient) || !account_named(state, recipient).subscriptions.empty() ||
+  return state.payouts.contains(recipient) || !account_of_investor(state, recipient).subscriptions.empty() ||
          std::ranges::any_of(bookings_after(state, booking), is_own_withdrawal);
 }
 
@@ -94,6 +95,7 @@ Money fee_due_to(const TreasuryState& state, const FeeScope& scope, InvestorId r
   return balance && balance->recipient == recipient ? balance->due : Money{};
 }
 
+// Refuses if the fee terms have changed in a way that prevents a refund, or if a fee recipient cannot repay it.
 std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> repayments;
   for (const auto& [scope, fee] : booking.fees)
@@ -114,31 +116,32 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
       repayments[recipient] += std::max(-charged - fee_due_to(state, scope, recipient), Money{});
   for (const auto& [recipient, amount] : repayments) {
     if (amount == Money{} || !may_have_spent(state, recipient, booking)) continue;
-    const Money free = state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_named(state, recipient));
-    if (amount > free)
+    const Money free_cash =
+        state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_of_investor(state, recipient));
+    if (amount > free_cash)
       return FactRefusal{Code::PAID_OUT, std::string(recipient.text()) + " must repay fees of " + recorded_money_text(amount) +
-                                             ", but has only " + recorded_money_text(std::max(free, Money{})) +
+                                             ", but has only " + recorded_money_text(std::max(free_cash, Money{})) +
                                              " of free cash. Deposit or release the rest first"};
   }
   return std::nullopt;
 }
 
-// Fees, charges and an overdraft that were paid from the deposit do not count as spending it.
+// Refuses if the deposit is no longer available as free cash. Amounts that paid fees, charges or an overdraft count as available.
 std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
-  const auto& [place, row] = *deposit.rows.begin();
+  const auto& [holder_key, row] = *deposit.rows.begin();
   if (state.plans.followers.contains(row.investor))
-    return std::nullopt;  // the plan recalls idle cash, and an operator task lists the sales needed
-  const InvestorAccount& account = account_named(state, row.investor);
-  Money free = unallotted_cash(state, account) + account.payable;
-  if (lists_pending_transfers(state.rules)) free += deposit.overdraft;
+    return std::nullopt;  // the investment plan returns uninvested cash, and the operator is told what to sell
+  const InvestorAccount& account = account_of_investor(state, row.investor);
+  Money free_cash = unallotted_cash(state, account) + account.payable;
+  if (lists_pending_transfers(state.rules)) free_cash += deposit.overdraft;
   for (const Booking* later : bookings_after(state, deposit)) {
-    if (const auto cost = later->rows.find(place); cost != later->rows.end() && later->id.kind == BookingKind::fact)
-      free -= std::min(cost->second.amount, Money{});
-    if (const auto paid = later->fees_paid.find(place); paid != later->fees_paid.end()) free += paid->second;
+    if (const auto cost = later->rows.find(holder_key); cost != later->rows.end() && later->id.kind == BookingKind::fact)
+      free_cash -= std::min(cost->second.amount, Money{});
+    if (const auto paid = later->fees_paid.find(holder_key); paid != later->fees_paid.end()) free_cash += paid->second;
   }
-  if (free >= row.amount) return std::nullopt;
+  if (free_cash >= row.amount) return std::nullopt;
   return FactRefusal{Code::INSUFFICIENT_CASH, std::string(row.investor.text()) + " has only " +
-                                                  recorded_money_text(std::max(free, Money{})) + " of the " +
+                                                  recorded_money_text(std::max(free_cash, Money{})) + " of the " +
                                                   recorded_money_text(row.amount) +
                                                   " as free cash. Release the rest with `tally subscription release` first"};
 }
@@ -190,7 +193,7 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
       (state.fees.history.kept.empty() || booking->assessment < state.fees.history.kept.begin()->first))
     return unknown_booking(state, id);
   if (!rebooked_to.empty() && booking->rows.contains({rebooked_to, {}})) return std::nullopt;  // only its date changes
-  if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && has_left_broker(state, *booking))
+  if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && was_paid_out(state, *booking))
     return FactRefusal{
         Code::PAID_OUT,
         booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +

@@ -16,8 +16,8 @@ namespace {
 
 constexpr std::size_t sealed_breaks_max = 8;
 
-// Describes the open reconciliation breaks. Empty if there are none. A transfer in transit is not a break. Since rules version 9,
-// neither is a surplus.
+// Describes the open reconciliation breaks, or returns an empty string. Transfers in transit do not count as breaks. Since rules
+// version 9, surplus cash at the broker does not count either.
 std::string open_breaks_text(const TreasuryState& state) {
   std::vector<std::string> breaks;
   const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {

@@ -20,7 +20,7 @@ namespace tally {
 namespace {
 
 // The investors to whom an operator may assign a drift (reconciliation break), sorted. If nobody held its product, all investors.
-std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
+std::vector<InvestorIndex> liable_investors(const TreasuryState& state, const UnassignedDrift& drift) {
   std::set<InvestorIndex> holders;
   if (const auto market = state.markets.find(drift.product); market != state.markets.end())
     for (const auto& [subscription, holder] : market->second.holders)
@@ -61,38 +61,41 @@ Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, S
   const Money cost = expected_cost(state, drift).value_or(Money{});
   if (cost == Money{} && drift.payable.empty()) return {};
   Money uncovered = cost;
-  for (const InvestorIndex bearer : possible_bearers(state, drift)) {
-    const auto payable = drift.payable.find(bearer);
+  for (const InvestorIndex candidate : liable_investors(state, drift)) {
+    const auto payable = drift.payable.find(candidate);
     const Money amount = payable == drift.payable.end() ? cost : std::max(cost, payable->second);
-    uncovered -= std::min(uncovered, hold_back(solvencies[bearer], amount));
+    uncovered -= std::min(uncovered, hold_back(solvencies[candidate], amount));
   }
   return uncovered;
 }
 
-Money bear_share(InvestorSolvency& investor, Money InvestorSolvency::*part, Money amount) {
+// Holds back as much of `amount` as the investor's equity covers, adds that to the field `category`, and returns it.
+Money hold_back_into(InvestorSolvency& investor, Money InvestorSolvency::*category, Money amount) {
   const Money covered = hold_back(investor, amount);
-  investor.*part += covered;
+  investor.*category += covered;
   return covered;
 }
 
 // Shares are rounded up. Returns the amount left over because some shares exceeded their investors' available equity.
-Money share_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*part, Solvencies& solvencies) {
+Money hold_back_by_weights(Money amount, const std::vector<Money>& weights, Money InvestorSolvency::*category,
+                           Solvencies& solvencies) {
   const Money total = std::accumulate(weights.begin(), weights.end(), Money{});
   if (amount == Money{} || total == Money{}) return amount;
   Money remaining = amount;
   for (std::size_t i = 0; i < solvencies.size(); ++i)
-    remaining -= std::min(
-        remaining, bear_share(solvencies[i], part, amount - proportion_of(amount, (total - weights[i]).units(), total.units())));
+    remaining -= std::min(remaining, hold_back_into(solvencies[i], category,
+                                                    amount - proportion_of(amount, (total - weights[i]).units(), total.units())));
   return remaining;
 }
 
-// The weights exclude deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift part of the
-// investor's share to the others, and the last investor to leave would bear it all.
+// Holds back a shortfall from the guarantor first, and then from all investors in proportion to their equity. With
+// `counts_flows`, deposits and withdrawals since the shortfall began are ignored. Otherwise each withdrawal would shift part of
+// the loss to the others, and the last investor to leave would bear it all.
 void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& solvencies) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
   if (guarantor != state.account_index.end())
-    shortfall -= bear_share(solvencies[guarantor->second], &InvestorSolvency::shortfall_share, shortfall);
+    shortfall -= hold_back_into(solvencies[guarantor->second], &InvestorSolvency::shortfall_share, shortfall);
 
   std::vector<Money> weights(solvencies.size());
   std::ranges::transform(solvencies, weights.begin(), &InvestorSolvency::available);
@@ -101,8 +104,8 @@ void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool count
   hold_back_pro_rata(shortfall, std::move(weights), &InvestorSolvency::shortfall_share, solvencies);
 }
 
-// The broker's posting will turn the amount into a shortfall. Until then it is kept out of `shortfall_share`, because a write-off
-// books that field.
+// Holds back from the others the unbilled borrowing costs that an investor's equity cannot cover. These costs become a shortfall
+// only when the broker bills them. Until then they stay out of `shortfall_share`, which a write-off would book.
 void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& solvencies) {
   if (uncovered == Money{}) return;
   Solvencies after = solvencies;
@@ -110,8 +113,9 @@ void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, S
   for (std::size_t i = 0; i < solvencies.size(); ++i) solvencies[i].available = after[i].available;
 }
 
-// These holds are applied after the shortfall, so that they do not change the investor's share of it.
-void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& solvencies) {
+// Holds back each investor's unconfirmed income, unbilled borrowing costs and written-off debt. This runs after the shortfall is
+// shared, so that it does not change the shares.
+void apply_individual_holds(const TreasuryState& state, Time now, Solvencies& solvencies) {
   const auto solvency_for = [&](InvestorId investor) -> InvestorSolvency& {
     return solvencies[state.account_index.at(investor)];
   };
@@ -126,14 +130,14 @@ void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& sol
   hold_back_uncovered_reserves(state, uncovered, solvencies);
 }
 
-std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
+std::optional<PayoutHold> hold_for_open_drift(const TreasuryState& state, InvestorIndex investor) {
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && has_held_since(state, investor, drift.product, drift.origin.first_at))
       return PayoutHold{payout_rule::drift_open, "the broker's position in " + std::string(drift.product.text()) +
                                                      " differs from the books, so the investor's equity may be overstated. An "
                                                      "operator must resolve the drift first (see `tally drift list`)"};
   for (const auto& [number, drift] : state.drifts)
-    if (!expected_cost(state, drift) && std::ranges::binary_search(possible_bearers(state, drift), investor))
+    if (!expected_cost(state, drift) && std::ranges::binary_search(liable_investors(state, drift), investor))
       return PayoutHold{payout_rule::cost_unpriced, "the broker charged a cost in " + drift.currency +
                                                         " that the investor may have to bear, and its value is unknown. An "
                                                         "operator must assign it first (see `tally drift list`)"};
@@ -141,12 +145,12 @@ std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorInde
 }
 
 // A withdrawal changes the high-water mark permanently, so the equity must be reliable.
-std::optional<PayoutHold> hold_by_fees(const TreasuryState& state, InvestorIndex investor, Time now) {
+std::optional<PayoutHold> hold_for_fee_valuation(const TreasuryState& state, InvestorIndex investor, Time now) {
   const auto fees = state.fees.balances.find(state.accounts[investor].investor);
-  const auto has_mark = [](const FeeLine& line) {
+  const auto has_high_water_mark = [](const FeeLine& line) {
     return line.balance.kind != FactKind::management_fee && line.balance.rate > Ratio{};
   };
-  if (fees == state.fees.balances.end() || std::ranges::none_of(fees->second.lines, has_mark)) return std::nullopt;
+  if (fees == state.fees.balances.end() || std::ranges::none_of(fees->second.lines, has_high_water_mark)) return std::nullopt;
   for (const auto& [product, market] : state.markets)
     if (may_have_split(state, product, now) && has_held_since(state, investor, product, market.last_jump->at))
       return PayoutHold{payout_rule::price_jump,
@@ -168,8 +172,8 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
                       "the broker's cash balance is lower than the books. An operator must explain the difference first (see "
                       "`tally drift list`)",
                       state.unverified};
-  if (auto hold = hold_by_drift(state, investor)) return hold;
-  if (auto hold = hold_by_fees(state, investor, now)) return hold;
+  if (auto hold = hold_for_open_drift(state, investor)) return hold;
+  if (auto hold = hold_for_fee_valuation(state, investor, now)) return hold;
   for (const auto& [product, jump] : state.jumps)
     if (has_held_since(state, investor, product, jump.at))
       return PayoutHold{payout_rule::price_jump,
@@ -194,10 +198,10 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
                     "resolve them first (see `tally drift list`)"};
 }
 
-void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*part, Solvencies& solvencies) {
-  amount = share_by_weights(amount, weights, part, solvencies);
+void hold_back_pro_rata(Money amount, std::vector<Money> weights, Money InvestorSolvency::*category, Solvencies& solvencies) {
+  amount = hold_back_by_weights(amount, weights, category, solvencies);
   std::ranges::transform(solvencies, weights.begin(), &InvestorSolvency::available);
-  amount = share_by_weights(amount, weights, part, solvencies);
+  amount = hold_back_by_weights(amount, weights, category, solvencies);
   TALLY_ASSERT(amount == Money{} ||
                std::ranges::all_of(solvencies, [](const auto& solvency) { return solvency.available == Money{}; }));
 }
@@ -214,9 +218,9 @@ Solvencies solvency_of(const TreasuryState& state, Time now) {
   for (InvestorSolvency& investor : solvencies) hold_back(investor, uncovered);
   Money shortfall;
   for (const InvestorSolvency& investor : solvencies) shortfall += investor.shortfall();
-  // Without a shortfall, the flows apply only to an uncovered reserve.
+  // If nobody is insolvent, `state.flows` was recorded for an uncovered reserve and must not weight the shortfall.
   hold_back_shortfall(state, shortfall, !state.insolvent.empty(), solvencies);
-  if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, solvencies);
+  if (reserves_accrued_costs(state.rules)) apply_individual_holds(state, now, solvencies);
   if (state.proof.doubt) {
     hold_back_accrued_fees(state, solvencies);
     hold_back_suspense(state, uncovered_deposits, solvencies);

@@ -26,7 +26,7 @@ namespace {
 constexpr std::int64_t rate_retry_ns = 300 * ns_per_s;
 constexpr std::int64_t payout_alert_delay_ns = 60 * ns_per_s;
 
-// Records a change between negative and non-negative equity, and a small debt that has grown.
+// Emits an event and an alert if the investor's equity has crossed zero, or if a negligible debt has become significant.
 void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryDraft& out) {
   const Money shortfall = std::max(-equity_of(state, investor), Money{});
   const InvestorAccount& account = state.accounts[investor];
@@ -46,7 +46,8 @@ void review_equity(const TreasuryState& state, InvestorIndex investor, const Mom
                      moment.now});
 }
 
-// `may_query` is false if an earlier query for the same hold may still be unanswered.
+// Denies the withdrawal or makes it wait. `may_query` is false if the broker may still be answering an earlier query for this
+// hold.
 void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_query, const Moment& moment, TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   if (request.deniable && !hold.doubt)
@@ -54,10 +55,10 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   // A new FX rate creates no journal entry, so a deadline polls for it. Deadlines with the same time are merged.
   if (hold.rule == payout_rule::rate_stale) out.set_deadline("rates", Time{(moment.now.ns / rate_retry_ns + 1) * rate_retry_ns});
   const bool is_new = hold.rule != payout.hold;
-  const bool queries = hold.doubt && hold.doubt->request == 0;
-  if (!is_new && !(queries && may_query)) return;
+  const bool needs_broker_query = hold.doubt && hold.doubt->request == 0;
+  if (!is_new && !(needs_broker_query && may_query)) return;
   out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason,
-                 queries ? PayoutHoldAction::query_broker : PayoutHoldAction::wait});
+                 needs_broker_query ? PayoutHoldAction::query_broker : PayoutHoldAction::wait});
   if (is_new && hold.rule == payout_rule::reconciliation_pending && request.raised)
     out.set_deadline(std::string(payout_deadline_prefix) + std::string(request.investor.text()),
                      moment.now + payout_alert_delay_ns);
@@ -74,12 +75,12 @@ bool accrue_fees_before(const TreasuryState& state, const PayoutRequested& reque
   fees.add(request.investor);
   fees.emit(out);
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
-  const Money added = fees.unallotted_payable_change(request.investor);
-  const Money free = whole_units(unallotted_cash(state, account) + account.buffer - added, request.minimum_unit).whole;
-  if (!request.deniable || request.immediate || added <= Money{} || free >= request.amount) return true;
+  const Money new_fees = fees.unallotted_payable_change(request.investor);
+  const Money free_cash = whole_units(unallotted_cash(state, account) + account.buffer - new_fees, request.minimum_unit).whole;
+  if (!request.deniable || request.immediate || new_fees <= Money{} || free_cash >= request.amount) return true;
   out(PayoutHeld{request.key, request.investor, payout_rule::fees_accrued,
                  recorded_money_text(request.amount) + " was requested, but after the fees that have accrued only " +
-                     recorded_money_text(std::max(free, Money{})) + " can be withdrawn from free cash",
+                     recorded_money_text(std::max(free_cash, Money{})) + " can be withdrawn from free cash",
                  PayoutHoldAction::deny});
   return false;
 }
@@ -92,8 +93,8 @@ const char* held_back_cause(const InvestorSolvency& solvency) {
   return "unassigned costs, deposits in transit or another investor's shortfall";
 }
 
-void clear_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, bool lacks_cash,
-                  TreasuryDraft& out) {
+void authorize_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, bool lacks_cash,
+                      TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
   const Money required = request.immediate ? request.minimum_unit : request.amount;
@@ -123,19 +124,22 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
   out(std::move(cleared));
 }
 
-// An investment plan leaves little free cash, so the other investors would finance this payout until the pending deposit arrives.
+// Whether the payout needs cash from a deposit that has not arrived. Followers of an investment plan keep little free cash, so
+// the other investors would finance the payout in the meantime.
 bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, const InvestorSolvency& solvency, Money payout) {
   const InvestorAccount& account = state.accounts[investor];
   return payout > Money{} && solvency.pending_deposits > Money{} && state.plans.followers.contains(account.investor) &&
          payout > unallotted_cash(state, account) + account.buffer - solvency.pending_deposits;
 }
 
+// Selects the investors whose equity review_account() checks.
 enum class ReviewScope : std::uint8_t {
   debtors,     // investors without positions who may be in debt, and those already insolvent
-  everybody,   // the input brought current prices
+  everybody,   // all investors, because prices or balances may have changed
   reconciled,  // like `debtors`, and no broker query is outstanding
 };
 
+// Checks for negative equity, and then authorizes or holds each withdrawal that is due.
 void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryDraft& out) {
   if (!reviews_investor_equity(moment.rules)) return;
   if (scope == ReviewScope::everybody) {
@@ -167,25 +171,25 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     }
     if (!lacks_cash) cleared += amount;
     pooled = pooled || pool_fractions(state, investor, out);
-    clear_payout(state, payout, solvency[index], lacks_cash, out);
+    authorize_payout(state, payout, solvency[index], lacks_cash, out);
   }
   if (scope != ReviewScope::debtors) start_supplements(state, out);
 }
 
 void review_after_input(const TreasuryState& state, ReviewScope scope, const Moment& moment, Out<Treasury::Events>& out) {
-  const bool needs_none =
+  const bool can_skip_review =
       scope == ReviewScope::debtors || (scope == ReviewScope::reconciled && state.supplements.awaited.empty());
-  if (needs_none && state.insolvent.empty() && state.flat_debtors.empty() && state.payouts.empty()) return;
+  if (can_skip_review && state.insolvent.empty() && state.flat_debtors.empty() && state.payouts.empty()) return;
   TreasuryDraft draft(state, moment, out);
   review_account(state, scope, moment, draft);
 }
 
-bool precedes_a_fact(const TreasuryState& state, ProductId product, Time filled_at) {
+bool predates_corporate_action(const TreasuryState& state, ProductId product, Time filled_at) {
   const auto listed = state.facts.by_product.find(product);
   return listed != state.facts.by_product.end() && filled_at != Time{} && filled_at < listed->second.newest_booked;
 }
 
-// `at` is zero if the input has no effective time.
+// Restates later bookings if the input is backdated, then reviews the account. `at` is the input's effective time, or zero.
 template <class Input>
 void review_after_change(const TreasuryState& state, const Input& input, ProductId product, Time at, const Moment& moment,
                          Out<Treasury::Events>& out) {
@@ -267,21 +271,21 @@ void Treasury::decide(const State& state, const SubscriptionUpdated& updated, co
   out(VenuePermissionsApplied{state.permissions_applied + 1, state.allows_short, state.allows_credit, {updated.subscription}});
 }
 
-void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
+void Treasury::decide(const State& state, const InvestorLedgerUpdated& update, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  draft.note(moved);
-  if (moved.reverses) return correct_after_reversal(moved, draft);
+  draft.note(update);
+  if (update.reverses) return correct_after_reversal(update, draft);
   restate_dependents(draft);
-  assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
-  if (moved.value_at) return review_account(draft.state(), ReviewScope::everybody, moment, draft);
-  if (moved.reason != LedgerReason::deposit) return;
+  assess_fees_after_flow(update.investor, update.reason == LedgerReason::withdrawal, draft);
+  if (update.value_at) return review_account(draft.state(), ReviewScope::everybody, moment, draft);
+  if (update.reason != LedgerReason::deposit) return;
   // Only a payout depends on the fees that were just assessed.
   review_account(state.payouts.empty() ? state : draft.state(),
-                 moved.amount < Money{} ? ReviewScope::everybody : ReviewScope::debtors, moment, draft);
+                 update.amount < Money{} ? ReviewScope::everybody : ReviewScope::debtors, moment, draft);
 }
 
 void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
-  const bool is_late = !restates_facts(moment.rules) && precedes_a_fact(state, fill.batch.product, fill.at);
+  const bool is_late = !restates_facts(moment.rules) && predates_corporate_action(state, fill.batch.product, fill.at);
   const bool has_fee_asset =
       fill.fee_quantity != Quantity{} && (!requires_fee_product(moment.rules) || !fill.fee_product.empty());
   if (!is_late && !has_fee_asset) return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
@@ -300,7 +304,8 @@ void Treasury::decide(const State& state, const InternalNettingSettled& cross, c
 }
 
 void Treasury::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
-  if (restates_facts(moment.rules) || corrected.price || !precedes_a_fact(state, corrected.product, corrected.filled_at))
+  if (restates_facts(moment.rules) || corrected.price ||
+      !predates_corporate_action(state, corrected.product, corrected.filled_at))
     return review_after_change(state, corrected, corrected.product, corrected.filled_at, moment, out);
   TreasuryDraft draft(state, moment, out);
   std::vector<FactHolder> changes;

@@ -36,28 +36,29 @@ bool is_rate_stale(const TreasuryState& state, const std::string& currency, Time
 }
 
 // The part of a position's market value that changes the balance on which interest is paid.
-Money value_in_balance(const HeldMarket& market, Quantity position) {
+Money interest_balance_adjustment(const HeldMarket& market, Quantity position) {
   const bool is_short_stock = position < Quantity{} && !market.terms.contract;
   const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;
   return is_short_stock || (market.terms.margin && !is_option) ? market_value(market, position) : Money{};
 }
 
-std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional<InvestorIndex> only_investor, Time now) {
-  const auto concerns = [&](ProductId product, Time since) {
+std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, std::optional<InvestorIndex> only_investor,
+                                                  Time now) {
+  const auto affects_investor = [&](ProductId product, Time since) {
     return !only_investor || has_held_since(state, *only_investor, product, since);
   };
   for (const auto& [number, drift] : state.drifts)
-    if (drift.kind == DriftKind::position && concerns(drift.product, drift.origin.first_at))
+    if (drift.kind == DriftKind::position && affects_investor(drift.product, drift.origin.first_at))
       return FactRefusal{Code::DRIFT_OPEN, "the broker's position in " + std::string(drift.product.text()) +
                                                " differs from the books. Resolve the drift first (see `tally drift list`)"};
   for (const auto& [product, market] : state.markets) {
     if (market.open == 0) continue;
     const std::string name(product.text());
-    if (is_mark_stale(state, product, now) && concerns(product, Time{INT64_MAX}))
+    if (is_mark_stale(state, product, now) && affects_investor(product, Time{INT64_MAX}))
       return FactRefusal{
           Code::MARK_STALE,
           "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
-    if (may_have_split(state, product, now) && concerns(product, market.last_jump->at))
+    if (may_have_split(state, product, now) && affects_investor(product, market.last_jump->at))
       return FactRefusal{Code::PRICE_JUMP, "the price of " + name +
                                                " jumped as it would in a stock split. Book the split, or confirm the price with "
                                                "`tally price confirm`"};
@@ -137,7 +138,7 @@ std::vector<FactHolder> interest_balances(const TreasuryState& state, const std:
       const SubscriptionBook& book = state.book_of(subscription);
       const auto market = state.markets.find(book.product);
       if (market == state.markets.end() || market->second.terms.currency != currency) continue;
-      const Money value = value_in_balance(market->second, stake_of(state, book).position);
+      const Money value = interest_balance_adjustment(market->second, stake_of(state, book).position);
       if (currency.empty())
         home += value;
       else
@@ -181,10 +182,12 @@ bool may_have_split(const TreasuryState& state, ProductId product, Time now) {
          !is_older_than(market->second.last_jump->at, state.mark_age_ms_max, now);
 }
 
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) { return doubt_about(state, std::nullopt, now); }
+std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) {
+  return find_valuation_problem(state, std::nullopt, now);
+}
 
 std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now) {
-  return doubt_about(state, investor, now);
+  return find_valuation_problem(state, investor, now);
 }
 
 std::vector<ProductId> products_to_mark(const TreasuryState& state) {

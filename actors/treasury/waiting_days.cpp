@@ -1,5 +1,5 @@
-// Reconstructs the books at the end of a waiting day: one that has ended, but whose interest and fees await its closing prices.
-// Trading continues meanwhile, so the later changes are undone on a copy of the books.
+// Reconstructs the books as of the end of a past day, so that its interest and fees can be computed when its closing prices
+// arrive. Trading has continued since, so the later changes are undone on a copy of the books.
 #include "actors/treasury/waiting_days.hpp"
 
 #include "actors/treasury/cost_shares.hpp"
@@ -23,20 +23,21 @@ void undo_later_change(TreasuryState& books, const LaterChange& change) {
   book_subscription_cash(books, subscription, change.currency, -change.cash, {});
 }
 
-void take_closing_mark(TreasuryState& books, const ClosingMark& mark, Time day_end) {
+// Sets the product's price and FX rate to their closing values, unless the books have values from later on the same day.
+void set_closing_price(TreasuryState& books, const ClosingMark& mark, Time day_end) {
   const auto found = books.markets.find(mark.product);
   if (found == books.markets.end()) return;
   HeldMarket& market = found->second;
-  const auto is_closer = [day_end](Time current, Time closing) { return closing < current && current <= day_end; };
+  const auto is_nearer_day_end = [day_end](Time current, Time closing) { return closing < current && current <= day_end; };
   if (mark.rate && !market.terms.currency.empty())
-    if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_closer(rate.at, mark.rate->at)) rate = *mark.rate;
-  if (is_closer(market.priced_at, mark.at)) return;
-  const PeriodMark unsplit{mark.product, mark.at, mark.price};
-  const Price today = split_until(books, unsplit, Time{INT64_MAX});
+    if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_nearer_day_end(rate.at, mark.rate->at)) rate = *mark.rate;
+  if (is_nearer_day_end(market.priced_at, mark.at)) return;
+  const PeriodMark unadjusted{mark.product, mark.at, mark.price};
+  const Price split_adjusted = split_until(books, unadjusted, Time{INT64_MAX});
   const bool can_split = market.price && !market.terms.contract && market.confirmed_at < mark.at;
-  if (can_split && is_price_jump(*market.price, today, books.price_jump_factor))
-    market.last_jump = PriceJump{*market.price, today, mark.at};
-  market.price = split_until(books, unsplit, day_end);
+  if (can_split && is_price_jump(*market.price, split_adjusted, books.price_jump_factor))
+    market.last_jump = PriceJump{*market.price, split_adjusted, mark.at};
+  market.price = split_until(books, unadjusted, day_end);
   market.priced_at = mark.at;
 }
 
@@ -47,9 +48,9 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
   books.waiting = {};
   for (const LaterChange& change : state.waiting.changes)
     if (change.at >= close.day_end) undo_later_change(books, change);
-  for (const ClosingMark& mark : close.marks) take_closing_mark(books, mark, close.day_end);
+  for (const ClosingMark& mark : close.marks) set_closing_price(books, mark, close.day_end);
   for (auto& [product, market] : books.markets)
-    if (market.priced_at > close.day_end) market.priced_at = {};  // it has no closing mark, so no fee is charged on its price
+    if (market.priced_at > close.day_end) market.priced_at = {};  // no closing price: mark it stale, so no fee is charged
   return books;
 }
 
