@@ -51,15 +51,15 @@ void copy_profile(const DataDirectory& data, const OpenedJournal& opened, Config
 // Uses the limits in the journal, which include changes by `tally risk set`. Only a profile edit that is not yet applied
 // overrides them.
 template <class Limits>
-void take_recorded_limits(const Limits& recorded, const Limits& applied, Limits& limits) {
+void apply_recorded_limits(const Limits& recorded, const Limits& applied, Limits& limits) {
   shape::for_each_member<Limits>([&](auto member) {
     if (limits.*member.pointer == applied.*member.pointer) limits.*member.pointer = recorded.*member.pointer;
   });
 }
 
 void copy_limits(const RiskState& risk, const Profile& applied, Profile& profile) {
-  take_recorded_limits(risk.limits, applied.limits, profile.limits);
-  take_recorded_limits(risk.equity_limits, applied.equity_limits, profile.equity_limits);
+  apply_recorded_limits(risk.limits, applied.limits, profile.limits);
+  apply_recorded_limits(risk.equity_limits, applied.equity_limits, profile.equity_limits);
   if (profile.picker_key == applied.picker_key) profile.picker_key = risk.picker_key;
   // Lift the limit on the age of marks. A live account gets fresh prices between bars, but a backtest does not.
   if (profile.clock == ClockChoice::live) profile.limits.mark_age_ms_max = nonbinding_limits().mark_age_ms_max;
@@ -68,9 +68,8 @@ void copy_limits(const RiskState& risk, const Profile& applied, Profile& profile
   for (const auto& [provider, weight] : risk.budgets) profile.budgets->sources.push_back({provider, weight});
 }
 
-// A subscription records the broker's quote and fee rate when it opens a position. They are applied in time order, so the newest
-// wins.
-void take_recorded_quotes(ShardReading& reading, BrokerSection& broker) {
+// Recovers the broker's fee rates and quote support from the quotes that subscriptions recorded at entry. The newest quote wins.
+void apply_recorded_quotes(ShardReading& reading, BrokerSection& broker) {
   std::multimap<Time, std::pair<ProductId, BrokerQuote>> quotes;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
     if (state.quote) quotes.emplace(state.quoted_at, std::pair{state.product, *state.quote});
@@ -92,7 +91,7 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
   const VenueTraits configured =
       profile.service.broker_file.empty() ? VenueTraits{} : read_broker_config(profile.service.broker_file, profile).traits;
   const Treasury::State& treasury = reading.state<Treasury>(profile.account.account.symbol());
-  take_recorded_quotes(reading, broker);
+  apply_recorded_quotes(reading, broker);
   std::erase_if(broker.products, [&](const ProductAtBroker& terms) { return !config.product(terms.product); });
   for (const ProductDefined& product : profile.products) {
     const auto& bounds = reading.state<NettingBook>(product.product.symbol()).bounds;
@@ -112,16 +111,16 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
 
 // Returns the starting capital of a copied subscription or group, which is its net deposits. If those are not positive, its
 // current equity is used. If its equity is below one unit, the result is zero.
-Money copied_capital(const Investor::State& investor, const std::function<bool(SubscriptionId, const Investor::Holding&)>& counts,
-                     Money pool, Money unit) {
-  Money paid_in = pool, present = pool;
+Money copied_capital(const Investor::State& investor,
+                     const std::function<bool(SubscriptionId, const Investor::Holding&)>& is_included, Money pool, Money unit) {
+  Money net_deposits = pool, current_equity = pool;
   for (const auto& [name, held] : investor.holdings) {
-    if (!counts(name, held)) continue;
+    if (!is_included(name, held)) continue;
     const auto mark = investor.marks.find(held.product);
-    paid_in += held.allotted;
-    present += equity(held.stake, mark == investor.marks.end() ? Price{} : mark->second);
+    net_deposits += held.allotted;
+    current_equity += equity(held.stake, mark == investor.marks.end() ? Price{} : mark->second);
   }
-  return present < unit ? Money{} : whole_units(paid_in > Money{} ? paid_in : present, unit).whole;
+  return current_equity < unit ? Money{} : whole_units(net_deposits > Money{} ? net_deposits : current_equity, unit).whole;
 }
 
 void copy_investors(ShardReading& reading, Config& config) {
@@ -130,9 +129,9 @@ void copy_investors(ShardReading& reading, Config& config) {
   std::map<InvestorId, Money> deposits;
   reading.for_each<Investor>([&](Symbol name, const Investor::State& state) {
     copies.add(InvestorId(name), state);
-    Money free = state.unallotted;
-    for (const auto& group : state.groups) free -= group.second.pool;
-    deposits[InvestorId(name)] = whole_units(std::max(free, Money{}), unit).whole;
+    Money free_cash = state.unallotted;
+    for (const auto& group : state.groups) free_cash -= group.second.pool;
+    deposits[InvestorId(name)] = whole_units(std::max(free_cash, Money{}), unit).whole;
   });
   for (AddSubscription& add : copies.subscriptions) {
     const Investor::State& state = reading.state<Investor>(add.investor.symbol());

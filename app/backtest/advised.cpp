@@ -20,7 +20,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t bars_at_once = 4'096;
+constexpr std::size_t prediction_chunk_bars = 4'096;
 
 ModelOfRun model_of(const std::string& text, const std::filesystem::path& directory) {
   const std::size_t equals = text.find('=');
@@ -46,7 +46,7 @@ bool is_filtered_by(const StrategyChoice& choice, const std::string& model) {
 }
 
 // One model's state on one bar series. It exists if a strategy that uses the model trades the series.
-struct AdviceRequest {
+struct SeriesPredictor {
   const ModelOfRun* named_model;
   ProductId product;
   advice::Adviser adviser;
@@ -54,8 +54,8 @@ struct AdviceRequest {
   bool would_be_suspended = false;
 };
 
-std::vector<std::vector<AdviceRequest>> advice_requests_by_series(const Config& config) {
-  std::vector<std::vector<AdviceRequest>> all(config.bars.size());
+std::vector<std::vector<SeriesPredictor>> predictors_by_series(const Config& config) {
+  std::vector<std::vector<SeriesPredictor>> all(config.bars.size());
   for (const ModelOfRun& model : config.advised_by) {
     bool is_used = false;
     for (const StrategyChoice& choice : config.strategies)
@@ -63,7 +63,7 @@ std::vector<std::vector<AdviceRequest>> advice_requests_by_series(const Config& 
         for (std::size_t series = 0; series < config.bars.size(); ++series) {
           if (!is_filtered_by(choice, model.name) || config.bars[series].product != bound.product) continue;
           is_used = true;
-          const auto same = [&](const AdviceRequest& request) { return request.named_model == &model; };
+          const auto same = [&](const SeriesPredictor& predictor) { return predictor.named_model == &model; };
           if (std::ranges::none_of(all[series], same))
             all[series].push_back({&model, bound.product, advice::Adviser(model.model)});
         }
@@ -86,7 +86,7 @@ void require_out_of_sample(const ModelOfRun& named_model, const BarObserved& bar
                                        iso_time(facts.seen_until) + ". Pass --from " + iso_time(facts.seen_until));
 }
 
-std::string in_cents(Money money) { return grouped(number_of(money), 2); }
+std::string two_decimal_text(Money money) { return grouped(number_of(money), 2); }
 
 }  // namespace
 
@@ -94,27 +94,27 @@ std::string in_cents(Money money) { return grouped(number_of(money), 2); }
 std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>& models, const std::filesystem::path& directory) {
   std::vector<StepBack> suspensions;
   for (const std::string& text : models) config.advised_by.push_back(model_of(text, directory));
-  std::vector<std::vector<AdviceRequest>> requests = advice_requests_by_series(config);
+  std::vector<std::vector<SeriesPredictor>> predictors = predictors_by_series(config);
   const auto book = std::make_shared<strategy::AdviceBook>();
-  Config whole = config;  // the features warm up on the bars before the run's start
-  whole.from.reset();
-  MarketFeed feed(whole);
-  for (MarketChunk chunk; feed.next(chunk, bars_at_once);)
+  Config with_history = config;  // the features warm up on the bars before the run's start
+  with_history.from.reset();
+  MarketFeed feed(with_history);
+  for (MarketChunk chunk; feed.next(chunk, prediction_chunk_bars);)
     for (std::size_t i = 0; i < chunk.bars.size(); ++i)
-      for (AdviceRequest& request : requests[chunk.series[i]]) {
+      for (SeriesPredictor& predictor : predictors[chunk.series[i]]) {
         const BarObserved& bar = chunk.bars[i];
         const bool in_run = !config.from || bar.opened_at >= *config.from;
-        if (in_run) require_out_of_sample(*request.named_model, bar);
-        const auto prediction =
-            request.adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar, in_run && !request.would_be_suspended);
-        if (const auto doubt = request.would_be_suspended ? std::nullopt : request.adviser.doubt()) {
-          request.would_be_suspended = true;
-          suspensions.push_back({request.named_model->name, request.product, bar.closed_at, *doubt});
+        if (in_run) require_out_of_sample(*predictor.named_model, bar);
+        const auto prediction = predictor.adviser.take(bar.closed_at.ns, strategy::anchor_bar_of(bar, 0).bar,
+                                                       in_run && !predictor.would_be_suspended);
+        if (const auto suspension_reason = predictor.would_be_suspended ? std::nullopt : predictor.adviser.doubt()) {
+          predictor.would_be_suspended = true;
+          suspensions.push_back({predictor.named_model->name, predictor.product, bar.closed_at, *suspension_reason});
         }
-        if (prediction == request.last_prediction) continue;
-        request.last_prediction = prediction;
-        const advice::Model& model = *request.named_model->model;
-        book->write(request.named_model->name, request.product,
+        if (prediction == predictor.last_prediction) continue;
+        predictor.last_prediction = prediction;
+        const advice::Model& model = *predictor.named_model->model;
+        book->write(predictor.named_model->name, predictor.product,
                     {bar.closed_at.ns, prediction, true, model.label().has_sides(), strategy::short_name(model.hash())});
       }
   config.advice = book;
@@ -124,14 +124,15 @@ std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>&
 Comparison::Comparison(const Config& config, std::vector<StepBack> suspensions, const std::string& run_id, std::size_t chunk_size,
                        const std::function<bool()>& stop)
     : config_(config), suspensions_(std::move(suspensions)) {
-  Config plain = config;
-  plain.advice = nullptr;
+  Config without_models = config;
+  without_models.advice = nullptr;
   Run::Listeners listeners;
   listeners.record.trip = [this](const RoundTrip& trip) { trips_.push_back(trip); };
   listeners.stop = stop;
-  without_ = outcome_of(plain, run_id, chunk_size, std::move(listeners));
+  without_ = outcome_of(without_models, run_id, chunk_size, std::move(listeners));
 }
 
+// Collects the results of the run with the models.
 void Comparison::take(Run& advised) {
   with_ = outcome_of(advised);
   const StrategySet& strategies = advised.engine().strategies();
@@ -140,8 +141,8 @@ void Comparison::take(Run& advised) {
       count_blocked_entries(*damping, std::string(config_.strategies[i].source().text()));
 }
 
-// Counts the blocked entries, and the trades that they led to in the run without models. A trade belongs to a blocked entry if it
-// has the same direction, and opened between that signal and the next record for the same role.
+// Counts the blocked entry signals, and the trades that they led to in the run without models. A trade belongs to a blocked
+// signal if it has the same direction, and opened between that signal and the product's next record in `missed`.
 void Comparison::count_blocked_entries(const strategy::Damping& damping, const std::string& strategy) {
   const std::vector<strategy::Missed>& missed = damping.missed();
   for (std::size_t i = 0; i < missed.size(); ++i) {
@@ -167,9 +168,11 @@ json::object Comparison::json() const {
     models.push_back(json::object{
         {"model", model.name}, {"hash", model.model->hash().text()}, {"seen_until", iso_time(model.model->facts().seen_until)}});
   json::array suspensions;
-  for (const StepBack& step : suspensions_)
-    suspensions.push_back(
-        json::object{{"model", step.model}, {"product", step.product.text()}, {"at", iso_time(step.at)}, {"why", step.why}});
+  for (const StepBack& suspension : suspensions_)
+    suspensions.push_back(json::object{{"model", suspension.model},
+                                       {"product", suspension.product.text()},
+                                       {"at", iso_time(suspension.at)},
+                                       {"why", suspension.why}});
   return {
       {"models", std::move(models)},
       {"steps_back", std::move(suspensions)},
@@ -191,7 +194,7 @@ std::string Comparison::text() const {
     out << blocked_.signals << (blocked_.signals == 1 ? " entry was" : " entries were")
         << " blocked. Without the model, this gave " << blocked_.trades
         << (blocked_.trades == 1 ? " trade, which " : " trades, which ") << (blocked_.earned < Money{} ? "lost " : "earned ")
-        << in_cents(abs(blocked_.earned)) << ' ' << currency << " after fees. Blocking "
+        << two_decimal_text(abs(blocked_.earned)) << ' ' << currency << " after fees. Blocking "
         << (blocked_.earned < Money{} ? "saved" : "cost") << " that amount.\n";
   }
   for (const ModelOfRun& model : config_.advised_by) {
@@ -201,9 +204,9 @@ std::string Comparison::text() const {
     if (facts.verdict != advice::Verdict::edge) out << ' ' << facts.why;
     out << '\n';
   }
-  for (const StepBack& step : suspensions_)
-    out << "In live trading, " << step.model << " would have been suspended automatically at " << iso_time(step.at) << ": "
-        << step.why << " (" << step.product.text() << ").\n";
+  for (const StepBack& suspension : suspensions_)
+    out << "In live trading, " << suspension.model << " would have been suspended automatically at " << iso_time(suspension.at)
+        << ": " << suspension.why << " (" << suspension.product.text() << ").\n";
   return out.str();
 }
 

@@ -20,12 +20,13 @@ namespace tally::backtest {
 class BatchedBars {
  public:
   using Read = std::function<bool(BarObserved&, std::optional<BarQuoted>&)>;
-  using Say = std::function<void(const std::string&)>;  // the callback for notes
+  using NoteCallback = std::function<void(const std::string&)>;
+  using Say = NoteCallback;  // the former name, which market_feed.cpp uses
 
   // `open` creates the source, which passes its notes to the given function.
-  BatchedBars(Say on_note, const std::function<Read(const Say&)>& open)
+  BatchedBars(NoteCallback on_note, const std::function<Read(const NoteCallback&)>& open)
       : on_note_(std::move(on_note)),
-        read_(open(on_note_ ? [notes = notes_](const std::string& note) { notes->push_back(note); } : Say())) {}
+        read_(open(on_note_ ? [notes = notes_](const std::string& note) { notes->push_back(note); } : NoteCallback())) {}
 
   // Reads the next bar, or returns false at the end. As with any source, `bar` must hold the previous bar on entry.
   bool operator()(BarObserved& bar, std::optional<BarQuoted>& quotes) {
@@ -72,7 +73,7 @@ class BatchedBars {
   bool has_bar_ = true;
   std::shared_ptr<std::vector<std::string>> notes_ = std::make_shared<std::vector<std::string>>();
   std::exception_ptr error_;
-  Say on_note_;
+  NoteCallback on_note_;
   Read read_;
 };
 

@@ -59,71 +59,74 @@ void Benchmark::take(const AccountFact& fact, Price close) {
       std::ranges::find(holdings_, fact.product, [&](const Holding& one) { return config_.bars[one.series].product; });
   if (holding == holdings_.end()) return;
   const double ratio = fact.old_shares > 0 ? static_cast<double>(fact.new_shares) / static_cast<double>(fact.old_shares) : 1;
-  double paid = 0, factor = 1;
+  double payout_per_share = 0, factor = 1;
   using enum FactKind;
-  if (fact.kind == dividend || fact.kind == return_of_capital) paid = number_of(fact.per_unit.value_or(Money{}));
-  if (fact.kind == spin_off) paid = ratio * number_of(fact.price.value_or(Price{}));
+  if (fact.kind == dividend || fact.kind == return_of_capital) payout_per_share = number_of(fact.per_unit.value_or(Money{}));
+  if (fact.kind == spin_off) payout_per_share = ratio * number_of(fact.price.value_or(Price{}));
   if (fact.kind == split) factor = ratio;
   if ((fact.kind == cash_offer && !fact.quantity) || fact.kind == delisting || (fact.kind == expiry && fact.price))
     holding->settled = {fact.effective_at, number_of(fact.price.value_or(Price{}))};
   holding->split_shares *= factor;
-  if (paid > 0 && paid < number_of(close)) {
-    factor = number_of(close) / (number_of(close) - paid);
-    holding->cash += paid * holding->split_shares;
+  if (payout_per_share > 0 && payout_per_share < number_of(close)) {
+    factor = number_of(close) / (number_of(close) - payout_per_share);
+    holding->cash += payout_per_share * holding->split_shares;
   }
   if (factor != 1)
     holding->shares.emplace_back(fact.effective_at, factor * (holding->shares.empty() ? 1 : holding->shares.back().second));
 }
 
 // Returns the holdings that have had a bar. The result is empty if any first price is not positive.
-std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first) const {
-  std::vector<const Holding*> bought;
+std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first_prices) const {
+  std::vector<const Holding*> priced_holdings;
   for (const Holding& holding : holdings_) {
-    if (!first[holding.series]) continue;
-    if (*first[holding.series] <= Price{}) return {};
-    bought.push_back(&holding);
+    if (!first_prices[holding.series]) continue;
+    if (*first_prices[holding.series] <= Price{}) return {};
+    priced_holdings.push_back(&holding);
   }
-  return bought;
+  return priced_holdings;
 }
 
 // Returns the growth factor of a holding. Until the product's first bar, its allocation is held as cash. `price` and `rate` (the
 // FX rate) may be null.
-inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices first, const double* price, const double* rate) {
+inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices first_prices, const double* price,
+                                const double* rate) {
   if (holding.settled && holding.settled->first < at) price = &holding.settled->second;
   if (!price) return 1;
   const auto later = std::ranges::lower_bound(holding.shares, at, {}, &std::pair<Time, double>::first);
-  const double grown =
-      *price / number_of(*first[holding.series]) * (later == holding.shares.begin() ? 1 : std::prev(later)->second);
-  if (!rate || !holding.rate_series || !first[*holding.rate_series]) return grown;
-  const double change = *rate / number_of(*first[*holding.rate_series]);
-  return holding.rate_is_inverted ? grown / change : grown * change;
+  const double growth_factor =
+      *price / number_of(*first_prices[holding.series]) * (later == holding.shares.begin() ? 1 : std::prev(later)->second);
+  if (!rate || !holding.rate_series || !first_prices[*holding.rate_series]) return growth_factor;
+  const double change = *rate / number_of(*first_prices[*holding.rate_series]);
+  return holding.rate_is_inverted ? growth_factor / change : growth_factor * change;
 }
 
-double Benchmark::total_return(FirstPrices first, const std::function<Price(ProductId)>& mark, Dividends dividends) const {
+// The portfolio's return at the current marks. It is the mean of the holdings' growth factors, minus 1.
+double Benchmark::total_return(FirstPrices first_prices, const std::function<Price(ProductId)>& mark, Dividends dividends) const {
   const auto price_of = [&](std::size_t series) { return number_of(mark(config_.bars[series].product)); };
-  const std::vector<const Holding*> bought = holdings(first);
-  statistics::Sum grown;
-  for (const Holding* holding : bought) {
+  const std::vector<const Holding*> priced_holdings = holdings(first_prices);
+  statistics::Sum growth_factor;
+  for (const Holding* holding : priced_holdings) {
     const double price = price_of(holding->series), rate = holding->rate_series ? price_of(*holding->rate_series) : 1;
     if (dividends == Dividends::reinvested || holding->cash == 0) {
-      grown.add(growth(*holding, Time{INT64_MAX}, first, &price, &rate));
+      growth_factor.add(growth(*holding, Time{INT64_MAX}, first_prices, &price, &rate));
       continue;
     }
     const double value = (holding->settled ? holding->settled->second : price) * holding->split_shares + holding->cash;
-    grown.add(growth({holding->series, holding->rate_series, holding->rate_is_inverted}, {}, first, &value, &rate));
+    growth_factor.add(
+        growth({holding->series, holding->rate_series, holding->rate_is_inverted}, {}, first_prices, &value, &rate));
   }
-  return bought.empty() ? Conduct::none : grown.value() / static_cast<double>(bought.size()) - 1;
+  return priced_holdings.empty() ? Conduct::none : growth_factor.value() / static_cast<double>(priced_holdings.size()) - 1;
 }
 
 // Returns false if the benchmark has no positive value.
-bool Benchmark::add_sample(const Sample& sample, FirstPrices first, EquityRecord& record) const {
+bool Benchmark::add_sample(const Sample& sample, FirstPrices first_prices, EquityRecord& record) const {
   const auto close_of = [&](std::size_t series) { return closes_[series].first == Time{} ? nullptr : &closes_[series].second; };
   double sum = 0;
   for (const Holding& holding : holdings_) {
     const bool ended = holding.settled && holding.settled->first < sample.first;
-    sum += !first[holding.series]
+    sum += !first_prices[holding.series]
                ? 1
-               : growth(holding, ended ? sample.first : closes_[holding.series].first, first, close_of(holding.series),
+               : growth(holding, ended ? sample.first : closes_[holding.series].first, first_prices, close_of(holding.series),
                         holding.rate_series ? close_of(*holding.rate_series) : nullptr);
   }
   const double value = sum / static_cast<double>(holdings_.size());
@@ -133,9 +136,9 @@ bool Benchmark::add_sample(const Sample& sample, FirstPrices first, EquityRecord
 }
 
 // Advances through the chunk's bars up to `until`, and values the queued samples on the way.
-void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first) {
+void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first_prices) {
   auto next = chunk.bars.begin();
-  const auto pass_to = [&](Time to) {
+  const auto advance_to = [&](Time to) {
     const auto end = std::ranges::upper_bound(next, chunk.bars.end(), to, {}, &BarObserved::closed_at);
     if (closes_.size() == 1 && next != end) next = std::prev(end);
     for (; next != end; ++next) {
@@ -144,36 +147,38 @@ void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first) {
     }
   };
   for (const Sample& sample : std::exchange(samples_, {})) {
-    pass_to(sample.first);
-    defined_ = defined_ && add_sample(sample, first, values_);
+    advance_to(sample.first);
+    defined_ = defined_ && add_sample(sample, first_prices, values_);
     sampled_ = true;
   }
-  pass_to(until);
+  advance_to(until);
 }
 
-std::optional<statistics::Performance> Benchmark::performance(FirstPrices first) const {
-  if (!defined_ || (!sampled_ && samples_.empty()) || holdings(first).size() != holdings_.size()) return std::nullopt;
+std::optional<statistics::Performance> Benchmark::performance(FirstPrices first_prices) const {
+  if (!defined_ || (!sampled_ && samples_.empty()) || holdings(first_prices).size() != holdings_.size()) return std::nullopt;
   EquityRecord all = values_;
   for (const Sample& sample : samples_)
-    if (!add_sample(sample, first, all)) return std::nullopt;
+    if (!add_sample(sample, first_prices, all)) return std::nullopt;
   return all.report().performance;
 }
 
-std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first, const std::vector<Thinned>& closes,
+std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first_prices, const std::vector<Thinned>& closes,
                                         const Thinned& samples) const {
-  const std::vector<const Holding*> bought = holdings(first);
-  if (bought.empty()) return {};
-  std::vector<ThinPoint> points = bought.size() == 1 ? closes[bought.front()->series].points() : samples.points();
-  const double part = initial / static_cast<double>(bought.size());
+  const std::vector<const Holding*> priced_holdings = holdings(first_prices);
+  if (priced_holdings.empty()) return {};
+  std::vector<ThinPoint> points =
+      priced_holdings.size() == 1 ? closes[priced_holdings.front()->series].points() : samples.points();
+  const double capital_per_holding = initial / static_cast<double>(priced_holdings.size());
   for (ThinPoint& point : points) point.last = 0;
-  for (const Holding* holding : bought) {
+  for (const Holding* holding : priced_holdings) {
     PointCursor prices(closes[holding->series]);
     PointCursor rates = holding->rate_series ? PointCursor(closes[*holding->rate_series]) : PointCursor();
     for (ThinPoint& point : points) {
       const ThinPoint *price = prices.newest(point.at), *rate = rates.newest(point.at);
       const bool ended = holding->settled && holding->settled->first.ns < point.at;
       const Time at{price && !ended ? price->at : point.at};  // the number of shares must be that of the price's time
-      point.last += part * growth(*holding, at, first, price ? &price->last : nullptr, rate ? &rate->last : nullptr);
+      point.last +=
+          capital_per_holding * growth(*holding, at, first_prices, price ? &price->last : nullptr, rate ? &rate->last : nullptr);
     }
   }
   for (ThinPoint& point : points) point.low = point.high = point.last;

@@ -23,16 +23,16 @@ class Benchmark {
 
   // Queues a sample at a time when the account is sampled. pass() values it after processing the bars up to that time.
   void sample(Time at, std::optional<std::int64_t> day) { samples_.emplace_back(at, day); }
-  void pass(const MarketChunk& chunk, Time until, FirstPrices first);
+  void pass(const MarketChunk& chunk, Time until, FirstPrices first_prices);
   // Returns nullopt if there are no samples, a product has had no bar, or the value reached zero.
-  std::optional<statistics::Performance> performance(FirstPrices first) const;
+  std::optional<statistics::Performance> performance(FirstPrices first_prices) const;
 
   enum class Dividends { reinvested, kept_as_cash };
   // NaN if there is no product, or a first price is not positive.
-  double total_return(FirstPrices first, const std::function<Price(ProductId)>& mark, Dividends dividends) const;
+  double total_return(FirstPrices first_prices, const std::function<Price(ProductId)>& mark, Dividends dividends) const;
   // Returns the value of `initial` over time, from the closes of each series. With several products, it uses the times of
   // `samples`.
-  std::vector<ThinPoint> curve(double initial, FirstPrices first, const std::vector<Thinned>& closes,
+  std::vector<ThinPoint> curve(double initial, FirstPrices first_prices, const std::vector<Thinned>& closes,
                                const Thinned& samples) const;
 
  private:
@@ -46,9 +46,9 @@ class Benchmark {
   };
   using Sample = std::pair<Time, std::optional<std::int64_t>>;
 
-  std::vector<const Holding*> holdings(FirstPrices first) const;
-  bool add_sample(const Sample& sample, FirstPrices first, EquityRecord& record) const;
-  static double growth(const Holding& holding, Time at, FirstPrices first, const double* price, const double* rate);
+  std::vector<const Holding*> holdings(FirstPrices first_prices) const;
+  bool add_sample(const Sample& sample, FirstPrices first_prices, EquityRecord& record) const;
+  static double growth(const Holding& holding, Time at, FirstPrices first_prices, const double* price, const double* rate);
 
   const Config& config_;
   std::vector<Holding> holdings_;

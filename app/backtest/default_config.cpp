@@ -1,6 +1,4 @@
-// Generates the YAML configuration of a backtest that is run without --config. Each *_text function returns a part of it.
-// A role is a strategy's placeholder for a product, and the anchor is its main timeframe. A tape is a market data recording, and
-// facts are corporate actions and non-trade payments.
+// Generates the YAML configuration of a backtest that is run without --config. Each *_text function returns one section.
 #include "app/backtest/default_config.hpp"
 
 #include <algorithm>
@@ -28,7 +26,7 @@ constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
 
 [[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
 
-std::string step(int decimals) {
+std::string decimal_step_text(int decimals) {
   return decimals == 0 ? "1" : "0." + std::string(static_cast<std::size_t>(decimals - 1), '0') + '1';
 }
 
@@ -48,7 +46,7 @@ std::string quoted_path_from(const fs::path& folder, const fs::path& file) {
 strategy::ProgramPtr program_of(const fs::path& file, const std::vector<BarsArgument>& bars) {
   std::vector<std::string> roles;
   roles.reserve(bars.size());
-  for (const BarsArgument& one : bars) roles.push_back(bars.size() == 1 ? "main" : one.product);
+  for (const BarsArgument& series : bars) roles.push_back(bars.size() == 1 ? "main" : series.product);
   try {
     if (is_python_file(file)) return python_strategy(file, roles, length_text(bars.front().distance_ns), default_lookback, {});
     return load_strategy_file(file.string());
@@ -69,13 +67,14 @@ std::string python_keys_text(const DefaultSettings& settings) {
 
 std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSettings& settings) {
   std::string text;
-  for (const BarsArgument& one : bars) {
-    if (one.file.empty()) continue;  // the profile defines a product with synthetic bars
-    text += "  - {product: " + quoted(one.product) +
-            ", tick: " + (settings.tick.empty() ? step(one.price_decimals) : number_option("--tick", settings.tick)) +
-            ", lot: " + (settings.lot.empty() ? step(one.volume_decimals) : number_option("--lot", settings.lot)) +
-            ", multiplier: " + (settings.multiplier.empty() ? "1" : number_option("--multiplier", settings.multiplier)) +
-            (settings.margin.empty() ? "" : ", margin: {fraction: " + number_option("--margin", settings.margin) + '}') + "}\n";
+  for (const BarsArgument& series : bars) {
+    if (series.file.empty()) continue;  // the profile defines a product with synthetic bars
+    text +=
+        "  - {product: " + quoted(series.product) +
+        ", tick: " + (settings.tick.empty() ? decimal_step_text(series.price_decimals) : number_option("--tick", settings.tick)) +
+        ", lot: " + (settings.lot.empty() ? decimal_step_text(series.volume_decimals) : number_option("--lot", settings.lot)) +
+        ", multiplier: " + (settings.multiplier.empty() ? "1" : number_option("--multiplier", settings.multiplier)) +
+        (settings.margin.empty() ? "" : ", margin: {fraction: " + number_option("--margin", settings.margin) + '}') + "}\n";
   }
   return text.empty() ? text : "products:                     # tick and lot are inferred from the decimals in the file\n" + text;
 }
@@ -95,29 +94,29 @@ std::string table_options_text(const TableOptions& table_options) {
 std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& table_options,
                       const std::string& adjusted) {
   std::string text = "bars:\n";
-  for (const BarsArgument& one : bars) {
-    text += "  - {product: " + quoted(one.product) + ", ";
-    if (one.tape)
-      text += "tape: " + quoted_path_from(folder, one.file) +
+  for (const BarsArgument& series : bars) {
+    text += "  - {product: " + quoted(series.product) + ", ";
+    if (series.tape)
+      text += "tape: " + quoted_path_from(folder, series.file) +
               (table_options.symbol.empty() ? "" : ", symbol: " + quoted(table_options.symbol)) + "}\n";
-    else if (!one.file.empty())
-      text += "file: " + quoted_path_from(folder, one.file) + table_options_text(table_options) +
+    else if (!series.file.empty())
+      text += "file: " + quoted_path_from(folder, series.file) + table_options_text(table_options) +
               (adjusted.empty() ? "" : ", adjusted: " + adjusted) + "}\n";
     else
-      text += "generate: {count: " + one.count + (one.seed.empty() ? "" : ", seed: " + one.seed) + "}}\n";
+      text += "generate: {count: " + series.count + (series.seed.empty() ? "" : ", seed: " + series.seed) + "}}\n";
   }
   return text;
 }
 
-std::string strategies_text(const std::vector<Assignment>& runs, const std::string& file, const std::string& anchor) {
+std::string strategies_text(const std::vector<Assignment>& instances, const std::string& file, const std::string& anchor) {
   std::string text = "strategies:\n";
-  for (const Assignment& run : runs) {
+  for (const Assignment& instance : instances) {
     text += "  - file: " + file + '\n';
-    if (run.renamed) text += "    name: " + quoted(run.name) + '\n';
+    if (instance.renamed) text += "    name: " + quoted(instance.name) + '\n';
     if (!anchor.empty())
       text += "    anchor: " + anchor + "                # overrides the shorter timeframe in the strategy file\n";
     text += "    bind: {";
-    for (const auto& [role, product] : run.bind) text += (text.back() == '{' ? "" : ", ") + role + ": " + quoted(product);
+    for (const auto& [role, product] : instance.bind) text += (text.back() == '{' ? "" : ", ") + role + ": " + quoted(product);
     text += "}\n";
   }
   return text;
@@ -133,21 +132,22 @@ std::string terms_text(const SubscriptionTerms& defaults, const std::string& ris
          "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
 }
 
-std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const DefaultSettings& settings) {
+std::string subscriptions_text(const std::vector<Assignment>& instances, const std::string& terms,
+                               const DefaultSettings& settings) {
   const std::string& slots = settings.slots;
   const std::int64_t capital = whole_option("--capital", settings.capital, default_deposit, 1'000'000'000);
   if (settings.same_open && slots.empty()) refuse("--same-open applies to a group. Add --slots.");
   std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(capital) + "}\n";
   if (!slots.empty())
     return text + "groups:                       # all products share one pool of capital\n  - group: me\n    investor: me\n" +
-           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(capital) +
+           "    source: " + quoted(instances.front().name) + "\n    capital: " + std::to_string(capital) +
            "\n    slots: " + number_option("--slots", slots) + (settings.same_open ? "\n    sameOpen: true\n" : "\n") + terms;
   std::size_t count = 0, number = 0;
-  for (const Assignment& run : runs) count += run.bind.size();
+  for (const Assignment& instance : instances) count += instance.bind.size();
   text += "subscriptions:\n";
-  for (const Assignment& run : runs)
-    for (const auto& [role, product] : run.bind)
-      text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
+  for (const Assignment& instance : instances)
+    for (const auto& [role, product] : instance.bind)
+      text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(instance.name) +
               "\n    product: " + quoted(product) +
               "\n    capital: " + std::to_string(capital / static_cast<std::int64_t>(count)) + '\n' + terms;
   return text;
@@ -203,7 +203,7 @@ std::string facts_text(const std::vector<std::string>& files, const fs::path& fo
 // The sections that name the source of the signals, and the products that it trades.
 struct DefaultSource {
   std::string name, text;
-  std::vector<Assignment> runs;
+  std::vector<Assignment> instances;
   bool stops = false;  // every entry has a stop ratio
 };
 
@@ -219,12 +219,13 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
                 : " bars. Convert them with `tally resample --to " + (needs_days ? "1d" : definition.anchor) +
                       " --bars FILE --out RESAMPLED.csv`."));
   std::vector<std::string> products;
-  for (const BarsArgument& one : bars) products.push_back(one.product);
-  const std::vector<Assignment> runs = assignments_of(definition, products, !settings.slots.empty(), "--bars");
-  return {std::string(definition.strategy.text()),
-          strategies_text(runs, quoted_path_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
-              (is_python_file(file) ? python_keys_text(settings) : ""),
-          runs, strategy::rules_have_stops(definition).value_or(settings.program_has_stops)};
+  for (const BarsArgument& series : bars) products.push_back(series.product);
+  const std::vector<Assignment> instances = assignments_of(definition, products, !settings.slots.empty(), "--bars");
+  return {
+      std::string(definition.strategy.text()),
+      strategies_text(instances, quoted_path_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
+          (is_python_file(file) ? python_keys_text(settings) : ""),
+      instances, strategy::rules_have_stops(definition).value_or(settings.program_has_stops)};
 }
 
 std::string missing_bars_text(const std::string& file, std::size_t line, const std::string& product) {
@@ -244,35 +245,37 @@ DefaultSource file_source(const std::string& argument, const std::vector<BarsArg
                            file_entry_text(folder, file, table_options),
                        {},
                        true};
-  source.runs.push_back({name, false, {}});
+  source.instances.push_back({name, false, {}});
   const TableOptions options{shared_columns_of(table_options.columns), table_options.time, table_options.file_zone, "", {}};
   for (const SignalFileRow& row :
        read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
     const std::string product(row.product.text());
-    if (source.runs.front().bind.emplace(product, product).second &&
+    if (source.instances.front().bind.emplace(product, product).second &&
         std::ranges::count(bars, product, &BarsArgument::product) == 0)
       refuse(missing_bars_text(file, row.line, product));
     source.stops = source.stops && (row.direction.value == 0 || row.stop_loss_ratio);
   }
-  if (source.runs.front().bind.empty()) refuse(file + " has no signals. Add rows with ts_utc, product and direction.");
+  if (source.instances.front().bind.empty()) refuse(file + " has no signals. Add rows with ts_utc, product and direction.");
   return source;
 }
 
+// Returns the settings for annualizing returns: 365 periods if the market trades on Saturdays, and otherwise the observed number
+// of trading days per year. A number within 3 % of 252 becomes 252.
 std::string periods_text(const std::vector<BarsArgument>& bars) {
   const std::int64_t length_ns = bars.front().distance_ns;
   if (length_ns > ns_per_day)
     return std::string("days: observed, periodsPerYear: ") + (length_text(length_ns) == "1w" ? "52" : "12");
   std::vector<std::int32_t> days;
-  for (const BarsArgument& one : bars) {
-    if (one.days == days) continue;
+  for (const BarsArgument& series : bars) {
+    if (series.days == days) continue;
     std::vector<std::int32_t> both;
-    std::ranges::set_union(days, one.days, std::back_inserter(both));
+    std::ranges::set_union(days, series.days, std::back_inserter(both));
     days = std::move(both);
   }
   const auto has_weekday = [&](std::int64_t weekday) {  // 0 is Sunday
     return std::ranges::any_of(days, [&](std::int64_t day) { return (day % 7 + 11) % 7 == weekday; });
   };
-  const bool generated = std::ranges::any_of(bars, [](const BarsArgument& one) { return one.days.empty(); });
+  const bool generated = std::ranges::any_of(bars, [](const BarsArgument& series) { return series.days.empty(); });
   if (generated || has_weekday(6)) return "days: calendar, periodsPerYear: 365";
   const double observed =
       statistics::observed_periods_per_year(days.size(), days.back() - days.front()).value_or(has_weekday(0) ? 312 : 252);
@@ -303,7 +306,7 @@ std::string made_up_config(const std::vector<std::string>& arguments, const std:
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
          bars_text(bars, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) +
-         source.text + subscriptions_text(source.runs, terms_text(sizing, settings.risk, entry), settings) +
+         source.text + subscriptions_text(source.instances, terms_text(sizing, settings.risk, entry), settings) +
          costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();

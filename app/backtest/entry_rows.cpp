@@ -1,5 +1,8 @@
-// Delta encoding of the rows in a backtest's journal file. From each number, the encoder subtracts the row's preceding number of
-// the same kind (its reference). It stores the change of that distance since the previous row as a zigzag varint.
+// Delta encoding of the rows in a backtest's journal file.
+//
+// Related numbers in a row, such as a time and its deadline, tend to move together. So each number is first reduced by the
+// nearest earlier column of the same type. Only the change of that difference since the previous row is stored, as a zigzag
+// varint.
 #include "app/backtest/entry_rows.hpp"
 
 namespace tally::backtest {
@@ -8,7 +11,7 @@ using fast_path::As;
 using fast_path::Row;
 
 template <class KindOf>
-void EntryRows::begin(std::size_t values, const KindOf& kind_of) {
+void EntryRows::choose_reference_columns(std::size_t values, const KindOf& kind_of) {
   columns_.resize(values);
   for (std::size_t i = 0; i < values; ++i) {
     columns_[i].reference = i;
@@ -18,7 +21,7 @@ void EntryRows::begin(std::size_t values, const KindOf& kind_of) {
 }
 
 std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
-  if (columns_.size() != row.size()) begin(row.size(), [&](std::size_t i) { return row.kind(i); });
+  if (columns_.size() != row.size()) choose_reference_columns(row.size(), [&](std::size_t i) { return row.kind(i); });
   std::size_t i = 0;
   for (ColumnState& column : columns_) {
     if (row.kind(i) == As::text) {
@@ -39,7 +42,7 @@ std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
 }
 
 void EntryRows::read(StoreReader& in, std::span<const As> kinds, Row& row) {
-  if (columns_.size() != kinds.size()) begin(kinds.size(), [&](std::size_t i) { return kinds[i]; });
+  if (columns_.size() != kinds.size()) choose_reference_columns(kinds.size(), [&](std::size_t i) { return kinds[i]; });
   row.clear();
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     if (kinds[i] == As::text) {

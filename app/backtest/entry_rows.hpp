@@ -30,7 +30,7 @@ class EntryRows {
   };
 
   template <class KindOf>
-  void begin(std::size_t values, const KindOf& kind_of);
+  void choose_reference_columns(std::size_t values, const KindOf& kind_of);
 
   std::vector<ColumnState> columns_;
 };

@@ -1,5 +1,4 @@
-// Holds the bars of a price file in memory in packed columns, with its quotes, its corporate actions and the parser's notes for
-// the user. A plain row has only OHLCV values. A quote row is a presence flag, four bids and four asks.
+// Holds a price file in memory in compressed columns: its bars, quotes and corporate actions, and the parser's warnings.
 #include "app/backtest/held_bars.hpp"
 
 #include <bit>
@@ -19,7 +18,7 @@ HeldBars::HeldBars(const BarRows& rows)
   if (has_action_columns_) action_reader_.emplace(rows.table(), true);
 }
 
-[[gnu::always_inline]] inline void HeldBars::add_numbers(const PlainBar& bar) {
+[[gnu::always_inline]] inline void HeldBars::add_ohlcv(const PlainBar& bar) {
   const auto& [prices, volume] = bar;
   bars_.add({prices[0].units(), prices[1].units(), prices[2].units(), prices[3].units(),
              static_cast<std::int64_t>(volume.units()), static_cast<std::int64_t>(volume.units() >> 64)});
@@ -28,7 +27,7 @@ HeldBars::HeldBars(const BarRows& rows)
 HeldBars HeldBars::with_numbers(std::span<const PlainBar> numbers) const {
   HeldBars other = *this;
   other.bars_ = {};
-  for (const PlainBar& bar : numbers) other.add_numbers(bar);
+  for (const PlainBar& bar : numbers) other.add_ohlcv(bar);
   other.bars_.finish();
   return other;
 }
@@ -47,16 +46,16 @@ bool HeldBars::add(const BarRows& rows, const BarRow& row) try {
   times_->add({row.at.ns, row.period ? row.period->start - row.at.ns : 0, row.period ? row.period->end - row.period->start : 0,
                std::exchange(unpriced_, 0), static_cast<std::int64_t>(table.line() - size())});
   if (row.plain)
-    add_numbers(*row.plain);
+    add_ohlcv(*row.plain);
   else
-    add_numbers(add_written_prices(row, rows.middles()));
+    add_ohlcv(add_quotes_and_convert(row, rows.middles()));
   return true;
 } catch (const DecimalError&) {
   return false;
 }
 
-// Stores the row's quotes, and returns its other numbers.
-PlainBar HeldBars::add_written_prices(const BarRow& row, bool middles) {
+// Handles a row that is not simple OHLCV. Stores its quotes as a presence flag, four bids and four asks, and returns its OHLCV.
+PlainBar HeldBars::add_quotes_and_convert(const BarRow& row, bool middles) {
   BarObserved bar;
   set_bar(bar, row, middles, false, 0);
   for (const auto& [price, written] : {std::pair{bar.open, row.prices[0].value}, {bar.close, row.prices[3].value}})

@@ -52,8 +52,8 @@ class HeldBars {
   enum TimeColumn { time, period_offset, period_length, unpriced_rows, line_offset, time_columns };
   enum Column { open, high, low, close, volume_low, volume_high, columns };
 
-  void add_numbers(const PlainBar& bar);
-  PlainBar add_written_prices(const BarRow& row, bool middles);
+  void add_ohlcv(const PlainBar& bar);
+  PlainBar add_quotes_and_convert(const BarRow& row, bool middles);
   void add_actions(const TableFile& table, const BarRow& row);
   void add_note(const TableFile& table);
 

@@ -10,7 +10,7 @@
 namespace tally::backtest {
 namespace {
 
-// Reads its values from a recording, in which an unknown value is NaN. If it has a source, it first appends the source's values.
+// An indicator that replays recorded values, with NaN for unknown values. If `source` is set, it computes and records them first.
 class RecordedIndicator final : public indicators::Indicator {
  public:
   RecordedIndicator(std::vector<std::vector<double>>& outputs, std::unique_ptr<Indicator> source)

@@ -1,5 +1,5 @@
-// Reads and caches a backtest's price files. One pass measures a file's timeframe, tick and lot, hashes it, and holds its bars in
-// memory if they fit the budget.
+// Reads and caches a backtest's price files. One pass infers a file's timeframe, tick size and lot size, hashes the file, and
+// keeps its bars in memory if they fit the budget.
 #include "app/backtest/price_files.hpp"
 
 #include "app/backtest/config.hpp"
@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t text_bytes_per_held_byte = 4;  // an estimate
 
-// The meter starts at two decimals, so most prices cannot change it. The high of a plain bar is its highest price.
+// Updates the highest price and the number of decimals. Whole cents are skipped, because the meter starts at two decimals.
 [[gnu::always_inline]] inline void measure_plain_prices(BarMeter& meter, const PlainBar& bar) {
   constexpr std::uint64_t cent = 10'000'000;
   meter.highest = std::max(meter.highest, bar.prices[1]);
@@ -28,20 +28,21 @@ constexpr std::size_t text_bytes_per_held_byte = 4;  // an estimate
     if (static_cast<std::uint64_t>(price.units()) % cent != 0) meter.see_price(price);
 }
 
+// Measures the shortest interval between rows, and the decimals of their prices and volumes.
 class PriceRowMeter {
  public:
   explicit PriceRowMeter(const BarRows& rows)
       : rows_(rows), calendar_ns_(rows.calendar_timeframe().empty() ? 0 : bars::bar_length_of(rows.calendar_timeframe())) {}
 
   [[gnu::flatten]] void see(const BarRow& row) {
-    if (!meter_.days.empty() && row.at != last_ && !was_cut_)
-      shortest_ns_ = std::min(shortest_ns_, std::abs(row.at.ns - last_.ns));
-    last_ = row.at;
-    was_cut_ = calendar_ns_ == 0 && row.period;
+    if (!meter_.days.empty() && row.at != previous_time_ && !previous_had_period_)
+      shortest_ns_ = std::min(shortest_ns_, std::abs(row.at.ns - previous_time_.ns));
+    previous_time_ = row.at;
+    previous_had_period_ = calendar_ns_ == 0 && row.period;
     if (row.plain)
       measure_plain_prices(meter_, *row.plain);
     else
-      see_written_prices(row);
+      measure_parsed_prices(row);
     meter_.see_bar({span_of(row, false, calendar_ns_).start}, row.plain ? row.plain->volume : volume_of(row.volume));
   }
 
@@ -51,7 +52,7 @@ class PriceRowMeter {
 
  private:
   // The tick of quotes follows from the bids and asks, because their mid has one more decimal.
-  [[gnu::noinline]] void see_written_prices(const BarRow& row) try {
+  [[gnu::noinline]] void measure_parsed_prices(const BarRow& row) try {
     for (std::size_t i = 0; i < row.prices.size(); ++i) {
       if (!rows_.middles()) meter_.see_price(price_of(row.prices[i], true));
       if (row.quoted) meter_.see_price(price_of(row.bid[i], true));
@@ -63,17 +64,17 @@ class PriceRowMeter {
 
   const BarRows& rows_;
   std::int64_t calendar_ns_, shortest_ns_ = INT64_MAX;
-  Time last_;
-  bool was_cut_ = false;  // the previous row had its own period, so the interval after it is not measured
+  Time previous_time_;
+  bool previous_had_period_ = false;  // the interval after a row with an explicit period is not measured
   BarMeter meter_;
 };
 
-PriceFile read_price_rows(BarRows& rows, std::size_t bytes_max, bool measures) {
+PriceFile read_price_rows(BarRows& rows, std::size_t bytes_max, bool infers_settings) {
   rows.prefer_plain();
   PriceRowMeter meter(rows);
   auto held = bytes_max > 0 ? std::make_shared<HeldBars>(rows) : nullptr;
-  for (BarRow row; (held || measures) && rows.next(row);) {
-    if (measures && row.priced) meter.see(row);
+  for (BarRow row; (held || infers_settings) && rows.next(row);) {
+    if (infers_settings && row.priced) meter.see(row);
     if (held && (!held->add(rows, row) || held->bytes() > bytes_max)) held.reset();
   }
   PriceFile file = meter.result();
@@ -82,12 +83,13 @@ PriceFile read_price_rows(BarRows& rows, std::size_t bytes_max, bool measures) {
   return file;
 }
 
+// Fast path for a file with the same timestamps as an earlier file. Returns nullopt if they differ.
 std::optional<PriceFile> read_with_calendar(KnownCalendar& calendar, std::string_view text, std::size_t bytes_max,
-                                            bool measures) {
+                                            bool infers_settings) {
   const std::span<const PlainBar> numbers = calendar.text.numbers_of(text);
   if (numbers.empty()) return std::nullopt;
   PriceFile file{{.days = calendar.file.meter.days}, calendar.file.distance_ns};
-  if (measures)
+  if (infers_settings)
     for (const PlainBar& bar : numbers) {
       measure_plain_prices(file.meter, bar);
       file.meter.volumes.see(bar.volume.units());
@@ -105,24 +107,25 @@ std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
 }
 
 PriceFile read_price_file(const std::string& file, const std::shared_ptr<HashedBytes>& bytes, std::optional<QuoteSide> side,
-                          const TableOptions& options, std::size_t bytes_max, bool measures,
+                          const TableOptions& options, std::size_t bytes_max, bool infers_settings,
                           std::shared_ptr<KnownCalendar>& calendar) {
   if (!bytes) {
     BarRows rows(file, side, options);
-    return read_price_rows(rows, 0, measures);
+    return read_price_rows(rows, 0, infers_settings);
   }
-  std::optional<PriceFile> read = calendar ? read_with_calendar(*calendar, bytes->whole(), bytes_max, measures) : std::nullopt;
+  std::optional<PriceFile> read =
+      calendar ? read_with_calendar(*calendar, bytes->whole(), bytes_max, infers_settings) : std::nullopt;
   try {
     if (!read) {
       BarRows rows(file, side, options, BarRows::Late::unexpected, bytes);
-      read = read_price_rows(rows, bytes_max, measures);
+      read = read_price_rows(rows, bytes_max, infers_settings);
       if (read->bars && read->bars->is_plain())
         if (auto text = PriceTemplate::of(bytes->whole(), rows.table(), read->bars->size()))
           calendar = std::make_shared<KnownCalendar>(KnownCalendar{std::move(*text), *read});
     }
   } catch (const std::exception&) {  // retry with sorting, which fixes OrderNotIncreasing and may change other errors
     BarRows rows(file, side, options, BarRows::Late::refused, bytes);
-    read = read_price_rows(rows, bytes_max, measures);
+    read = read_price_rows(rows, bytes_max, infers_settings);
   }
   return std::move(*read);
 }
@@ -151,22 +154,25 @@ const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions
   throw;
 }
 
-const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures) {
+const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSide> side, TableOptions options,
+                                  bool infers_settings) {
   const Key key{{std::filesystem::absolute(file).lexically_normal().string(), options.product, options.columns, options.time,
                  options.file_zone, options.symbol, options.bad_bars},
                 side};
-  if (const auto cached = files_.find(key); cached != files_.end() && (!measures || cached->second.distance_ns != 0))
+  if (const auto cached = files_.find(key); cached != files_.end() && (!infers_settings || cached->second.distance_ns != 0))
     return cached->second;
   options.say = {};  // the run prints the notes
   std::size_t bytes_max = std::max(bytes_left_, small_bytes_);
   if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > bytes_max)
     bytes_max = 0;
-  if (bytes_max == 0 && !measures) return files_[key];
+  if (bytes_max == 0 && !infers_settings) return files_[key];
   const auto bytes = hashed_bytes_of(file);
-  Key any_file = key;
-  any_file.first[0].clear();
-  any_file.first[1] = options.product.empty() ? "" : "any product";
-  PriceFile read = read_price_file(file, bytes, side, options, bytes_max, measures, calendars_[{any_file, measures}]);
+  // Files that are read with the same options share a calendar, so its key omits the path and the product name.
+  Key options_key = key;
+  options_key.first[0].clear();
+  options_key.first[1] = options.product.empty() ? "" : "any product";
+  PriceFile read =
+      read_price_file(file, bytes, side, options, bytes_max, infers_settings, calendars_[{options_key, infers_settings}]);
   if (bytes) read.sha256 = bytes->finish();
   if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());
   return files_[key] = std::move(read);

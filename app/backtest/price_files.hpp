@@ -41,11 +41,12 @@ class PriceFiles {
  private:
   using Key = std::pair<std::array<std::string, 7>, std::optional<QuoteSide>>;
 
-  const PriceFile& load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures);
+  const PriceFile& load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool infers_settings);
 
   std::size_t bytes_left_, small_bytes_;
   std::map<Key, PriceFile> files_;
-  // The timestamps of the latest parsed file, for reuse by files with the same dates. Keyed by the options and by `measures`.
+  // The timestamps of the latest parsed file, for reuse by files with the same dates. Keyed by the options and by
+  // `infers_settings`.
   std::map<std::pair<Key, bool>, std::shared_ptr<KnownCalendar>> calendars_;
 };
 

@@ -1,4 +1,5 @@
-// The Recorder's balances of the account and of each investor: cash, positions, fees and income. They follow the ledger changes.
+// The part of the backtest's Recorder that applies ledger changes to the cash, positions, fees and income of the account and of
+// each investor.
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
@@ -6,7 +7,7 @@
 namespace tally::backtest {
 namespace {
 
-// The quantity of a currency pair is cash in its base currency.
+// Applies the cash side of a change. Buying a currency pair also adds cash in its base currency.
 void post_cash(Money& cash, OtherBalances& other, const LedgerChange& change) {
   (change.currency.empty() ? cash : other.cash[std::string(change.currency)]) += change.cash;
   if (change.row) other.owed[std::string(change.currency)] += change.unpaid;
@@ -16,10 +17,11 @@ void post_cash(Money& cash, OtherBalances& other, const LedgerChange& change) {
 
 }  // namespace
 
-// The manager's or provider's side of a fee is left out, so that all results are net of fees.
+// Whether a row belongs in the results. The recipient's side of a fee is left out, so that all results are net of fees.
 bool Recorder::counts(const CashRow& row) const { return !row.earned && investors_.contains(row.investor); }
 
-// The account books each fill whole, as the venue reported it, and an internal cross does not change the account.
+// Fills and internal crosses are posted only to investors here. The account books each fill separately, as the venue reported it,
+// and a cross leaves the account unchanged.
 void Recorder::post_changes(const Message& event) {
   for_each_ledger_change(event, [this](const LedgerChange& change) {
     if (change.row && !counts(*change.row)) return;

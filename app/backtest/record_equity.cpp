@@ -86,7 +86,8 @@ Money Recorder::equity_in_currencies(const Mark& mark) const {
   return value_of(equity, other_, std::move(foreign));
 }
 
-// Samples that are a day or more apart are taken at UTC boundaries, which may be on a later day than the bars that they follow.
+// Sets the trading day of the next equity sample from the latest bars. The sample's own time will not do, because daily samples
+// are taken at midnight UTC, which may already be the next day.
 [[gnu::flatten]] void Recorder::advance_sample_day() {
   if (config_.equity_every_ns < ns_per_day || !bar_of_) return;
   const BarSource* previous = nullptr;

@@ -1,4 +1,4 @@
-// The recorder's part that books the venue's liquidations.
+// The part of the backtest's Recorder that books forced liquidations by the simulated exchange.
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
@@ -8,21 +8,21 @@
 namespace tally::backtest {
 namespace {
 
-// Divides a fee by quantity. The last part gets the rounding remainder.
-class FeeParts {
+// Allocates a fee to positions in proportion to their sizes. The last position gets the rounding remainder.
+class LiquidationFeeAllocator {
  public:
-  FeeParts(Money fee, const std::vector<Quantity>& parts) : remaining_fee_(fee) {
-    for (const Quantity part : parts) remaining_quantity_ += abs(part);
+  LiquidationFeeAllocator(Money fee, const std::vector<Quantity>& positions) : remaining_fee_(fee) {
+    for (const Quantity part : positions) remaining_quantity_ += abs(part);
   }
   Money next(Quantity part) {
     if (remaining_quantity_ == Quantity{}) return {};
     const Money share = part == Quantity{}
                             ? Money{}
                             : Money::from_units(remaining_fee_.units() / remaining_quantity_.units() * abs(part).units());
-    const Money taken = abs(part) == remaining_quantity_ ? remaining_fee_ : share;
-    remaining_fee_ -= taken;
+    const Money allocated = abs(part) == remaining_quantity_ ? remaining_fee_ : share;
+    remaining_fee_ -= allocated;
     remaining_quantity_ -= abs(part);
-    return taken;
+    return allocated;
   }
 
  private:
@@ -32,58 +32,65 @@ class FeeParts {
 
 }  // namespace
 
-// The account leaves a liquidation unassigned. The backtest closes every holder's position at its price, to show their losses.
-void Recorder::take(const VenueFactReported& closed) {
-  if (closed.quantity == Quantity{}) return;
+// Books a liquidation. The account's own ledger leaves it unassigned, so the recorder closes each investor's and each strategy's
+// position at the liquidation price to show their losses.
+void Recorder::take(const VenueFactReported& liquidation) {
+  if (liquidation.quantity == Quantity{}) return;
   ++happened_.liquidations;
-  const ProductDefined& defined = product(closed.product);
+  const ProductDefined& defined = product(liquidation.product);
   if (!defined.base_currency.empty()) return;  // foreign cash stays, and is valued at its rate
   const Multiplier multiplier = multiplier_of(defined);
-  const Money fee = -closed.amount;
-  if (liquidations_.empty() || liquidations_.back().at != closed.at) liquidations_.push_back({closed.at, {}, {}});
-  std::string& what = liquidations_.back().what;
-  what += (what.empty() ? "" : ", ") + std::string(closed.quantity > Quantity{} ? "bought " : "sold ") +
-          abs(closed.quantity).text() + ' ' + std::string(closed.product.text()) + " at " + closed.price.text();
-  const Money paid = notional(closed.price, closed.quantity, multiplier);
-  post_to_account(
-      {.product = closed.product, .currency = defined.currency, .quantity = closed.quantity, .cash = -paid - fee, .fee = fee});
+  const Money fee = -liquidation.amount;
+  if (liquidations_.empty() || liquidations_.back().at != liquidation.at) liquidations_.push_back({liquidation.at, {}, {}});
+  std::string& description = liquidations_.back().what;
+  description += (description.empty() ? "" : ", ") + std::string(liquidation.quantity > Quantity{} ? "bought " : "sold ") +
+                 abs(liquidation.quantity).text() + ' ' + std::string(liquidation.product.text()) + " at " +
+                 liquidation.price.text();
+  const Money paid = notional(liquidation.price, liquidation.quantity, multiplier);
+  post_to_account({.product = liquidation.product,
+                   .currency = defined.currency,
+                   .quantity = liquidation.quantity,
+                   .cash = -paid - fee,
+                   .fee = fee});
   turnover_ += in_account(abs(paid), defined.currency);
-  last_fill_ = closed.at;
+  last_fill_ = liquidation.at;
   liquidations_.back().left = value_of(cash_, other_, {});  // only cash remains after the last product is liquidated
 
-  std::vector<Quantity> parts;
+  std::vector<Quantity> positions;
   for (const auto& [name, investor] : investors_)
-    if (const auto held = investor.position.find(closed.product); held != investor.position.end()) parts.push_back(held->second);
-  FeeParts investor_fees(fee, parts);
+    if (const auto held = investor.position.find(liquidation.product); held != investor.position.end())
+      positions.push_back(held->second);
+  LiquidationFeeAllocator investor_fees(fee, positions);
   for (auto& [name, investor] : investors_) {
-    const auto held = investor.position.find(closed.product);
+    const auto held = investor.position.find(liquidation.product);
     if (held == investor.position.end()) continue;
     const Money part = investor_fees.next(held->second);
-    const Money proceeds = notional(closed.price, held->second, multiplier) - part;
+    const Money proceeds = notional(liquidation.price, held->second, multiplier) - part;
     post_to_investor({.investor = name,
-                      .product = closed.product,
+                      .product = liquidation.product,
                       .currency = defined.currency,
                       .quantity = -held->second,
                       .cash = proceeds,
                       .fee = part});
   }
 
-  std::map<std::string, Book*> open;  // by strategy
+  std::map<std::string, Book*> open_books;  // by strategy
   for (auto& [names, book] : books_)
-    if (book.trade.key.symbol == closed.product.text() && book.lots.total().position.value != Quantity{})
-      open.emplace(book.trade.key.strategy, &book);
-  parts.clear();
-  for (const auto& [strategy, strategy_book] : open) parts.push_back(strategy_book->lots.total().position.value);
-  FeeParts strategy_fees(fee, parts);
-  for (const auto& [strategy, strategy_book] : open) {
+    if (book.trade.key.symbol == liquidation.product.text() && book.lots.total().position.value != Quantity{})
+      open_books.emplace(book.trade.key.strategy, &book);
+  positions.clear();
+  for (const auto& [strategy, strategy_book] : open_books) positions.push_back(strategy_book->lots.total().position.value);
+  LiquidationFeeAllocator strategy_fees(fee, positions);
+  for (const auto& [strategy, strategy_book] : open_books) {
     const Quantity position = strategy_book->lots.total().position.value;
-    traded(SignalSourceId(strategy), closed.product, {-position, closed.price, multiplier, closed.execution, closed.at},
-           "liquidation");
+    traded(SignalSourceId(strategy), liquidation.product,
+           {-position, liquidation.price, multiplier, liquidation.execution, liquidation.at}, "liquidation");
     strategy_book->trade.fee.value = strategy_fees.next(position);
     book(*strategy_book);
   }
 }
 
+// Returns the trading halts and the liquidations, sorted by time.
 std::vector<TradingStop> Recorder::stops() const {
   std::vector<TradingStop> stops = denials_.stops();
   if (!liquidations_.empty())  // the account's books still value the liquidated positions, so later loss halts are false

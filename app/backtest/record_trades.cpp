@@ -7,10 +7,11 @@
 namespace tally::backtest {
 namespace {
 
-constexpr std::size_t heaviest_max = 20;
+constexpr std::size_t largest_trips_max = 20;
 
 }  // namespace
 
+// Keeps the markers of every `stride`-th round trip, and doubles the stride whenever there are too many.
 void Markers::add(const Marker& marker) {
   if (marker.trip % stride == 0) kept.push_back(marker);
   while (kept.size() > kept_max) {
@@ -38,24 +39,24 @@ Recorder::Book& Recorder::book_of(SignalSourceId source, ProductId product, Mult
 }
 
 // Fills in the book's current trade, without booking it yet.
-Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view exit_reason,
+Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& fill, std::string_view exit_reason,
                                  std::string_view order) {
-  Book& book = book_of(source, product, part.multiplier);
+  Book& book = book_of(source, product, fill.multiplier);
   Trade& trade = book.trade;
-  trade.id = part.execution;
+  trade.id = fill.execution;
   trade.order = order;
-  trade.fill = part.execution.text();
-  trade.at = part.at;
-  trade.side = part.quantity > Quantity{} ? Side::buy : Side::sell;
-  trade.quantity.value = abs(part.quantity);
-  trade.price.value = part.price;
+  trade.fill = fill.execution.text();
+  trade.at = fill.at;
+  trade.side = fill.quantity > Quantity{} ? Side::buy : Side::sell;
+  trade.quantity.value = abs(fill.quantity);
+  trade.price.value = fill.price;
   trade.fee.value = {};
-  trade.exit_reason = sign(book.position) == -sign(part.quantity) ? exit_reason : std::string_view();
-  trade.multiplier = part.multiplier;
+  trade.exit_reason = sign(book.position) == -sign(fill.quantity) ? exit_reason : std::string_view();
+  trade.multiplier = fill.multiplier;
   return book;
 }
 
-// If the strategy's subscriptions trade for different reasons, the first one other than a signal counts.
+// Returns the exit reason of a strategy's share of a fill. If its subscriptions differ, any other reason outranks "signal".
 std::string_view Recorder::exit_reason_in(const BatchId& batch, const std::vector<SplitRow>& rows, SignalSourceId source) const {
   for (const SplitRow& row : rows)
     if (const auto reason = exit_reasons_.of(batch, row.intent);
@@ -78,6 +79,7 @@ void Recorder::book(Book& book) {
   if (listeners_.detail == Detail::report) mark_trade(book, before);
 }
 
+// Adds entry and exit markers to the price chart if the position opened, closed or reversed.
 void Recorder::mark_trade(Book& book, Quantity before) {
   const Quantity flat;
   const bool is_long = book.position > flat, is_short = book.position < flat;
@@ -127,15 +129,15 @@ void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Ti
   });
 }
 
-// Keeps the round trips with the largest absolute P&L (the heaviest) for the report.
+// Keeps the round trips with the largest absolute P&L for the report.
 void Recorder::weigh(const RoundTrip& trip) {
-  const auto heavier = [](const RoundTrip& a, const RoundTrip& b) {
+  const auto has_larger_pnl = [](const RoundTrip& a, const RoundTrip& b) {
     if (a.rate == b.rate) return abs(a.net()) > abs(b.net());
     return number_of(abs(a.net())) * a.rate > number_of(abs(b.net())) * b.rate;
   };
-  if (heaviest_.size() == heaviest_max && !heavier(trip, heaviest_.back())) return;
-  heaviest_.insert(std::ranges::upper_bound(heaviest_, trip, heavier), trip);
-  if (heaviest_.size() > heaviest_max) heaviest_.pop_back();
+  if (heaviest_.size() == largest_trips_max && !has_larger_pnl(trip, heaviest_.back())) return;
+  heaviest_.insert(std::ranges::upper_bound(heaviest_, trip, has_larger_pnl), trip);
+  if (heaviest_.size() > largest_trips_max) heaviest_.pop_back();
 }
 
 }  // namespace tally::backtest

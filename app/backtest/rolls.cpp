@@ -1,5 +1,5 @@
-// Tracks a backtest's contract rolls and their costs. A roll begins with a flat signal on the old contract, and continues with an
-// entry into the new one. Roll::left and Roll::entered are the quantities traded in the two.
+// Tracks a backtest's contract rolls and their costs. A roll is an exit from the old contract, followed by an entry into the new
+// contract.
 #include "app/backtest/rolls.hpp"
 
 #include <algorithm>
@@ -9,6 +9,7 @@
 
 namespace tally::backtest {
 
+// Starts, continues or finishes a roll, depending on the strategy's signal.
 void Rolls::take(const StrategyIntent& intent) {
   Roll* in_progress = nullptr;
   for (Roll& roll : rolls_)
@@ -28,6 +29,7 @@ void Rolls::take(const StrategyIntent& intent) {
   rolls_.push_back(std::move(roll));
 }
 
+// Counts a failure to find a contract.
 void Rolls::take(const InstrumentRejected& rejected) {
   const auto same = [&](const NoContract& one) { return one.underlying == rejected.underlying && one.rule == rejected.rule_id; };
   auto failure = std::ranges::find_if(not_found_, same);
@@ -38,6 +40,7 @@ void Rolls::take(const InstrumentRejected& rejected) {
   failure->reason = rejected.reason;
 }
 
+// Adds a fill and its costs to the strategy's unfinished rolls in that contract.
 void Rolls::take(SignalSourceId strategy, ProductId contract, Time at, Quantity quantity, Money fee,
                  const std::optional<PriceCosts>& costs) {
   for (Roll& roll : rolls_) {

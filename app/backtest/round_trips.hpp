@@ -74,7 +74,8 @@ class RoundTrips {
  public:
   using OnClosed = std::function<void(const RoundTrip&)>;
 
-  explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series), seen_(series) {}
+  explicit RoundTrips(std::size_t series)
+      : positions_by_series_(series), open_count_by_series_(series), bars_processed_(series) {}
 
   // The position of one strategy in one product. of() creates it on first use, and its address is stable.
   struct Held;
@@ -85,7 +86,7 @@ class RoundTrips {
   void adjust(Held& held, const TripAdjustment& adjustment, double rate = 1);
   void add(const Trade& trade, std::size_t series) { add(of(trade.key, trade.multiplier, series), trade); }
   // Processes the queued trades, and the bars that have closed by `until`. `closes` is the close-time index of `bars`.
-  void pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed);
+  void pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& on_closed);
 
   // Returns the total time up to `now` during which any strategy had a position.
   std::int64_t held_ns(Time now) const;
@@ -108,29 +109,29 @@ class RoundTrips {
     std::string_view exit_reason = "corporate_action";
   };
 
-  void book(const Pending& trade, const OnClosed& closed);
-  void apply(const Pending& pending, const OnClosed& closed);
-  void change(Held& held, const Pending& trade);
-  void end(Held& held, const Pending& last, const OnClosed& closed);
+  void apply_trade(const Pending& trade, const OnClosed& on_closed);
+  void apply_adjustment(const Pending& pending, const OnClosed& on_closed);
+  void update_position(Held& held, const Pending& trade);
+  void close_trip(Held& held, const Pending& last, const OnClosed& on_closed);
   void update_extremes(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until);
-  static void update_excursions(Held& held, const Extreme& seen);
+  static void update_excursions(Held& held, const Extreme& extreme);
 
   std::map<BookKey, Held> held_;
-  std::vector<std::vector<Held*>> held_in_;  // by series
-  std::vector<std::uint32_t> open_in_;       // by series: the number of open positions
-  std::vector<std::size_t> seen_;            // by series: the number of bars processed in the current chunk
+  std::vector<std::vector<Held*>> positions_by_series_;  // by series
+  std::vector<std::uint32_t> open_count_by_series_;      // by series: the number of open positions
+  std::vector<std::size_t> bars_processed_;              // by series: the number of bars processed in the current chunk
   std::vector<Pending> pending_;
   std::vector<TripAdjustment> adjustments_;
-  std::size_t open_ = 0;
-  Time open_since_;  // the start of the current period with a position; valid while open_ > 0
+  std::size_t open_count_ = 0;
+  Time open_since_;  // the start of the current period with a position; valid while open_count_ > 0
   Time open_until_;  // the end of the previous such period
   std::int64_t held_ns_ = 0;
 };
 
 struct RoundTrips::Held {
   RoundTrip trip;
-  Quantity position;  // signed
-  Money flow;         // the net proceeds of the trip's trades, before fees
+  Quantity position;   // signed
+  Money net_proceeds;  // before fees
   Multiplier multiplier;
   std::size_t series = 0;
   Time changed_at;

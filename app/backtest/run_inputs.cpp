@@ -16,7 +16,8 @@ std::optional<Time> Run::next_input() const {
   return next;
 }
 
-// File signals are processed before facts, as a strategy's signals are at a bar's close.
+// Submits everything that is due. Signals go before corporate actions, in the same order as a strategy's signals at a bar's
+// close.
 void Run::take_inputs(Time now) {
   take_signals(now);
   for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
@@ -24,7 +25,7 @@ void Run::take_inputs(Time now) {
   if (next_visit_ && *next_visit_ <= now) visit(now);
 }
 
-// A signal within a bar waits for its close, because the prices of that moment are not known.
+// A signal dated inside a bar is delayed until the bar closes, because no price is known for its exact time.
 void Run::take_signals(Time now) {
   const auto is_due_by = [&](Time time) {
     return next_signal_ < config_.signals.size() && config_.signals[next_signal_].at <= time;
@@ -39,7 +40,7 @@ void Run::take_signals(Time now) {
   for (; is_due_by(now); ++next_signal_) send(config_.signals[next_signal_], now);
 }
 
-// Between two bars the last close is the current price, however long the market has been closed.
+// Republishes the last close with the current time, so that the price does not count as stale while the market is closed.
 void Run::renew_mark(ProductId product, Time now) {
   const BarObserved* last = last_bar(product);
   if (!last || last->closed_at >= now) return;

@@ -1,5 +1,5 @@
-// The simulated operator of a Run. Each "visit" submits the scheduled commands and resumes trading after a halt. Visits happen
-// between two bars, after the signals.
+// The simulated operator of a backtest. Between two bars, after the signals, it submits the scheduled commands and resumes
+// trading after a loss halt.
 #include <algorithm>
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -9,6 +9,7 @@
 
 namespace tally::backtest {
 
+// Sets the next time at which the operator acts: the next bar's close, or earlier if a command is due before that bar opens.
 void Run::plan_visit(Time after) {
   next_visit_.reset();
   if (!config_.resume_after_ns && next_command_ == config_.commands.size()) return;

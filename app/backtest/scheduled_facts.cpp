@@ -107,9 +107,8 @@ void price_spin_off(const Config& config, AccountFact& fact) {
       Price::from_units(std::llround(1e9 * (row > 0 ? delivered->rows()[row - 1].close : delivered->rows().front().open)));
 }
 
-// Converts the facts between pence and pounds to match the prices. A default configuration does not know the prices' currency, so
-// it takes that of the first fact with a currency. Returns true if some amounts are in pounds, and the prices are only assumed to
-// be.
+// Converts amounts between pence and pounds to match the prices. A default configuration does not know the prices' currency, and
+// uses the first currency that a fact names. Returns true if the prices were assumed to be in pounds without confirmation.
 bool convert_to_price_unit(const Config& config, const BarSource& bars, std::vector<SourcedFact>& facts) {
   const ProductDefined* const product = config.product(bars.product);
   const std::string product_currency =
@@ -166,8 +165,8 @@ std::vector<SourcedFact> facts_to_book(const Config& config, const BarSource& ba
   return facts;
 }
 
-// The fills of a bar are known only at its close, so funding within a bar waits for them. The terms of an expiry must be known
-// before the account settles the contract by itself.
+// Returns when to book a fact. Funding inside a bar waits until the bar's fills are known at its close. An expiry or exercise is
+// booked a nanosecond early, before the account would settle the contract automatically.
 Time due_time_of(const AccountFact& fact, std::int64_t bar_ns) {
   if (fact.kind == FactKind::expiry || fact.kind == FactKind::exercise) return fact.effective_at + -1;
   const std::int64_t into_bar = (fact.effective_at.ns % bar_ns + bar_ns) % bar_ns;

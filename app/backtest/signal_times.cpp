@@ -1,6 +1,7 @@
 // Decides when each row of a signal file takes effect, and detects timestamps that would cause look-ahead bias.
-// The file's `stamp` setting is "open" if a row has the timestamp of the bar that it was computed from, and "end" if the signal
-// was known at its timestamp. A grid is the regular interval between rows.
+//
+// With `stamp: open`, a row has the timestamp of the bar that it was computed from, and must wait for that bar's close. With
+// `stamp: end`, the signal was already known at its timestamp.
 #include "app/backtest/signal_times.hpp"
 
 #include <algorithm>
@@ -37,13 +38,14 @@ std::int64_t latest_day_of(const SignalFileRow& row) {
   return stated_day_of(row).value_or(whole_days_of(row.at.ns + zone_offset_ns_max));
 }
 
+// Whether at least 80 % of the rows pass the test.
 template <class Test>
 bool holds_for_most_signals(SignalRows rows, Test test) {
   return std::ranges::count_if(rows, test) * 5 >= std::ssize(rows) * 4;
 }
 
 // Returns the interval between the rows if it is regular, and otherwise 0. Daylight saving shifts are rounded away.
-std::int64_t signal_grid_ns(SignalRows rows) {
+std::int64_t regular_signal_interval_ns(SignalRows rows) {
   std::vector<std::int64_t> steps;
   for (std::size_t i = 1; i < rows.size(); ++i)
     if (const std::int64_t step = stamp_ns_of(rows[i]) - stamp_ns_of(rows[i - 1]); step > 0) steps.push_back(step);
@@ -81,25 +83,25 @@ std::int64_t common_period_ns(std::span<const std::int64_t> steps, std::int64_t 
 }
 
 // Returns the underlying interval of a file that keeps only some rows, such as the changes of direction, or 0 if there is none.
-std::int64_t sparse_signal_grid_ns(SignalRows rows, std::int64_t bar_ns) {
+std::int64_t sparse_signal_interval_ns(SignalRows rows, std::int64_t bar_ns) {
   const bool by_day =
       bar_ns >= ns_per_day || std::ranges::all_of(rows, [](const auto& row) { return stated_day_of(row).has_value(); });
-  // `undisturbed` omits steps across a clock change, and the last step, whose row may be the latest quote.
-  std::vector<std::int64_t> steps, undisturbed;
+  // `reliable_steps` omits steps across a clock change, and the last step, whose row may be the latest quote.
+  std::vector<std::int64_t> steps, reliable_steps;
   for (std::size_t i = 1; i < rows.size(); ++i) {
     const std::int64_t step = stamp_ns_of(rows[i]) - stamp_ns_of(rows[i - 1]);
     if (step <= 0) continue;
     steps.push_back(by_day ? whole_days_of(step + ns_per_day / 2) * ns_per_day : step);
-    if (i + 1 < rows.size() && (by_day || !may_span_clock_change(rows[i - 1], rows[i]))) undisturbed.push_back(steps.back());
+    if (i + 1 < rows.size() && (by_day || !may_span_clock_change(rows[i - 1], rows[i]))) reliable_steps.push_back(steps.back());
   }
   const std::int64_t unit_ns = by_day ? std::max(bar_ns, ns_per_day) : bar_ns;
   const std::int64_t period_ns = common_period_ns(steps, unit_ns);
-  return period_ns != 0 ? period_ns : common_period_ns(undisturbed, unit_ns);
+  return period_ns != 0 ? period_ns : common_period_ns(reliable_steps, unit_ns);
 }
 
 // If the rows seem to be stamped with the starts of periods longer than a bar, returns the periods' name ("weeks"). Otherwise
 // returns null.
-const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool start_before_bars, bool label_bars) {
+const char* suspected_longer_period(SignalRows rows, std::int64_t bar_ns, bool start_before_bars, bool may_be_sparse) {
   namespace chrono = std::chrono;
   const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
   const auto day_of_month = [&](const SignalFileRow& row) {
@@ -117,12 +119,12 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool start_b
   if (!months_apart && rows.size() > 3 && date(rows.back()) - date(rows.front()) > chrono::days(40) &&
       holds_for_most_signals(rows, starts_half))
     return "months or half months";
-  std::int64_t grid_ns = months_apart ? 0 : signal_grid_ns(rows);
-  if (label_bars) grid_ns = std::max(grid_ns, sparse_signal_grid_ns(rows, bar_ns));
-  if (grid_ns <= bar_ns) return nullptr;
-  if (grid_ns == ns_per_day)
+  std::int64_t interval_ns = months_apart ? 0 : regular_signal_interval_ns(rows);
+  if (may_be_sparse) interval_ns = std::max(interval_ns, sparse_signal_interval_ns(rows, bar_ns));
+  if (interval_ns <= bar_ns) return nullptr;
+  if (interval_ns == ns_per_day)
     return holds_for_most_signals(rows, [](const auto& row) { return stated_day_of(row).has_value(); }) ? nullptr : "days";
-  if (grid_ns % (7 * ns_per_day) != 0) return "periods of several bars";
+  if (interval_ns % (7 * ns_per_day) != 0) return "periods of several bars";
   const auto ends_week = [&](const SignalFileRow& row) { return chrono::weekday(date(row)).iso_encoding() >= 5; };
   return !start_before_bars && holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
 }
@@ -134,15 +136,15 @@ class SignalTimes {
         zone_(exchange_zone_of(config, rows.front().product)),
         bar_ns_(config.timeframe_ns),
         daily_(bar_ns_ >= ns_per_day),
-        at_open_(source.stamp == "open"),
-        midnights_are_dates_(daily_ || (at_open_ && rows.size() > 1 && holds_for_most_signals(rows, [](const auto& row) {
+        stamped_at_open_(source.stamp == "open"),
+        midnights_are_dates_(daily_ || (stamped_at_open_ && rows.size() > 1 && holds_for_most_signals(rows, [](const auto& row) {
                                           return row.midnight_of.has_value();
                                         }))) {
-    if (at_open_ || (daily_ && source.stamp.empty() && !rows.front().is_instant)) bars_ = bars;
-    shares_stamps_ = std::ranges::any_of(rows, [&](const SignalFileRow& row) {
+    if (stamped_at_open_ || (daily_ && source.stamp.empty() && !rows.front().is_instant)) bars_ = bars;
+    matches_bar_timestamps_ = std::ranges::any_of(rows, [&](const SignalFileRow& row) {
       return std::ranges::binary_search(bars_, stamp_ns_of(row), {}, &StampedBar::stamp_ns);
     });
-    if (!daily_ || !at_open_ || shares_stamps_) return;
+    if (!daily_ || !stamped_at_open_ || matches_bar_timestamps_) return;
     std::vector<std::int64_t> stamps;
     for (const SignalFileRow& row : rows) stamps.push_back(stamp_ns_of(row));
     calendar_ = BarCalendar(std::move(stamps), true);
@@ -150,18 +152,19 @@ class SignalTimes {
 
   ScheduledSignal schedule(const SignalFileRow& row) const {
     const auto day = midnights_are_dates_ ? stated_day_of(row) : row.day;
-    Time at = row.at + (at_open_ && !day ? 1 : 0);  // a signal within a bar waits for its close
+    Time at = row.at + (stamped_at_open_ && !day ? 1 : 0);  // a signal within a bar waits for its close
     if (day && !daily_ && !row.day)
       at = row.at + ns_per_day;
     else if (day && (source_.options.file_zone.empty() || daily_))
       at = Time{zone_.start_of(*day + 1)};
-    if (daily_) at = after_daily_bar(row, at);
+    if (daily_) at = delay_until_daily_close(row, at);
     if (const StampedBar* bar = daily_ || day ? nullptr : bar_at_or_before(row.at.ns); bar && row.at.ns >= bar->span.end)
-      at = row.at + bar_ns_;  // its interval may reach into the next bar
+      at = row.at + bar_ns_;  // the signal's own period may overlap the next bar
     return {at, source_.source, row.product, row.direction, row.stop_loss_ratio, !day && source_.stamp.empty()};
   }
 
-  // True if only the first row is before the bars, and the last is before their end, as with labels on the left of each period.
+  // Whether the rows look like the start times of longer periods: only the first row precedes the first bar, and the last row
+  // precedes the last bar.
   bool start_before_bars(SignalRows rows) const {
     return rows.size() > 1 && !bars_.empty() && stamp_ns_of(rows[0]) < bars_.front().stamp_ns &&
            stamp_ns_of(rows[1]) >= bars_.front().stamp_ns && stamp_ns_of(rows.back()) < bars_.back().stamp_ns;
@@ -203,15 +206,17 @@ class SignalTimes {
     return later == bars_.begin() ? nullptr : &*std::prev(later);
   }
 
-  Time after_daily_bar(const SignalFileRow& row, Time at) const {
+  // Adjusts `at` so that the signal acts after the daily bar that it was computed from. Throws if that bar is ambiguous.
+  Time delay_until_daily_close(const SignalFileRow& row, Time at) const {
     const std::int64_t stamp_ns = stamp_ns_of(row);
     const StampedBar* bar = bar_at_or_before(stamp_ns);
     if (!bar) return at;
     if (bar->stamp_ns == stamp_ns)
-      return at.ns <= bar->span.start || (at_open_ && at.ns > bar->span.end) ? Time{bar->span.start + ns_per_day} : at;
-    if (shares_stamps_ && bar->stamp_ns < bar->span.start)  // apply the bars' timestamp offset to a day that has no bar
+      return at.ns <= bar->span.start || (stamped_at_open_ && at.ns > bar->span.end) ? Time{bar->span.start + ns_per_day} : at;
+    if (matches_bar_timestamps_ && bar->stamp_ns < bar->span.start)  // apply the bars' timestamp offset to a day that has no bar
       return std::max(at, Time{bar->span.start + (whole_days_of(stamp_ns - bar->stamp_ns + ns_per_day / 2) + 1) * ns_per_day});
-    if (shares_stamps_ || !at_open_ || stated_day_of(row) || latest_day_of(row) == whole_days_of(stamp_ns)) return at;
+    if (matches_bar_timestamps_ || !stamped_at_open_ || stated_day_of(row) || latest_day_of(row) == whole_days_of(stamp_ns))
+      return at;
     if (calendar_.timeframe() == "1d") return Time{calendar_.period_of(stamp_ns).end};
     throw InputError(InputProblem::no_time, source_.file, row.line,
                      "no bar has the timestamp " + iso_time(row.at) + ", which may mean that day or the next. Give the signals " +
@@ -221,8 +226,8 @@ class SignalTimes {
   const SignalFileSource& source_;
   Zone zone_;
   std::int64_t bar_ns_;
-  bool daily_, at_open_, midnights_are_dates_;
-  bool shares_stamps_ = false;
+  bool daily_, stamped_at_open_, midnights_are_dates_;
+  bool matches_bar_timestamps_ = false;
   std::span<const StampedBar> bars_;
   BarCalendar calendar_;  // inferred from the signals, if no bar has their timestamps
 };
@@ -240,33 +245,36 @@ bool has_index_as_times(const SignalFileSource& source) {
 
 // Warns of signal times on period boundaries, which may mean one period's open or the previous period's close. Prices only affect
 // the wording of the warning, because they prove nothing and a fill must not depend on later prices.
-void check_event_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
+void warn_of_ambiguous_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
   const std::int64_t bar_ns = config.timeframe_ns;
-  const char* periods = longer_periods_of(rows, bar_ns, false, true);
-  const std::int64_t period_ns = periods && std::string_view(periods) == "months"
-                                     ? 28 * ns_per_day
-                                     : std::max({bar_ns, signal_grid_ns(rows), sparse_signal_grid_ns(rows, bar_ns)});
+  const char* periods = suspected_longer_period(rows, bar_ns, false, true);
+  const std::int64_t period_ns =
+      periods && std::string_view(periods) == "months"
+          ? 28 * ns_per_day
+          : std::max({bar_ns, regular_signal_interval_ns(rows), sparse_signal_interval_ns(rows, bar_ns)});
   const auto is_midnight = [](const SignalFileRow& row) { return row.midnight_of || row.at.ns % ns_per_day == 0; };
   const bool may_label_days = bar_ns < ns_per_day && std::ranges::all_of(rows, is_midnight);
   if (period_ns == bar_ns && !may_label_days && !bars.have_stamps_of(rows)) return;
   const std::string remedy =
       "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
       "Python. If the signals were known at those times, confirm that with 'end'";
-  const bool foresee = bars.show_look_ahead_in(rows, period_ns) || (period_ns > bar_ns && bars.show_look_ahead_in(rows, bar_ns));
-  const char* finding = foresee ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
-                                  "follow from the price move after their times. "
-                                : "the signals act at their times, and may look ahead. ";
+  const bool looks_ahead =
+      bars.show_look_ahead_in(rows, period_ns) || (period_ns > bar_ns && bars.show_look_ahead_in(rows, bar_ns));
+  const char* finding = looks_ahead
+                            ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
+                              "follow from the price move after their times. "
+                            : "the signals act at their times, and may look ahead. ";
   add_signal_note(config, source, finding + remedy);
 }
 
-void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSignals::Doubt doubt) {
+void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSignals::LookAheadRisk risk) {
   const bool is_confirmed = source.stamp == "end";
-  if (doubt == FinerSignals::Doubt::none || (doubt == FinerSignals::Doubt::slight && is_confirmed)) return;
+  if (risk == FinerSignals::LookAheadRisk::none || (risk == FinerSignals::LookAheadRisk::slight && is_confirmed)) return;
   const std::string text =
       "signals lie between the bars' timestamps. They look ahead if those are the ends of the bars, as after resample('W') or "
       "label='right' in pandas. Keep the last signal within each bar, and give it that bar's timestamp: "
       "signals.resample(...).last(), with the same arguments as for the bars";
-  if (doubt == FinerSignals::Doubt::serious && source.stamp == "open")
+  if (risk == FinerSignals::LookAheadRisk::serious && source.stamp == "open")
     throw InputError(InputProblem::no_time, source.file, 0,
                      text +
                          ". Only if the bars are stamped with their starts and the signals were known at their times, pass "
@@ -278,44 +286,44 @@ void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSigna
 
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, SignalRows rows) {
   const bool daily = config.timeframe_ns >= ns_per_day;
-  const bool may_be_events = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
-  const bool needs_bars = may_be_events || source.stamp == "open" || daily;
+  const bool has_ambiguous_times = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
+  const bool needs_bars = has_ambiguous_times || source.stamp == "open" || daily;
   const StampedBars bars = needs_bars ? StampedBars(*config.bars_of(rows.front().product), config.timeframe_ns) : StampedBars();
-  if (may_be_events && has_index_as_times(source)) {
+  if (has_ambiguous_times && has_index_as_times(source)) {
     source.stamp = "open";
     add_signal_note(config, source,
                     "the signals have their bars' timestamps, so each acts after its bar. If they were known at those times, "
                     "pass --signal-stamp end, or options={'signal_stamp': 'end'} in Python");
-  } else if (may_be_events) {
-    check_event_times(config, source, rows, bars);
+  } else if (has_ambiguous_times) {
+    warn_of_ambiguous_times(config, source, rows, bars);
   }
-  const std::int64_t grid_ns = signal_grid_ns(rows);
-  const FinerSignals finer(rows, grid_ns, source.stamp, bars);
-  check_bar_stamps(config, source, finer.doubt());
+  const std::int64_t interval_ns = regular_signal_interval_ns(rows);
+  const FinerSignals finer(rows, interval_ns, source.stamp, bars);
+  check_bar_stamps(config, source, finer.look_ahead_risk());
   const SignalTimes times(config, source, rows, bars.rows());
-  std::string doubt;
-  const char* periods = longer_periods_of(rows, config.timeframe_ns, times.start_before_bars(rows), source.stamp == "open");
+  std::string problem;
+  const char* periods = suspected_longer_period(rows, config.timeframe_ns, times.start_before_bars(rows), source.stamp == "open");
   if (periods && !times.are_at_session_ends(rows) && !bars.match_one_to_one(rows))
-    doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
-            ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
-            "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +
-            "If the signals were known at their times, pass --signal-stamp end";
+    problem = std::string("the signals seem to be stamped with the starts of ") + periods +
+              ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
+              "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +
+              "If the signals were known at their times, pass --signal-stamp end";
   else if (times.has_dates_one_day_early(rows))
-    doubt =
+    problem =
         "the signals are dated one day before their bars, as happens when an index in UTC loses its times. Give them their "
         "bars' timestamps";
-  if (!doubt.empty() && source.stamp == "open") throw InputError(InputProblem::no_time, source.file, 0, doubt);
-  if (!doubt.empty() && source.stamp.empty() && !rows.front().is_instant) add_signal_note(config, source, doubt);
+  if (!problem.empty() && source.stamp == "open") throw InputError(InputProblem::no_time, source.file, 0, problem);
+  if (!problem.empty() && source.stamp.empty() && !rows.front().is_instant) add_signal_note(config, source, problem);
   std::vector<ScheduledSignal> signals;
   signals.reserve(rows.size());
   for (const SignalFileRow& row : rows) {
     ScheduledSignal signal{{}, source.source, row.product, row.direction, row.stop_loss_ratio, false};
-    if (finer.move_with_bars())
-      signal.at = finer.moved_time_of(row);
+    if (finer.needs_utc_alignment())
+      signal.at = finer.aligned_time_of(row);
     else
       signal = times.schedule(row);
-    if (!daily && source.stamp == "open" && !row.day && grid_ns < config.timeframe_ns)
-      signal.at = std::max(signal.at, row.at + grid_ns);  // its interval may reach into the next bar
+    if (!daily && source.stamp == "open" && !row.day && interval_ns < config.timeframe_ns)
+      signal.at = std::max(signal.at, row.at + interval_ns);  // the signal's own period may overlap the next bar
     if (!signals.empty() && finer.is_superseded(signals.back().at, signal.at)) signals.pop_back();
     signals.push_back(signal);
   }

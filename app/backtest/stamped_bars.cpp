@@ -1,5 +1,5 @@
-// The bars of a price file with their original timestamps (stamps). Signals are compared with them to infer what their own
-// timestamps mean, and to detect look-ahead bias.
+// The bars of a price file with their original timestamps. A signal file is compared with them to infer what its timestamps mean,
+// and to detect look-ahead bias.
 #include "app/backtest/stamped_bars.hpp"
 
 #include <algorithm>
@@ -56,10 +56,10 @@ bool StampedBars::match_one_to_one(std::span<const SignalFileRow> signals) const
          std::ranges::equal(signals, later.first(signals.size()), {}, stamp_of, &StampedBar::stamp_ns);
 }
 
+// Whether the signals predict the next price move too well for chance (five standard deviations) or for trend following.
 bool StampedBars::show_look_ahead_in(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
-  // `after` and `before` count the direction changes that agree with the following or preceding price move, minus those that
-  // disagree.
-  double changes = 0, after = 0, before = 0;
+  // A direction change scores +1 if it agrees with the price move, and -1 if it disagrees.
+  double changes = 0, future_agreement = 0, past_agreement = 0;
   for (std::size_t i = 1; i < signals.size(); ++i) {
     if (signals[i].direction == signals[i - 1].direction) continue;
     const std::size_t first = count_before(signals[i].at.ns);
@@ -67,12 +67,12 @@ bool StampedBars::show_look_ahead_in(std::span<const SignalFileRow> signals, std
     const std::size_t end = count_before(signals[i].at.ns + period_ns);
     const int change = signals[i].direction.value > signals[i - 1].direction.value ? 1 : -1;
     ++changes;
-    after += change * sign_of_move(first, end);
-    before += change * sign_of_move(first - std::min(first, end - first), first);
+    future_agreement += change * sign_of_move(first, end);
+    past_agreement += change * sign_of_move(first - std::min(first, end - first), first);
   }
   constexpr double deviations_min = 5, majority_min = 0.6, lead_over_trend_min = 0.3;
-  const double lead_over_trend = after > 0 ? after - before : before - after;
-  return std::abs(after) >= std::max(deviations_min * std::sqrt(changes), majority_min * changes) &&
+  const double lead_over_trend = future_agreement > 0 ? future_agreement - past_agreement : past_agreement - future_agreement;
+  return std::abs(future_agreement) >= std::max(deviations_min * std::sqrt(changes), majority_min * changes) &&
          lead_over_trend > lead_over_trend_min * changes;
 }
 

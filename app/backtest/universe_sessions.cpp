@@ -1,5 +1,5 @@
-// The trading sessions of a universe file (daily snapshots of an option chain). The rows of one `file_date` hold the prices of
-// the session before that date.
+// Maps the dates in a universe file (daily snapshots of an option chain) to trading sessions. Each snapshot is dated after the
+// session whose prices it holds.
 #include "app/backtest/universe_sessions.hpp"
 
 #include <utility>
@@ -14,7 +14,7 @@ constexpr instruments::Day session_gap_days_max = 5;  // from Thursday to Tuesda
 
 bool falls_on_weekend(instruments::Day day) { return ((day + 3) % 7 + 7) % 7 >= 5; }  // day 0 was a Thursday
 
-// While the market is closed, selects from the option chain of the last session. meant() returns the selected contract.
+// A contract selection rule that uses the last session's option chain while the market is closed.
 class RuleBetweenSessions final : public instruments::ContractRule {
  public:
   RuleBetweenSessions(std::shared_ptr<const ContractRule> rule, std::string underlying, UniverseSessions sessions)
@@ -22,6 +22,7 @@ class RuleBetweenSessions final : public instruments::ContractRule {
         rule_(std::move(rule)),
         sessions_(std::move(sessions)) {}
 
+  // Selects the contract to trade at `at`.
   instruments::Answer meant(Time at) const override {
     const auto file_date = sessions_.file_date_on(today(at));
     if (!file_date || *file_date == today(at)) return rule_->meant(at);
@@ -50,6 +51,7 @@ UniverseSessions UniverseSessions::of_file(const std::filesystem::path& universe
   return {std::move(dates), holidays};
 }
 
+// Returns the trading day whose prices the snapshot of `file_date` holds.
 UniverseSessions::Day UniverseSessions::session_of(Day file_date) const {
   if (const auto next = file_dates_.lower_bound(file_date); next != file_dates_.begin()) {
     const Day previous = *std::prev(next);
@@ -61,6 +63,7 @@ UniverseSessions::Day UniverseSessions::session_of(Day file_date) const {
   return session;
 }
 
+// Returns the date of the snapshot that holds the last session before `today`, if the file has it.
 std::optional<UniverseSessions::Day> UniverseSessions::file_date_on(Day today) const {
   const auto next = file_dates_.lower_bound(today);
   return next != file_dates_.end() && session_of(*next) < today ? std::optional(*next) : std::nullopt;
