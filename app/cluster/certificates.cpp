@@ -62,7 +62,7 @@ void make_certificate(ClusterSettings& settings, const DataDirectory& data, cons
 }
 
 // Copies the certificate authority to this node, so that new nodes can still join after any one node is removed.
-void keep_authority(const DataDirectory& data, const fs::path& from) {
+void copy_authority_to_node(const DataDirectory& data, const fs::path& from) {
   fs::create_directories(data.authority());
   write_private_file_atomically(data.authority() / authority_key_file, read_file(from / authority_key_file));
   write_file_atomically(data.authority() / cluster::authority_file, read_file(from / cluster::authority_file));
@@ -116,7 +116,7 @@ bool certify_as_others(ClusterSettings& settings, const DataDirectory& data) {
         "directory, or --certificates with certificates issued for this node (see `tally certs`).");
   with_certificates([&] {
     make_certificate(settings, data, *authority);
-    keep_authority(data, *authority);
+    copy_authority_to_node(data, *authority);
   });
   return true;
 }
@@ -129,6 +129,7 @@ std::string public_certificate(const fs::path& path) {
   return drafting::pem_of(certificate.get());
 }
 
+// Asks a running neighbour with the same authority to admit this node, and copies its member list.
 void admit_through_neighbour(const ClusterSettings& settings, const DataDirectory& data) {
   const auto authority = read_if_there(fs::path(settings.certificates) / cluster::authority_file);
   for (const Neighbour& node : neighbours(settings, data)) {
@@ -152,7 +153,7 @@ void certify_late(ClusterSettings& settings, const DataDirectory& data) {
   if (!authority) return found_authority(settings, data);
   with_certificates([&] {
     make_certificate(settings, data, *authority);
-    keep_authority(data, *authority);
+    copy_authority_to_node(data, *authority);
   });
 }
 

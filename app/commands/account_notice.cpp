@@ -18,8 +18,8 @@
 namespace tally {
 namespace {
 
-// Lists the commands that print no account notice. Any other command prints it, so a new command does by default.
-bool leaves_account_alone(const std::string& command) {
+// Only the commands listed here omit the notice, so a newly added command prints it by default.
+bool skips_account_notice(const std::string& command) {
   const auto exempt_commands = {"audit",
                                 "backup",
                                 "check",
@@ -91,7 +91,7 @@ std::string connected_mode(const DataDirectory& data, Symbol account) try {
   return "";
 }
 
-std::string kind_of_money(const DataDirectory& data, Symbol account) {
+std::string trading_mode_label(const DataDirectory& data, Symbol account) {
   const Profile profile = profile_in_force(data, account);
   const std::string mode = has_no_broker(profile) || profile.service.simulated_broker ? "paper" : connected_mode(data, account);
   if (mode == "paper" || mode == "real") return mode == "paper" ? "paper trading" : "REAL MONEY";
@@ -105,13 +105,13 @@ std::string full_path(const DataDirectory& data) { return std::filesystem::absol
 }  // namespace
 
 void announce_account(const std::string& command, const Where& where) try {
-  if (::isatty(STDERR_FILENO) != 1 || leaves_account_alone(command)) return;
+  if (::isatty(STDERR_FILENO) != 1 || skips_account_notice(command)) return;
   const DataDirectory data = data_directory(where);
   if (!data.has_journal() || !(std::filesystem::exists(data.profile()) || std::filesystem::exists(data.accounts()))) return;
   for (const Symbol account : accounts_in_files(data))
     if (!where.account || *where.account == account.text())
-      std::cerr << "Account " + std::string(account.text()) + " in " + full_path(data) + ": " + kind_of_money(data, account) +
-                       '\n';
+      std::cerr << "Account " + std::string(account.text()) + " in " + full_path(data) + ": " +
+                       trading_mode_label(data, account) + '\n';
 } catch (const std::exception& error) {
   std::cerr << "tally: cannot tell whether this account trades real money: " << error.what() << '\n';
 }

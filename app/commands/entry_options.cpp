@@ -1,4 +1,4 @@
-// The command-line options for the type, prices and timeout (`patience`) of the orders that open a subscription's positions.
+// The command-line options for the type, prices and timeout of the orders that open a subscription's positions.
 #include "app/commands/entry_options.hpp"
 
 #include <algorithm>
@@ -9,30 +9,30 @@
 namespace tally {
 namespace {
 
-constexpr std::pair<const char*, OrderType> types[] = {
+constexpr std::pair<const char*, OrderType> order_type_option_names[] = {
     {"market", OrderType::market}, {"limit", OrderType::limit}, {"stop", OrderType::stop}, {"stop-limit", OrderType::stop_limit}};
 // The standard names come first, so that output uses them.
-constexpr std::pair<const char*, TimeInForce> times[] = {{"gtc", TimeInForce::until_cancelled},
-                                                         {"ioc", TimeInForce::immediate},
-                                                         {"fok", TimeInForce::whole_or_none},
-                                                         {"until-cancelled", TimeInForce::until_cancelled},
-                                                         {"day", TimeInForce::day},
-                                                         {"immediate", TimeInForce::immediate},
-                                                         {"whole-or-none", TimeInForce::whole_or_none}};
+constexpr std::pair<const char*, TimeInForce> time_in_force_option_names[] = {{"gtc", TimeInForce::until_cancelled},
+                                                                              {"ioc", TimeInForce::immediate},
+                                                                              {"fok", TimeInForce::whole_or_none},
+                                                                              {"until-cancelled", TimeInForce::until_cancelled},
+                                                                              {"day", TimeInForce::day},
+                                                                              {"immediate", TimeInForce::immediate},
+                                                                              {"whole-or-none", TimeInForce::whole_or_none}};
 
 // Larger timeouts would overflow as milliseconds. The subscription denies anything above one day.
 constexpr std::int64_t entry_timeout_s_max = std::numeric_limits<std::int64_t>::max() / 1'000;
 
 template <class Words>
-auto entry_value_named(const Words& words, const std::string& word) {
-  for (const auto& [name, value] : words)
+auto entry_value_named(const Words& names, const std::string& word) {
+  for (const auto& [name, value] : names)
     if (word == name) return value;
-  return words[0].second;  // not reached, because the parser accepts only the listed words
+  return names[0].second;  // not reached, because the parser accepts only the listed words
 }
 
 template <class Words, class Value>
-const char* word_of(const Words& words, Value value) {
-  for (const auto& [name, candidate] : words)
+const char* entry_name_for_value(const Words& names, Value value) {
+  for (const auto& [name, candidate] : names)
     if (candidate == value) return name;
   return "";
 }
@@ -74,14 +74,14 @@ void add_entry_options(Command command, EntryOptions& entry) {
 // Returns `before` with the options applied, or nullopt for market orders.
 std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& options) {
   EntryTerms entry = before.value_or(EntryTerms{});
-  if (!options.type.empty()) entry.type = entry_value_named(types, options.type);
+  if (!options.type.empty()) entry.type = entry_value_named(order_type_option_names, options.type);
   if (!options.ticks.empty()) entry.ticks = parse_entry_integer(options.ticks, "--enter-ticks");
   if (!options.limit_ticks.empty()) entry.limit_ticks = parse_entry_integer(options.limit_ticks, "--enter-limit-ticks");
   if (!options.patience.empty())
     entry.patience_ms =
         std::clamp<std::int64_t>(parse_entry_integer(options.patience, "--timeout"), -1, entry_timeout_s_max) * 1'000;
   if (!options.gives_up.empty()) entry.gives_up = options.gives_up == "true";
-  if (!options.time_in_force.empty()) entry.time_in_force = entry_value_named(times, options.time_in_force);
+  if (!options.time_in_force.empty()) entry.time_in_force = entry_value_named(time_in_force_option_names, options.time_in_force);
   if (entry.type != OrderType::market) return entry;
   if (!options.ticks.empty() || !options.limit_ticks.empty() || !options.patience.empty())
     throw CommandFailed(exit_usage,
@@ -91,9 +91,11 @@ std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryO
 
 std::string text_of(const std::optional<EntryTerms>& entry) {
   if (!entry) return "market";
-  std::string text = std::string(word_of(types, entry->type)) + " at mark " + signed_ticks(entry->ticks);
+  std::string text =
+      std::string(entry_name_for_value(order_type_option_names, entry->type)) + " at mark " + signed_ticks(entry->ticks);
   if (entry->type == OrderType::stop_limit) text += ", limit " + signed_ticks(entry->limit_ticks);
-  if (entry->time_in_force != TimeInForce::until_cancelled) text += std::string(", ") + word_of(times, entry->time_in_force);
+  if (entry->time_in_force != TimeInForce::until_cancelled)
+    text += std::string(", ") + entry_name_for_value(time_in_force_option_names, entry->time_in_force);
   if (entry->patience_ms > 0) text += " for " + std::to_string(entry->patience_ms / 1'000) + " s";
   return text + (entry->gives_up ? ", then cancel" : ", then market");
 }

@@ -98,12 +98,14 @@ bool is_new_fact(const PreviewedFact& row) {
 
 }  // namespace
 
-IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int repeat, bool renews) {
-  const std::string first = "import:" + std::to_string(digest_of(fact)) + ':' + std::to_string(repeat);
+// Derives an idempotency key from the fact's content, so that a second import is a retry. A numbered suffix gives a new key if an
+// earlier approval request expired, or if a reversed fact is to be booked again.
+IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed) {
+  const std::string first = "import:" + std::to_string(digest_of(fact)) + ':' + std::to_string(occurrence);
   for (int attempt = 1;; ++attempt) {
     const IdempotencyKey key(attempt == 1 ? first : first + ':' + std::to_string(attempt));
     const KeyStanding key_status = standing_of(treasury, BookFact{key, {}, fact});
-    if (key_status != KeyStanding::lapsed && (key_status != KeyStanding::reversed || !renews)) return key;
+    if (key_status != KeyStanding::lapsed && (key_status != KeyStanding::reversed || !rebooks_reversed)) return key;
   }
 }
 
@@ -166,16 +168,16 @@ void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool b
   if (line.json) print_json(boost::json::object{{"booked", booked}, {"facts", state_json(facts)}});
   refuse_denied_facts(facts);
   if (line.json) return;
-  const auto fresh = static_cast<std::size_t>(std::ranges::count_if(facts, is_new_fact));
+  const auto new_count = static_cast<std::size_t>(std::ranges::count_if(facts, is_new_fact));
   const std::size_t requested = book ? count(FactOutcome::approval) : 0;
   if (const std::size_t waiting = requested + count(FactOutcome::waiting); waiting > 0)
     std::cout << "A second operator must approve " << noun_count(waiting, "fact") << ". See tally transfer list.\n";
-  if (fresh == 0)
+  if (new_count == 0)
     std::cout << "Nothing is new, so nothing was changed.\n";
   else if (book)
     std::cout << "Recorded " << noun_count(booked - requested, "fact") << ". See tally fact list.\n";
   else
-    std::cout << "This is a preview. To record " << noun_count(fresh, "fact") << ", repeat the command with --book.\n";
+    std::cout << "This is a preview. To record " << noun_count(new_count, "fact") << ", repeat the command with --book.\n";
 }
 
 std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::string& argument, TableOptions options) try {

@@ -28,9 +28,9 @@ BOOST_DESCRIBE_STRUCT(PreviewedFact, (), (line, key, fact, outcome, reason, brok
 
 struct TreasuryState;
 
-// Returns the idempotency key of the `repeat`-th row with this content. The row gets a new key if its approval request has
-// lapsed, or if it was reversed and `renews` is set.
-IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int repeat, bool renews);
+// Returns the idempotency key of the `occurrence`-th row with this content. The row gets a new key if its approval request has
+// lapsed, or if it was reversed and `rebooks_reversed` is set.
+IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed);
 
 // Runs the facts in order on an in-memory copy of the account. Nothing is recorded. If `answers` is given, it receives the
 // journal entries that each fact would cause.

@@ -28,17 +28,18 @@ struct NamedFee {
 };
 
 // Closes the journal before returning, because a command that runs without a node needs the data directory's lock.
-FeeRegister present_fee_register(const CommandLine& line) {
+FeeRegister read_fee_register(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   return ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).fees;
 }
 
-// Without a rate, --to and --period change the fees that exist: the provider's share of --source, or else the manager's.
+// If no rate is given, --to and --period modify existing fees: the provider's share if --source is given, and otherwise the
+// management and performance fees.
 void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
-  const bool names_rate = !(options.management + options.performance + options.hurdle + options.provider_share).empty();
-  if (names_rate && options.provider_share.empty() != options.source.empty())
+  const bool has_rate_option = !(options.management + options.performance + options.hurdle + options.provider_share).empty();
+  if (has_rate_option && options.provider_share.empty() != options.source.empty())
     throw CommandFailed(exit_usage, "--provider-share and --source must be used together.");
-  const FeeRegister fees = present_fee_register(line);
+  const FeeRegister fees = read_fee_register(line);
   const InvestorId investor = parsed_if<InvestorId>(options.investor, "--investor").value_or(InvestorId{});
   const SignalSourceId source = parsed_if<SignalSourceId>(options.source, "--source").value_or(SignalSourceId{});
   SetFeeTerms command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}};
@@ -47,9 +48,9 @@ void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
                               NamedFee{FactKind::provider_share, options.provider_share, "--provider-share"}}) {
     const FeeScope scope{investor, fee.kind, fee.kind == FactKind::provider_share ? source : SignalSourceId{}};
     const FeeTerms* present = fee_terms_of(fees, scope);
-    const bool changes_others = present && scope.source == source && !(options.recipient + options.period).empty();
+    const bool changes_recipient_or_period = present && scope.source == source && !(options.recipient + options.period).empty();
     const bool sets_hurdle = fee.kind == FactKind::performance_fee && !options.hurdle.empty();
-    if (!sets_hurdle && (names_rate ? fee.rate.empty() : !changes_others)) continue;
+    if (!sets_hurdle && (has_rate_option ? fee.rate.empty() : !changes_recipient_or_period)) continue;
     if (sets_hurdle && fee.rate.empty() && (!present || present->rate == Ratio{}))
       throw CommandFailed(exit_usage, "--hurdle needs a performance fee. Pass --performance too.");
     if (!present && options.recipient.empty()) throw CommandFailed(exit_usage, "--to is required for a new fee.");
@@ -69,10 +70,10 @@ void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
   submit_and_print(line, dated);
 }
 
-void list_fees(const CommandLine& line, const std::string& only) {
+void list_fees(const CommandLine& line, const std::string& investor_filter) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
-  const FeeList fees = fee_list(reading, opened.account, only);
+  const FeeList fees = fee_list(reading, opened.account, investor_filter);
   if (line.json) return print_json(state_json(fees));
 
   std::cout << (fees.terms.empty() ? "No fees are set. See `tally fee set --help`.\n" : "Terms:\n");

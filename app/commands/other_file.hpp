@@ -8,11 +8,11 @@
 
 namespace tally {
 
-// Throws CommandFailed (usage) if `written`, the value of `option`, is the same file as `read`. An empty `written` means stdout.
-inline void require_other_file(const char* option, const std::string& written, const std::string& read) {
+// Throws CommandFailed (usage) if `output`, the value of `option`, is the same file as `input`. An empty `output` means stdout.
+inline void require_other_file(const char* option, const std::string& output, const std::string& input) {
   std::error_code ignored;
-  if (written.empty() || read.empty() || !std::filesystem::equivalent(written, read, ignored)) return;
-  throw CommandFailed(exit_usage, std::string(option) + ": " + written +
+  if (output.empty() || input.empty() || !std::filesystem::equivalent(output, input, ignored)) return;
+  throw CommandFailed(exit_usage, std::string(option) + ": " + output +
                                       " is also an input of this command and would be overwritten. Specify another file.");
 }
 

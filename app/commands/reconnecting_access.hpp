@@ -24,14 +24,14 @@ class ReconnectingAccess {
   // Calls request(NodeAccess&) and propagates its exceptions. Unreachable and OutcomeUnknown are retried for `restart_wait`.
   template <class Request>
   auto ask(Request request) {
-    const auto until = std::chrono::steady_clock::now() + restart_wait;
+    const auto deadline = std::chrono::steady_clock::now() + restart_wait;
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) try {
         if (!node_) node_ = node_down_ ? access_running_node(data_directory(where_), account_) : open_node(where_);
         node_down_ = false;
         return request(*node_);
       } catch (const Failure& failure) {
         const bool is_down = dynamic_cast<const Unreachable*>(&failure) || dynamic_cast<const OutcomeUnknown*>(&failure);
-        if (!is_down || std::chrono::steady_clock::now() > until) throw;
+        if (!is_down || std::chrono::steady_clock::now() > deadline) throw;
         node_.reset();
         node_down_ = true;
       }

@@ -1,5 +1,5 @@
 // Sends trading signals that are given as command-line options or as JSON lines. A signal with an unreadable stop ratio is still
-// sent, because it may be an exit. A response's `cascade` is the command's journal entry and all entries that it caused.
+// sent, because it may be an exit.
 #include "app/commands/signal_lines.hpp"
 
 #include <poll.h>

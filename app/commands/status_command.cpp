@@ -114,7 +114,7 @@ void print_with_remedies(const char* heading, const std::vector<HealthProblem>& 
 }
 
 // Returns the operator's tasks, without those that repeat a problem. A missed entry signal is reported as both.
-std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
+std::vector<HealthProblem> tasks_without_duplicates(const HostedHealth& hosted) {
   std::vector<HealthProblem> tasks = hosted.tasks;
   for (const HealthProblem& problem : hosted.problems)
     std::erase_if(tasks, [&](const HealthProblem& task) {
@@ -123,11 +123,12 @@ std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
   return tasks;
 }
 
-bool has_something_wrong(const AccountHealth& account) {
+bool needs_operator_attention(const AccountHealth& account) {
   return !account.hosted.problems.empty() ||
          std::ranges::any_of(account.hosted.tasks, [](const HealthProblem& task) { return task.severity != "info"; });
 }
 
+// Adds the user's options, such as --data and --account, to the suggested commands, so that they can be run as printed.
 void complete_remedies(std::vector<HealthProblem>& problems, const RemedyOptions& options) {
   for (HealthProblem& problem : problems) {
     problem.text = with_options(problem.text, options);
@@ -160,7 +161,7 @@ void print_node_health(CommandLine& line) {
   for (AccountHealth& account : health.accounts) account.hosted.tasks = tasks_of(health, account);
   health.problems = problems_of(health);
   for (AccountHealth& account : health.accounts) account.hosted.problems = problems_of(account);
-  if (!health.problems.empty() || std::ranges::any_of(health.accounts, has_something_wrong)) line.exit_code = exit_differs;
+  if (!health.problems.empty() || std::ranges::any_of(health.accounts, needs_operator_attention)) line.exit_code = exit_differs;
   complete_remedies(health, line, data);
   if (line.json) return print_json(health_json(health));
   if (const std::string demo = demo_account_warning(data); !demo.empty()) std::cerr << demo << '\n';
@@ -168,7 +169,7 @@ void print_node_health(CommandLine& line) {
     if (&account != &health.accounts.front()) std::cout << '\n';
     print_account_summary(health, account);
     print_with_remedies("Problems", account.hosted.problems);
-    print_with_remedies("Waiting for an operator", tasks_beside_problems(account.hosted));
+    print_with_remedies("Waiting for an operator", tasks_without_duplicates(account.hosted));
   }
   print_with_remedies("Problems of the nodes", health.problems);
   if (line.exit_code == exit_done) std::cout << "\nNo problems.\n";

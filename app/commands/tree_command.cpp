@@ -1,5 +1,5 @@
-// `tally tree`: prints the supervision tree, from the cluster down to the actors. If no node is running, the account is "at
-// rest", and the tree is read from the journal.
+// `tally tree`: prints the supervision tree, from the cluster down to the actors. If no node is running, the tree is read from
+// the journal.
 #include "app/commands/tree_command.hpp"
 
 #include <boost/json.hpp>
@@ -75,7 +75,7 @@ AccountTree running_tree(const Where& where, const OpenedJournal& opened) {
   return out;
 }
 
-AccountTree tree_at_rest(const OpenedJournal& opened) {
+AccountTree tree_from_journal(const OpenedJournal& opened) {
   AccountTree out{{}, resting_tree(*opened.journal, opened.account)};
   add_shard_to_tree(out.tree, "", {"", "", "account", std::string(opened.account.text()), "at rest"}, out.actors);
   if (!opened.venue.empty()) add_venue_shard(out, "", opened.venue, resting_tree(*opened.journal, opened.venue));
@@ -105,7 +105,7 @@ Table tree_table(const std::vector<SupervisionRow>& rows) {
 
 void print_tree(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
-  const AccountTree found = opened.running ? running_tree(line.where, opened) : tree_at_rest(opened);
+  const AccountTree found = opened.running ? running_tree(line.where, opened) : tree_from_journal(opened);
   boost::json::array rows, tree;
   for (const TreeRow& row : found.actors)
     rows.push_back(boost::json::object{{"path", row.path},

@@ -1,5 +1,5 @@
 // Prepares a rehearsal, which replays a backtest's bars through a live node and a mock broker. It runs the reference backtests,
-// and writes plan.json for the Python driver. "Life" is scripted investor activity during the run.
+// and writes plan.json for the Python driver.
 #include "app/drill/rehearsal_plan.hpp"
 
 #include <yaml-cpp/yaml.h>
@@ -141,7 +141,8 @@ boost::json::array rehearsed_settings(const backtest::Config& config) {
 
 // Returns the bar closes with no trade in the adjacent bars. At any other close, a live order could fill before a scheduled
 // command, which cannot happen in the backtest. The last bars are left out, so that a command's own orders can fill.
-std::vector<Time> quiet_closes(const std::vector<BarObserved>& bars, Time from, const std::filesystem::path& trades_file) {
+std::vector<Time> closes_without_nearby_trades(const std::vector<BarObserved>& bars, Time from,
+                                               const std::filesystem::path& trades_file) {
   std::set<Time> trades;
   std::ifstream rows(trades_file);
   std::string row;
@@ -176,8 +177,8 @@ class DiscardedOutput {
 
 }  // namespace
 
-void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile, bool with_life,
-                       const std::filesystem::path& directory) {
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+                       bool with_scripted_investor, const std::filesystem::path& directory) {
   const DiscardedOutput discarded;
   options.mode = "full";
   options.out = directory / "backtest";
@@ -206,12 +207,14 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
 
   if (config.account) options.amend = [](backtest::Config& plain) { plain = backtest::without_account_terms(plain); };
   run_backtest_into(directory / "plain", options);
-  std::vector<std::pair<Time, Message>> life;
-  if (with_life) life = life_commands(config, quiet_closes(bars, *config.from, directory / "plain" / "trades.csv"));
+  std::vector<std::pair<Time, Message>> investor_commands;
+  if (with_scripted_investor)
+    investor_commands =
+        life_commands(config, closes_without_nearby_trades(bars, *config.from, directory / "plain" / "trades.csv"));
   boost::json::array& scheduled = plan["life"].emplace_array();
-  for (const auto& [at, command] : life) scheduled.push_back(boost::json::array{at.ns, to_json(command)});
+  for (const auto& [at, command] : investor_commands) scheduled.push_back(boost::json::array{at.ns, to_json(command)});
 
-  options.amend = [&](backtest::Config& reference) { reference.commands = life; };
+  options.amend = [&](backtest::Config& reference) { reference.commands = investor_commands; };
   options.broker = std::make_shared<backtest::BrokerModel>(model_of_broker(broker, bars));
   options.resume_after = "0";  // as the simulated operator does
   run_backtest_into(directory / "backtest", options);

@@ -13,10 +13,10 @@ struct RehearsedBroker {
   bool has_quotes = true;
 };
 
-// Writes the reference backtest to `directory`/backtest, the one without limits and broker terms to `directory`/plain, and
-// plan.json. Without a start time, the period is the last 22 time steps. The live account gets the limits of `profile`, unless
-// `options` names an account. `with_life`: see rehearsal_life.hpp. Throws CommandFailed.
-void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile, bool with_life,
-                       const std::filesystem::path& directory);
+// Writes three things to `directory`: backtest/ with the reference run, plain/ with a run without limits and broker terms, and
+// plan.json. The default period is the last 22 time steps. The live account gets the limits of `profile`, unless `options` names
+// an account. `with_scripted_investor` adds an investor who joins, pays fees and leaves. Throws CommandFailed.
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+                       bool with_scripted_investor, const std::filesystem::path& directory);
 
 }  // namespace tally::drill
