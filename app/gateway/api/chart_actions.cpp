@@ -100,12 +100,12 @@ std::vector<Action> chart_actions() {
       {"strategy", "Adds this strategy's indicators (operators and auditors)"}};
   return {
       {"GET", account + "/charts/equity", "The account's equity, net deposits and time-weighted return over time",
-       Access::all_seeing, nullptr, type_of<EquityChart>(), equity_chart_response, range},
+       Access::operators_and_auditors, nullptr, type_of<EquityChart>(), equity_chart_response, range},
       {"GET", account + "/investors/{investor}/charts/equity",
-       "An investor's equity, net deposits and time-weighted return over time (investors: their own)", Access::everybody, nullptr,
+       "An investor's equity, net deposits and time-weighted return over time (investors: their own)", Access::any_user, nullptr,
        type_of<EquityChart>(), equity_chart_response, range},
       {"GET", account + "/charts/prices/{product}", "A product's candles (investors and providers: of their own products)",
-       Access::everybody, nullptr, type_of<CandleChart>(), candle_chart_response, candles},
+       Access::any_user, nullptr, type_of<CandleChart>(), candle_chart_response, candles},
   };
 }
 

@@ -1,5 +1,4 @@
-// Submits a command for an API user, and filters the response by the user's role. A result's `cascade` is the command's journal
-// entry and all entries that it caused. In the response (CommandTold), `said` holds the sentences that describe the outcome.
+// Submits a command for an API user, and removes from the response whatever the user's role may not see.
 #include "app/gateway/api/command_response.hpp"
 
 #include <algorithm>
@@ -21,33 +20,33 @@ namespace {
 constexpr std::size_t response_events_max = 1'000;
 
 // Denials that a signal provider may learn of. They concern the signal or its source, and reveal nothing about a subscriber.
-constexpr auto rules_about_signals = std::to_array<Code>(
+constexpr auto denials_visible_to_providers = std::to_array<Code>(
     {Code::MARK_MISSING, Code::MARK_STALE, Code::SOURCE_HALTED, Code::STOP_REQUIRED, Code::STRATEGY_OFF, Code::TRADING_HALTED});
 
 // Like require_booked, but rewrites the reason so that it reveals only what this user may see.
-void require_booked_for(const Principal& who, const CommandAnswer& answer, const Message& command) {
+void require_booked_for(const Principal& caller, const CommandAnswer& answer, const Message& command) {
   if (const auto denied = denial_in(answer.cascade, key_of(command)))
-    throw Denied("denied " + std::string(denied->rule.text()) + ": " + reason_for_reader(who, denied->rule, denied->reason));
+    throw Denied("denied " + std::string(denied->rule.text()) + ": " + reason_for_reader(caller, denied->rule, denied->reason));
   try {
     require_booked(answer, command);
   } catch (const Failure&) {
-    if (sees_everything(who)) throw;
+    if (sees_everything(caller)) throw;
     throw Failure("WAITS: the request is recorded, but a component of the server has stopped. Ask an operator to resume it");
   }
 }
 
-// The command itself and the events that belong to the investor.
-CommandAnswer investors_part(const Principal& who, ShardReading& states, const CommandAnswer& answer) {
-  CommandAnswer own{{answer.cascade.front()}, {}, {}};
+// Keeps the command's own journal entry. From the entries that it caused, keeps only the events that the investor may see.
+CommandAnswer filter_for_investor(const Principal& caller, ShardReading& states, const CommandAnswer& answer) {
+  CommandAnswer visible{{answer.cascade.front()}, {}, {}};
   for (std::size_t i = 1; i < answer.cascade.size(); ++i) {
     const auto entry = std::make_shared<Entry>(*answer.cascade[i]);
     std::erase_if(entry->events, [&](const Event& event) {
-      return !may_see_event(who, states, event) || std::holds_alternative<EntityStopped>(event.body);
+      return !may_see_event(caller, states, event) || std::holds_alternative<EntityStopped>(event.body);
     });
-    for (Event& event : entry->events) event.body = for_reader(who, std::move(event.body));
-    own.cascade.push_back(entry);
+    for (Event& event : entry->events) event.body = for_reader(caller, std::move(event.body));
+    visible.cascade.push_back(entry);
   }
-  return own;
+  return visible;
 }
 
 std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
@@ -56,7 +55,7 @@ std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* released = std::get_if<IntentReleased>(&event.body))
-        if (std::ranges::any_of(rules_about_signals, [&](Code code) { return released->rule == code; }))
+        if (std::ranges::any_of(denials_visible_to_providers, [&](Code code) { return released->rule == code; }))
           remarks.insert("denied " + std::string(released->rule.text()) + ": " + cause_of_rule(released->rule));
   return {remarks.begin(), remarks.end()};
 }
@@ -76,14 +75,14 @@ void add_balance(std::vector<std::string>& lines, Mirrors& mirrors, Symbol accou
 }  // namespace
 
 CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command) {
-  const Principal& who = context.who;
+  const Principal& caller = context.who;
   const auto node = access_running_node(context.data, std::string(account.text()));
-  const CommandResult result = submit_once(*node, command, "console:" + who.name);
+  const CommandResult result = submit_once(*node, command, "console:" + caller.name);
   const CommandAnswer& answer = result.answer;
-  require_booked_for(who, answer, command);
+  require_booked_for(caller, answer, command);
 
   CommandTold response{std::string(key_of(command).text()), answer.cascade.front()->offset, result.repeated, {}, {}, {}};
-  if (sees_everything(who)) {
+  if (sees_everything(caller)) {
     response.said = said_by(command, answer);
     response.remarks = remarks_on(answer);
     if (!result.repeated && may_concern_plans(command) && context.mirrors.synchronize(account) == Freshness::current)
@@ -95,13 +94,13 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
       events += entry->events.size();
       if (events <= response_events_max) response.entries.push_back(to_json(*entry, account));
     }
-  } else if (who.role == Role::investor) {
-    const CommandAnswer own =
-        context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return investors_part(who, mirror.states(), answer); });
-    response.said = said_by(command, own);
+  } else if (caller.role == Role::investor) {
+    const CommandAnswer visible = context.mirrors.with(
+        account, {}, [&](AccountMirror& mirror) { return filter_for_investor(caller, mirror.states(), answer); });
+    response.said = said_by(command, visible);
     // These hints are meant for operators.
     std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });
-    response.remarks = remarks_on(own);
+    response.remarks = remarks_on(visible);
     for (auto* lines : {&response.said, &response.remarks})
       for (std::string& line : *lines) line = without_command_advice(std::move(line));
     if (!waits_in(answer).empty())

@@ -195,7 +195,7 @@ std::vector<Action> product_actions() {
   const std::vector<Parameter> page{{"timeframe", "Such as 1h or 1d"},
                                     {"from", "A UTC time, or the previous page's `next_from`"}};
   return {
-      {"GET", account + "/products", "Get the products and the range of each price file", Access::all_seeing, nullptr,
+      {"GET", account + "/products", "Get the products and the range of each price file", Access::operators_and_auditors, nullptr,
        type_of<ProductSetup>(), product_setup},
       {"POST", account + "/products", "Add a product", Access::operators, type_of<NewProduct>(), type_of<ConfigResult>(),
        add_account_product},

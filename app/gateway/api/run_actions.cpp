@@ -50,7 +50,7 @@ HttpAnswer run_file(RequestContext& context) {
 std::vector<Action> run_actions() {
   using api::type_of;
   return {
-      {"GET", "/v1/runs", "List background runs (backtests, drills and journal checks)", Access::all_seeing, nullptr,
+      {"GET", "/v1/runs", "List background runs (backtests, drills and journal checks)", Access::operators_and_auditors, nullptr,
        type_of<RunList>(), [](RequestContext& context) { return json_response(RunList{context.runs.all()}); }},
       {"POST",
        "/v1/runs",
@@ -62,14 +62,15 @@ std::vector<Action> run_actions() {
        {},
        false,
        201},
-      {"GET", "/v1/runs/choices", "List the example configurations, data files and drills", Access::all_seeing, nullptr,
-       type_of<RunChoices>(), [](RequestContext& context) { return json_response(context.runs.choices()); }},
-      {"GET", "/v1/runs/{id}", "Get a run with its output and result", Access::all_seeing, nullptr, type_of<RunDetail>(),
+      {"GET", "/v1/runs/choices", "List the example configurations, data files and drills", Access::operators_and_auditors,
+       nullptr, type_of<RunChoices>(), [](RequestContext& context) { return json_response(context.runs.choices()); }},
+      {"GET", "/v1/runs/{id}", "Get a run with its output and result", Access::operators_and_auditors, nullptr,
+       type_of<RunDetail>(),
        [](RequestContext& context) { return json_response(context.runs.detail(context.named.text("id"))); }},
       {"POST", "/v1/runs/{id}/stop", "Stop a run and keep its partial results", Access::operators, nullptr, nullptr, stop_run},
       {"DELETE", "/v1/runs/{id}", "Delete a run and its files, stopping it first if needed", Access::operators, nullptr, nullptr,
        remove_run},
-      {"GET", "/v1/runs/{id}/files/{name}", "Download an output file of a run", Access::all_seeing, nullptr,
+      {"GET", "/v1/runs/{id}/files/{name}", "Download an output file of a run", Access::operators_and_auditors, nullptr,
        type_of<boost::json::value>(), run_file},
   };
 }

@@ -55,11 +55,11 @@ HttpAnswer turn_off_second_factor(RequestContext& context) {
 std::vector<Action> second_factor_actions() {
   using api::type_of;
   return {
-      {"POST", "/v1/second-factor/key", "Generate a key for an authenticator app. Nothing is stored yet", Access::everybody,
+      {"POST", "/v1/second-factor/key", "Generate a key for an authenticator app. Nothing is stored yet", Access::any_user,
        nullptr, type_of<TotpKey>(), create_totp_key},
       {"POST", "/v1/second-factor", "Set up or replace your second factor (the recovery codes are returned only once)",
-       Access::everybody, type_of<NewSecondFactor>(), type_of<RecoveryCodes>(), set_up_second_factor},
-      {"POST", "/v1/second-factor/removal", "Turn off your second factor", Access::everybody, type_of<SecondFactorRemoval>(),
+       Access::any_user, type_of<NewSecondFactor>(), type_of<RecoveryCodes>(), set_up_second_factor},
+      {"POST", "/v1/second-factor/removal", "Turn off your second factor", Access::any_user, type_of<SecondFactorRemoval>(),
        type_of<UserChange>(), turn_off_second_factor},
   };
 }

@@ -241,29 +241,29 @@ std::vector<Action> user_actions() {
   using api::type_of;
   const api::TypePtr change = type_of<UserChange>();
   std::vector<Action> all{
-      {"POST", "/v1/login", "Log in with a username, a password and any second factor", Access::anybody, type_of<Login>(),
+      {"POST", "/v1/login", "Log in with a username, a password and any second factor", Access::no_login, type_of<Login>(),
        type_of<Me>(), log_in},
-      {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::anybody,
+      {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::no_login,
        type_of<FirstLogin>(), type_of<Me>(), create_first_operator},
-      {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
-      {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), change, change_password},
-      {"GET", "/v1/me", "Get the current user", Access::everybody, nullptr, type_of<Me>(),
+      {"POST", "/v1/logout", "Log out of the current session", Access::any_user, nullptr, nullptr, log_out},
+      {"POST", "/v1/password", "Change your password", Access::any_user, type_of<NewPassword>(), change, change_password},
+      {"GET", "/v1/me", "Get the current user", Access::any_user, nullptr, type_of<Me>(),
        [](RequestContext& context) { return json_response(me_of(context.who, context.request)); }},
-      {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
+      {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::any_user, nullptr,
        type_of<PeopleRow>(), list_visible_users},
       {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add_user_response, {}, false, 201},
       {"POST",
        "/v1/people/{name}/tokens",
        "Create an API token (the secret is returned only once)",
-       Access::some,
+       Access::operators_and_owners,
        type_of<TokenAsked>(),
        type_of<TokenMade>(),
        make_token,
        {},
        false,
        201},
-      {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token and the tokens that were created with it", Access::some,
-       nullptr, change, revoke_token},
+      {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token and the tokens that were created with it",
+       Access::operators_and_owners, nullptr, change, revoke_token},
   };
   for (const auto section : {access_actions, second_factor_actions}) std::ranges::move(section(), std::back_inserter(all));
   return all;

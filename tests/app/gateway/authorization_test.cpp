@@ -127,12 +127,13 @@ TEST_CASE("Each action is refused to roles without the permission, and every rou
   for (const Action& action : actions()) {
     const std::string path = with(action.path, {{"account", "demo"}, {"name", "ada"}, {"id", "none"}, {"strategy", "none"}});
     CAPTURE(action.verb, path);
-    if (action.whom == Access::anybody) continue;
+    if (action.access == Access::no_login) continue;
     CHECK(console.send_request(action.verb, path, "").status == 401);
     CHECK(console.send_request(action.verb, path, "tally_0000").status == 401);
-    if (action.whom == Access::everybody) continue;
-    if (action.whom != Access::all_seeing) CHECK(console.send_request(action.verb, path, auditor, "{}").status == 403);
-    if (action.whom == Access::some) continue;
+    if (action.access == Access::any_user) continue;
+    if (action.access != Access::operators_and_auditors)
+      CHECK(console.send_request(action.verb, path, auditor, "{}").status == 403);
+    if (action.access == Access::operators_and_owners) continue;
     CHECK(console.send_request(action.verb, path, investor, "{}").status == 403);
     CHECK(console.send_request(action.verb, path, provider, "{}").status == 403);
   }
