@@ -87,7 +87,7 @@ class Conformance(ProgramTest):
         self.edit("tested.py", '        self.request("DELETE"', '        write("cancelling")\n        self.request("DELETE"')
         self.assert_fails("duplicates", "not a JSON object")
 
-    def test_an_adapter_that_does_not_keep_a_declared_capability_fails(self):
+    def test_an_adapter_that_lacks_a_capability_it_declared_fails(self):
         self.edit("tested.py", ', expires=params["deadline"]', "")
         self.assert_fails("late-order", "after its deadline")
         self.edit("tested.py", '"late_orders": "deadline"', '"late_orders": "unique_id"')

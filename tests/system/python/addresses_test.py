@@ -39,7 +39,7 @@ class Addresses(ProgramTest):
     def resolve(self, link, other):
         self.write(f"{link.name}/hosts", f"127.0.1.1 {link.name}\n{other.address} {other.name}\n")
 
-    def test_one_resolvable_name_reunites_nodes_that_boot_without_a_network_and_then_get_new_addresses(self):
+    def test_nodes_with_new_addresses_reconnect_through_one_resolvable_host_name(self):
         network, cleanup = Network(), self.enterContext(ExitStack())
         for name in NAMES:
             (self.folder / name).mkdir()

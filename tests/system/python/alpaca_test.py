@@ -110,7 +110,7 @@ class Alpaca(BrokerTest):
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("skipped", finished.stdout)
 
-    def test_the_check_passes_and_names_wrong_keys_without_showing_them(self):
+    def test_broker_check_passes_and_reports_wrong_keys_without_printing_them(self):
         self.assertIn("paper account", self.tally("broker", "check", "--config", "broker.yaml"))
         self.write("alpaca-keys.yaml", "keyId: wrongKeyId123\nsecret: wrongSecret456\n")
         finished = self.run_tally("broker", "check", "--config", "broker.yaml")
@@ -187,7 +187,7 @@ class AlpacaStops(StopTest):
     def open_at_alpaca(self):
         self.open_stops_account("alpaca", "SPY", "USD", "lot: 1, tick: 0.01")
 
-    def test_a_stop_is_split_replaced_and_filled_while_nothing_runs(self):
+    def test_a_stop_order_is_replaced_after_a_stock_split_and_fills_while_the_node_is_down(self):
         self.start_ten_days_ago()
         self.open_at_alpaca()
         stop = self.enter("long")
@@ -201,7 +201,7 @@ class AlpacaStops(StopTest):
         self.assert_flat_after(orders=3)
         self.assertEqual(self.equity(), {"ann": 60000 - 12 * held["ann"], "bob": 40000 - 12 * held["bob"]})
 
-    def test_an_expired_stop_is_renewed_and_a_restored_backup_cancels_the_orphan(self):
+    def test_an_expired_stop_order_is_renewed_and_an_orphaned_stop_is_cancelled_after_a_restore(self):
         self.open_at_alpaca()
         self.mock("stops_hold_shares", hold=False)
         first = self.enter("short")
@@ -219,7 +219,7 @@ class AlpacaStops(StopTest):
         self.fill_market_order()
         self.assert_flat_after(orders=5)
 
-    def test_a_stock_that_is_hard_to_borrow_has_an_exit_and_a_watched_stop(self):
+    def test_a_hard_to_borrow_stock_can_be_exited_and_its_stop_is_monitored_by_the_node(self):
         self.open_at_alpaca()
         self.enter("long")
         self.mock("hard_to_borrow", symbol="SPY")
@@ -243,7 +243,7 @@ class SoakTest(ProgramTest):
         posts = itertools.cycle([True] + [False] * 14)
         soak.run(capital=99000, end_day=lambda: next(posts) and soak.mock("accrue_fees"))
 
-    def test_an_adapter_of_another_release_is_a_problem_until_it_is_updated(self):
+    def test_status_reports_an_outdated_adapter_until_it_is_updated(self):
         soak = Soak(self, "alpaca", "SPY", "USD")
         installed, copy = compiled("alpaca").parents[2], self.folder / "adapters/alpaca"
         shutil.copytree(installed, copy, ignore=shutil.ignore_patterns("node_modules"))

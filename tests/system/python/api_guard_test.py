@@ -83,7 +83,7 @@ class Guard(Console, ProgramTest):
         run = self.response("/runs", {"kind": "backtest", "config": config})[1]["id"]
         return run, self.eventually(lambda: self.call("/runs/" + run)["run"].get("outcome"))
 
-    def test_no_role_or_spelling_hides_a_program(self):
+    def test_an_uploaded_strategy_that_runs_a_program_is_refused_however_it_is_referenced(self):
         listed = profile(strategy="x.yaml")
         for text, strategy in ((profile("x.yaml", "x.yaml"), self.program),
                                (profile("./a/../x.yaml", "x.yaml"), self.program),
@@ -99,7 +99,7 @@ class Guard(Console, ProgramTest):
         self.call("config", **self.edit(profile("x.yaml"), {"x.yaml": self.program}))
         self.audited("a program", "config", **self.edit(listed))
 
-    def test_only_listed_keys_change(self):
+    def test_the_api_can_change_only_allow_listed_configuration_keys(self):
         feed = "{feed: f, tape: t, begin: now, latenessMs: 0, products: [{product: SPY, seenAs: S, bars: 1m, from: venue}]}"
         for text in (PROFILE + "service: {console: true}", PROFILE + "console: {names: [other]}", PROFILE + f"feeds: [{feed}]",
                      PROFILE.replace("takerFee: 0.001", "unencrypted: true"),
@@ -135,7 +135,7 @@ class Guard(Console, ProgramTest):
         files = {"my rules/x.yaml": TREND + "calendar: {holidays: ../h.csv}\n", "h.csv": HOLIDAYS}
         self.call("config", **self.edit(profile(strategy="my rules/x.yaml"), files))
 
-    def test_the_node_follows_a_copy_of_an_upload_but_no_other_file_of_its_name(self):
+    def test_the_node_tracks_a_local_copy_of_an_upload_but_ignores_other_files_of_that_name(self):
         def stored_after_writing(text):
             self.write("prices/SPY.csv", text)
             self.tally("strategy", "reload", "--data", "data")
@@ -161,7 +161,7 @@ class Guard(Console, ProgramTest):
         self.assertIn("older than the upload", self.tally("config", "apply", "next/profile.yaml", "--data", "data"))
         self.assertEqual(self.stored("prices/SPY.csv"), prices())
 
-    def test_a_strategy_that_was_named_on_the_node_is_edited_tested_and_restored(self):
+    def test_a_strategy_configured_on_the_node_can_be_edited_backtested_and_restored(self):
         calendar = f"calendar: {{holidays: {self.write('holidays.csv', HOLIDAYS)}}}\n"
         file = str(self.write("own.yaml", TREND + calendar))
         self.apply_locally(profile(strategy=file))
@@ -176,7 +176,7 @@ class Guard(Console, ProgramTest):
         self.assertEqual(self.stored(file), SLOWER)
         self.audited("calendar.holidays", "config", base=self.call("config")["version"], rollback="2")
 
-    def test_the_editor_and_backtests_use_the_same_list(self):
+    def test_the_strategy_editor_and_backtests_apply_the_same_allow_list(self):
         self.audited("a program", "drafts/backtest", draft=new(self.program))
         self.audited("a program", "deployments", base="1", draft=new(self.program))
         for _ in range(2):
@@ -226,14 +226,14 @@ class Guard(Console, ProgramTest):
         self.eventually(lambda: self.call("config/history")["rows"][0]["status"] == "dropped")
         self.assertIn("by ada was refused after its approval. " + FORBIDDEN, self.audit()[0]["text"])
 
-    def test_the_audit_of_refusals_is_bounded(self):
+    def test_audit_log_entries_for_refused_requests_are_bounded(self):
         edit = self.edit(PROFILE + "service: {console: true}")
         for _ in range(202):
             self.assertEqual(self.response("config", edit)[0], 422)
         self.assertEqual(len(self.audit()), 200)
         self.assertIn("Further refusals", self.audit()[0]["text"])
 
-    def test_an_upload_is_refused_at_its_unpacked_limits_but_a_local_file_is_not(self):
+    def test_unpacked_size_limits_apply_to_uploads_but_not_to_local_files(self):
         many_lines = gzip.compress(prices().encode() + b"\n" * 10_000_001)
         for content, limit in ((gzip.compress(b" " * MIB) * 257, "256 MiB"), (zstd_of_blanks(2_560 * MIB), "256 MiB"),
                                (zip_of_blanks(257 * MIB), "256 MiB"), (many_lines, "10 million"),

@@ -54,7 +54,7 @@ class Facts(BacktestTest):
         [note] = result["warnings"]
         self.assertIn("no adjusted close to check the dividends against", note)
 
-    def test_an_order_from_the_eve_of_a_split_trades_in_new_shares(self):
+    def test_an_order_placed_the_day_before_a_split_fills_in_post_split_shares(self):
         for day in (4, 5):  # a Friday and a Monday
             with self.subTest(day=day):
                 result = self.hold([90] * (day - 1) + [100] + [50] * 4, [(day, "X,split,2,1")], "long: close == 100")
@@ -66,7 +66,7 @@ class Facts(BacktestTest):
                 result = self.hold([100] * 5 + [300] * 3, [(5, "X,split,1,3")], rules)
                 self.assertEqual((result["held"], result["equity"], result["trading_stopped"]), ({"X": position}, 10000, []))
 
-    def test_deliveries_and_settlements_keep_the_equity_curve_level(self):
+    def test_share_deliveries_and_settlements_do_not_change_equity(self):
         self.prices("y.csv", [40] * 8)
         other = {"products": ", {product: Y, tick: 0.01, lot: 1}", "bars": ", {product: Y, file: y.csv}"}
         for closes, fact, held, equity in [([100] * 4 + [80] * 4, "X,spin_off,1,2,,,Y,0.2,40", {"X": 100, "Y": 50}, 10000),
@@ -149,7 +149,7 @@ class Facts(BacktestTest):
 
 
 class PriceColumns(BacktestTest):
-    def test_each_action_is_booked_once(self):
+    def test_each_corporate_action_is_booked_once(self):
         """A dividend of 2 per old share on day 3, and a 2-for-1 split on day 5."""
         raw, halved = [100] * 3 + [98] * 2 + [49] * 2, [50] * 3 + [49] * 4
 
@@ -212,7 +212,7 @@ class RealData(BacktestTest):
         with gzip.open(SHARED / "data/golden_corporate_actions/adjusted_close.csv.gz", "rt") as file:
             return [row for row in csv.DictReader(file) if row["symbol"] == symbol]
 
-    def test_aapl_through_2014(self):
+    def test_backtest_of_aapl_through_its_2014_corporate_actions(self):
         self.list_facts("AAPL")
         self.strategy("long: close > 0, stop_loss_ratio: 0.02")
         result = self.backtest("--bars", f"AAPL={SHARED}/data/bars_daily/equity/AAPL.csv.gz", "--strategy", "s.yaml",

@@ -50,7 +50,7 @@ class SignalFiles(BacktestTest):
                 self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
                 self.assertEqual([row["ts_utc"][:10] for row in self.rows("trades.csv")], [DAYS[day]])
 
-    def test_a_midnight_stamp_on_daily_bars_is_a_date(self):
+    def test_a_midnight_signal_timestamp_on_daily_bars_is_read_as_a_date(self):
         self.prices("x.csv", range(100, 110))
         for zone in ("", "+00:00", "-05:00", "+09:00"):
             with self.subTest(zone=zone):

@@ -33,10 +33,10 @@ class ProtectiveStops(BacktestTest):
                     self.assertEqual(self.trade(bars, side), [(day, price if side == "long" else 200 - price, "stop")])
                     self.assertEqual([row["exit_reason"] for row in self.rows("round_trips.csv")], ["stop"])
 
-    def test_nothing_is_sold_without_the_instruction(self):
+    def test_no_stop_order_is_placed_unless_a_protective_stop_is_configured(self):
         self.assertEqual(self.trade([STILL, (90, 99, 88, 90)], more=""), [])
 
-    def test_an_exit_signal_loses_no_bar_to_the_cancel(self):
+    def test_cancelling_the_stop_order_does_not_delay_an_exit_signal(self):
         self.prices("x.csv", [100, 101, 110, 111, 112])
         self.strategy("long: close < 105, exit: close > 105, stop_loss_ratio: 0.05")
         self.configure(STOP)
@@ -44,7 +44,7 @@ class ProtectiveStops(BacktestTest):
         self.assertEqual(self.exits(), [(3, 111, "signal")])
         self.assertEqual(self.rows("trades.csv")[0]["exit_reason"], "")
 
-    def test_a_split_moves_the_level(self):
+    def test_a_stock_split_adjusts_the_stop_price(self):
         self.prices("x.csv", [100, 100, 100, 50, 48, 47, 47], "Stock Splits", [0, 0, 0, 2, 0, 0, 0])
         self.strategy("long: close > 0, stop_loss_ratio: 0.05")
         self.configure(STOP)

@@ -229,7 +229,7 @@ class BinanceStops(StopTest):
         self.start_ten_days_ago()
         self.open_stops_account("ccxt", symbol, "USDT", terms, exchange="binance", environment="demo", **more)
 
-    def test_a_perpetuals_stop_is_missing_and_later_fills_while_nothing_runs_for_nine_days(self):
+    def test_a_stop_on_a_perpetual_goes_missing_and_later_fills_during_a_nine_day_outage(self):
         self.open_at_binance(PERPETUAL)
         stop = self.enter("short")
         self.assertEqual((stop["side"], stop["reduce_only"]), ("buy", True))
@@ -258,7 +258,7 @@ class BinanceStops(StopTest):
         self.wait(lambda: self.pass_hours(0.003) or not any(self.positions().values()))
         self.assert_flat_after(orders=2)
 
-    def test_a_distant_stop_is_watched_until_it_can_rest(self):
+    def test_the_node_monitors_a_distant_stop_until_the_exchange_accepts_it_as_an_order(self):
         def enter_with_distant_stop():
             self.send("long")
             self.fill_market_order()
@@ -290,7 +290,7 @@ class BinanceStops(StopTest):
         self.assertEqual(len(self.events("order.rejected")), 2)
         self.assertEqual([alert for alert in self.events("system.alert") if alert["severity"] != "info"], [])
 
-    def test_a_stop_outlasts_a_full_record_and_its_exit_waits_for_a_late_fill(self):
+    def test_a_stop_survives_rotation_of_the_broker_journal_and_its_exit_waits_for_a_late_fill(self):
         self.open_at_binance(SPOT, bars="1m")
         stop = self.enter("long")
         self.shut_down()
@@ -313,7 +313,7 @@ class BinanceStops(StopTest):
 class SoakTest(ProgramTest):
     """The subscription has 1 % of the equity, so that the fees of a thousand fills in one day stay below the daily loss limit."""
 
-    def test_binance_with_fees_in_a_third_coin_and_then_with_a_slow_clock(self):
+    def test_soak_at_binance_with_fees_in_a_third_coin_and_then_a_slow_clock(self):
         soak = Soak(self, "binance", SPOT, "USDT")
         soak.mock("credit", currency="BNB", amount="100")
         in_bnb = itertools.cycle((True, False))
@@ -324,7 +324,7 @@ class SoakTest(ProgramTest):
         soak.wait(lambda: "CLOCK_WRONG" in soak.status().stdout, pause=2)
         soak.trade("long")
 
-    def test_bybit_until_its_key_is_about_to_expire(self):
+    def test_soak_at_bybit_until_the_api_key_is_about_to_expire(self):
         soak = Soak(self, "bybit", SPOT, "USDT")
         soak.run(capital=10000)
         soak.mock("configure", keyExpires=f"{datetime.date.today() + datetime.timedelta(days=10)}T00:00:00Z")

@@ -52,7 +52,7 @@ class Charts(Account):
         self.write_wave("wave.csv", first, end)
         self.play("--bars", "SPY=wave.csv")
 
-    def test_deposits_do_not_distort_the_return_and_it_equals_that_of_the_statement(self):
+    def test_the_charted_return_excludes_deposits_and_matches_the_statement(self):
         self.open(TWO_PRODUCTS)
         self.bar("2026-03-02", SPY=100, QQQ=50)
         self.invest("ann", 10000)

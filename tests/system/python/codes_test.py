@@ -21,13 +21,13 @@ def found_in(folders, pattern, suffixes=(".cpp", ".hpp")):
 
 
 class Codes(unittest.TestCase):
-    def test_the_product_writes_no_code_as_a_string(self):
+    def test_production_sources_contain_no_error_code_as_a_string_literal(self):
         strings = {text: file for text, file in found_in(PRODUCT, f'"({CODE})"').items()
                    if not re.fullmatch(NO_CODE, text) and not file.startswith("lib/market/instrument_resolver/")
                    and (text in ROWS or not file.startswith("lib/venues/"))}  # the others are words of a broker's protocol
         self.assertEqual(strings, {}, "Add a row to messages/codes.def, and write Code::NAME")
 
-    def test_every_row_is_used(self):
+    def test_every_code_in_the_table_is_used(self):
         used = {*found_in(PRODUCT, r"\bCode::(\w+)"), *re.findall(r"(?:until|after_settling)\((\w+)", CATALOGUE)}
         self.assertEqual([row for row in ROWS if row not in used], [])
 

@@ -202,7 +202,7 @@ class SingleNode(ConfigTest):
         self.restart("--profile", profile)
         return self.limits()
 
-    def test_a_named_profile_overrides_an_edit_of_the_copy(self):
+    def test_an_explicit_profile_overrides_edits_to_its_copy_in_the_data_directory(self):
         self.begin()
         self.edit("data/profile.yaml", "9000", "500")
         self.restart()
@@ -214,7 +214,7 @@ class SingleNode(ConfigTest):
         self.assertIn("--profile overrides the edit", self.read("background.log"))
         self.assertEqual((self.read("data/profile.yaml"), len(self.history()), self.problems()), (PROFILE, 4, {}))
 
-    def test_a_named_profile_is_in_force_as_a_whole_whatever_its_age(self):
+    def test_an_explicit_profile_is_applied_in_full_regardless_of_its_age(self):
         self.begin()
         for name in ("other.yaml", "first.yaml", "data/profile.yaml"):
             with self.subTest(name):
@@ -223,7 +223,7 @@ class SingleNode(ConfigTest):
                 self.assertEqual(self.limits_with(name), (9000, len(self.history())))
                 self.assertEqual((self.strategies(), self.problems()), ({}, {}))
 
-    def test_a_named_profile_does_not_undo_the_change_that_replaced_it(self):
+    def test_an_explicit_profile_does_not_undo_a_later_configuration_change(self):
         self.begin()
         self.edit("data/profile.yaml", "9000", "500")
         self.do("config apply")
@@ -236,14 +236,14 @@ class SingleNode(ConfigTest):
         shutil.rmtree(self.folder / "data/config")
         self.assertEqual(self.limits_with("first.yaml"), (500, 3))
 
-    def test_a_named_profile_stays_replaced_when_the_history_no_longer_has_it(self):
+    def test_an_explicit_profile_stays_superseded_after_it_drops_out_of_the_history(self):
         self.begin()
         for limit in range(1, 259):
             self.assertTrue(self.ask("config_apply", by="ada", files={"profile.yaml": PROFILE.replace("9000", str(limit))})["ok"])
         self.assertIn("was not found", self.refusal("config rollback 1"))
         self.assertEqual(self.limits_with("first.yaml"), (258, 2))
 
-    def test_a_named_profile_does_not_drop_a_deployed_strategy_that_has_a_position(self):
+    def test_an_explicit_profile_does_not_remove_a_deployed_strategy_with_an_open_position(self):
         self.begin()
         self.apply(PROFILE + WITH_RULES)
         self.enter("rules")
@@ -254,7 +254,7 @@ class SingleNode(ConfigTest):
         self.write("first.yaml", self.read("first.yaml") + WITH_RULES)
         self.assertEqual((self.limits_with("first.yaml"), self.strategies()), ((500, 2), {"rules": 1}))
 
-    def test_a_command_warns_that_it_leaves_the_named_profile_of_a_service_to_the_node(self):
+    def test_a_command_warns_that_only_the_node_applies_an_explicit_profile_with_a_service(self):
         self.begin(f"service: {{console: true}}\nconsole: {{listen: '127.0.0.1:{free_port()}'}}\n")
         self.node.terminate()
         self.node.wait()
@@ -264,14 +264,14 @@ class SingleNode(ConfigTest):
         self.assertIn("dailyLossMax: 9000", self.do("config show"))
         self.assertEqual(self.limits_with("first.yaml"), (500, 2))
 
-    def test_a_named_profile_can_be_edited_back(self):
+    def test_an_explicit_profile_can_be_edited_back_to_an_earlier_value(self):
         self.begin()
         self.edit("first.yaml", "9000", "500")
         self.do("config apply first.yaml")
         self.write("first.yaml", PROFILE)
         self.assertEqual(self.limits_with("first.yaml"), (9000, 2))
 
-    def test_a_named_profile_that_must_wait_for_an_approval_is_in_the_status(self):
+    def test_status_lists_an_explicit_profile_that_awaits_approval(self):
         self.begin("transfers: {approvalAbove: 100}\n")
         self.edit("data/profile.yaml", "9000", "500")
         self.restart()
@@ -406,7 +406,7 @@ class Cluster(ConfigTest):
         self.assertEqual(self.limits(), (500, 3))
         self.assertIn("Node b", self.eventually(lambda: self.problems().get("CONFIG_EDIT_REFUSED")))
 
-    def test_the_named_profile_of_a_former_single_node_overrides_no_later_version(self):
+    def test_the_explicit_profile_of_a_former_single_node_does_not_override_later_versions(self):
         venue = f"127.0.0.1:{free_port()}"
         self.write("first.yaml", f"{PROFILE}venue: {{address: '{venue}'}}\n")
         self.start("tally", "venue", "run", "--data", "venue", "--profile", "first.yaml", "--listen", venue)
@@ -429,7 +429,7 @@ class Cluster(ConfigTest):
         self.lead("a")  # a takeover picks up local edits
         self.assertEqual(len(self.history()), 1)
 
-    def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_founding_profile(self):
+    def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_initial_profile(self):
         self.begin(knows=6)
         self.lead("b")
         self.edit("a/accounts/demo.yaml", "9000", "500")
@@ -451,7 +451,7 @@ class Cluster(ConfigTest):
 
 
 class Broker(ServiceTest):
-    def test_a_product_is_named_once_and_the_broker_supplies_its_lot_and_tick(self):
+    def test_the_broker_supplies_the_lot_and_tick_size_of_a_newly_listed_product(self):
         self.configure("{broker: broker.yaml}")
         self.edit("profile.yaml", ", lot: 1, tick: 0.01, multiplier: 1", "")
         self.write("broker.yaml", "broker: external\nexternal:" + (self.folder / "broker.yaml").read_text().split("external:")[1])

@@ -139,7 +139,7 @@ class StatusTest(ProgramTest):
         status, body, _ = self.call(user, ACCOUNT + "/tree")
         return body["rows"] if status == 200 else []
 
-    def test_a_cluster_shows_a_failover_a_lost_quorum_and_its_end(self):
+    def test_the_console_shows_a_failover_a_lost_quorum_and_the_recovery(self):
         venue, addresses = f"127.0.0.1:{free_port()}", {name: f"127.0.0.1:{free_port()}" for name in "abc"}
         profile = self.profile(("\n  venue: paper\n", f"\n  venue: paper\n  address: {venue}\n"))
         self.start("tally", "venue", "run", "--data", "venue", "--listen", venue, "--profile", profile)
@@ -255,7 +255,7 @@ class StatusTest(ProgramTest):
                     control.sendall(json.dumps({"op": "show", "source": "test", "bars": [bar]}).encode() + b"\n")
                     self.assertIn('"ok":true', responses.readline())
 
-    def test_an_investor_sees_and_closes_only_their_own(self):
+    def test_an_investor_can_see_and_close_only_their_own_positions(self):
         node = self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
         for investor in ("ann", "bob"):
             self.subscribe(investor)
@@ -291,7 +291,7 @@ class StatusTest(ProgramTest):
         self.await_probe(self.port, "not ready: NODE_UNREACHABLE")
         self.assertIn("NODE_UNREACHABLE", self.problems("desk"))
 
-    def test_stop_responds_while_stalled_reads_occupy_the_mirror_and_every_other_worker(self):
+    def test_the_stop_endpoint_responds_while_stalled_reads_block_all_other_workers(self):
         self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
         self.add_users("data", "ada")
         real = (self.folder / "data/node.sock").rename(self.folder / "real.sock")

@@ -68,14 +68,14 @@ class DownloadTest(ProgramTest):
     def text(self, file=FILE):
         return (self.folder / file).read_text()
 
-    def test_two_commands_lead_to_a_backtest(self):
+    def test_downloaded_bars_can_be_backtested_directly(self):
         self.assertEqual(self.added("BTC/USDT BRK.B --from 2024-01-01 --until 2024-02-01"), [744, 744])
         self.assertEqual(sorted(os.listdir(self.folder / "prices/scripted-1h")), ["BRK-B.csv", "BTC-USDT.csv"])
         result = json.loads(self.tally("backtest", "--bars", FILE, "--strategy", "crossing", "--json"))
         self.assertEqual(result["happened"]["bars"], 744)
         self.assertGreater(result["happened"]["fills"], 0)
 
-    def test_a_killed_download_resumes_and_grows_at_both_ends(self):
+    def test_a_killed_download_resumes_and_adds_both_earlier_and_later_bars(self):
         self.added("BTC/USDT --from 2024-01-01 --until 2024-03-01 --out whole.csv")
         self.assertEqual(self.download("BTC/USDT --from 2024-01-20 --until 2024-02-20", {3: "kill"}).returncode, -9)
         with open(self.folder / FILE, "a") as file:
@@ -88,7 +88,7 @@ class DownloadTest(ProgramTest):
         self.assertEqual(os.listdir(self.folder / "prices/scripted-1h"), ["BTC-USDT.csv"])
         self.assertEqual(self.added("BTC/USDT --until 2024-03-01"), [0])
 
-    def test_pages_that_barely_advance_end_the_download(self):
+    def test_a_download_aborts_if_paging_makes_almost_no_progress(self):
         for seconds, cause, pages in ((1, "barely advances", 20), (3600, "barely advances", 500), (86400, "has no 1h bars", 31)):
             finished = self.download(f"CRAWL{seconds} --from 2024-01-01 --until 2024-02-01")
             self.assertNotEqual(finished.returncode, 0)
@@ -101,7 +101,7 @@ class DownloadTest(ProgramTest):
         self.assertEqual(requests[1][0], requests[2][0])
         self.assertGreaterEqual(requests[2][1] - requests[1][1], 0.7)
 
-    def test_a_missing_start_is_reported(self):
+    def test_missing_bars_at_the_start_of_the_range_are_reported(self):
         finished = self.download("BTC/USDT --from 2023-01-01 --until 2024-01-02")
         self.assertIn("no bars of BTC/USDT before 2024-01-01", finished.stderr)
 

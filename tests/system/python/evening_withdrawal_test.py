@@ -10,7 +10,7 @@ class EveningWithdrawal(ExternalTest):
     def status_text(self) -> str:
         return self.run_tally("status", "--json", "--data", "data").stdout
 
-    def test_the_withdrawal_shows_its_wait_and_is_paid_in_full_after_a_crash(self) -> None:
+    def test_a_pending_withdrawal_shows_why_it_waits_and_is_paid_in_full_after_a_crash(self) -> None:
         self.start_account()
         self.buy()
         route = self.broker.route

@@ -53,12 +53,12 @@ class ExitSafety(ExternalTest):
             if not listed:
                 self.broker.orders[-1]["tag"] = "unlisted"
 
-    def test_with_unique_ids_an_exit_is_repeated_under_its_id(self):
+    def test_an_exit_is_resent_with_the_same_order_id_if_the_broker_deduplicates_ids(self):
         self.start_two_holders(late_orders="unique_id", grace_ms="600000")
         lost = self.lose_order("flat")
         self.assertEqual(self.fill()["tag"], lost["tag"])
 
-    def test_a_new_id_waits_for_the_grace_time_and_an_even_later_fill_is_bought_back(self):
+    def test_an_exit_gets_a_new_id_only_after_the_grace_period_and_a_late_duplicate_fill_is_bought_back(self):
         self.start_two_holders(grace_ms="8000")
         lost = self.lose_order("flat")
         self.assertNotEqual(self.fill()["tag"], lost["tag"])
@@ -69,7 +69,7 @@ class ExitSafety(ExternalTest):
         self.await_event("system.alert", "ORDER_ARRIVED_LATE")
         self.assertEqual((self.broker.stocks["SPY"], self.events("order.mismatch")), (20, []))
 
-    def test_an_exit_that_only_the_position_shows_stays_in_doubt_and_blocks_no_other(self):
+    def test_an_exit_visible_only_in_the_brokers_position_stays_unconfirmed_but_blocks_no_other_exit(self):
         self.start_two_holders()
         lost = self.lose_order("flat")
         self.execute(lost["tag"], "sell", "20", listed=False)
@@ -82,7 +82,7 @@ class ExitSafety(ExternalTest):
         self.await_clean_books()
         self.assertEqual((len(self.placed), self.broker.stocks["SPY"]), (2, 0))
 
-    def test_an_unwanted_entry_ends_and_its_late_fill_goes_to_its_owner(self):
+    def test_an_entry_that_is_no_longer_needed_ends_and_its_late_fill_goes_to_its_subscription(self):
         self.start_two_holders(late_orders="unique_id")
         self.send("s", "flat")
         self.fill()
@@ -98,7 +98,7 @@ class ExitSafety(ExternalTest):
         self.await_fills()
         self.assertEqual((self.broker.stocks["SPY"], self.events("order.mismatch")), (20, []))
 
-    def test_a_sale_by_hand_while_nothing_runs_is_not_repeated_and_the_remedy_assigns_it(self):
+    def test_a_manual_sale_during_an_outage_is_not_repeated_and_the_suggested_command_assigns_it(self):
         self.start_two_holders()
         self.refusal = 400, {"error": "no"}
         self.send("s", "flat")
@@ -116,7 +116,7 @@ class ExitSafety(ExternalTest):
         self.fill()
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
-    def test_a_sale_by_hand_that_only_the_position_shows_is_not_repeated(self):
+    def test_a_manual_sale_visible_only_in_the_brokers_position_is_not_repeated(self):
         self.start_two_holders()
         self.refusal = 400, {"error": "no"}
         self.send("s", "flat")
@@ -126,7 +126,7 @@ class ExitSafety(ExternalTest):
         self.refusal = None
         self.assertEqual(self.fill()["size"], "5")
 
-    def test_if_the_fills_cannot_be_read_an_exit_waits_and_then_goes_with_an_alert(self):
+    def test_if_fills_cannot_be_read_an_exit_is_delayed_and_then_sent_with_an_alert(self):
         self.start_two_holders()
         self.kill(self.host)
         self.lists_fills = False

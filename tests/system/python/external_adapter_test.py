@@ -159,7 +159,7 @@ class External(ExternalTest):
         self.assertEqual(len(tags), len(set(tags)))
         self.tally("venue", "audit", "--data", "record")
 
-    def test_keys_reach_no_log_record_or_process_list(self):
+    def test_api_keys_appear_in_no_log_record_or_process_list(self):
         secret = "wrong-key-0451"
         self.write("keys.yaml", f"key: {secret}\n")
         self.edit("adapter.py", "        self.symbols:", "        print(params, os.environ, file=sys.stderr, flush=True)\n"
@@ -183,7 +183,7 @@ class External(ExternalTest):
         (self.folder / "keys.yaml").chmod(0o640)
         self.assertIn("chmod 600", self.check()[1])
 
-    def test_check_names_what_is_missing(self):
+    def test_broker_check_lists_what_is_missing(self):
         self.assertEqual(self.check("--profile", "profile.yaml")[0], 0)
         for name, old, new, text in [
             ("profile.yaml", "clock: live", "clock: bars", "set clock: live"),

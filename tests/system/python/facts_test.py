@@ -117,7 +117,7 @@ class FactsTest(AccountTest):
         self.assertEqual(self.equity(), {"ann": 100000})
         self.check_books()
 
-    def test_a_venue_in_its_own_process_follows_a_split(self):
+    def test_an_out_of_process_venue_applies_a_stock_split(self):
         address = f"127.0.0.1:{free_port()}"
         self.start("tally", "venue", "run", "--data", "venue", "--listen", address, "--profile", self.profile())
         self.eventually((self.folder / "venue/address").exists)
@@ -147,7 +147,7 @@ class FactsTest(AccountTest):
         self.assertEqual(self.equity(), {"ann": 1980, "bob": 990})
         self.assertEqual([row["by"] for row in self.read("fact list")], ["venue"])
 
-    def test_a_charge_is_shared_by_equity_times_days(self):
+    def test_a_charge_is_allocated_by_time_weighted_equity(self):
         self.open_account()
         self.play(0, SPY=100)
         self.do("investor deposit ann 40000")

@@ -121,7 +121,7 @@ class Figures(lifecycle_test.Fund):
         self.assertIn("nobody follows", self.refused("returns", "--source", "other"))
         self.assertIn("Omit --period", self.refused("returns", "--monthly", "--period", "2026"))
 
-    def test_fees_change_neither_a_sources_result_nor_the_managers_return(self) -> None:
+    def test_fees_change_neither_the_pnl_of_a_signal_source_nor_the_managers_return(self) -> None:
         self.open()
         self.bar("2026-01-28", SPY=100)
         self.invest("ann", 100000)
@@ -196,7 +196,7 @@ class Figures(lifecycle_test.Fund):
                 self.run_tally("risk", "resume", "--yes", "--data", "data")
                 self.trade("ann-1", "long")
 
-    def test_the_statement_offers_what_the_console_does_and_shows_costs_as_negative(self) -> None:
+    def test_the_statement_matches_the_console_and_shows_costs_as_negative(self) -> None:
         self.open(replace=[("takerFee: 0.0004", "takerFee: 0.001")])
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit ann 12000")
@@ -286,7 +286,7 @@ class PageSource(unittest.TestCase):
         for colour in light:
             self.assertIn(colour, (ROOT / "lib/node/views/statements/statement_html.cpp").read_text())
 
-    def test_the_page_calculates_only_with_typed_input_quantities_and_terms(self):
+    def test_only_allow_listed_console_files_do_decimal_arithmetic(self):
         allowed = {"typed_number.ts", "fact_forms.ts", "number_field.tsx", "assign_drift.tsx",  # typed input
                    "trade_marks.ts", "intent_timeline.tsx"}  # the position before a trade
         arithmetic = re.compile(r"import \{[^}]*\b(sum|minus|times|ratio)\b[^}]*\} from '[./]+decimal'")

@@ -62,7 +62,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.run_line("reconcile")
         self.eventually(lambda: not any(task["severity"] != "info" or not task.get("is_alert") for task in self.cash_tasks()))
 
-    def test_a_loss_behind_a_pending_deposit_is_held_back_and_shows_with_its_confirmation(self):
+    def test_a_loss_masked_by_a_pending_deposit_is_held_back_and_reported_once_the_deposit_is_confirmed(self):
         self.book("investor deposit bob 20000", 20000 - 12000)
         self.assertIn("does not show which transfers", self.run_line("reconcile"))
         self.assertEqual(self.json("statement ann")["investors"][0]["suspense"], "10000")
@@ -71,7 +71,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.refused("reconcile")
         self.await_task("CASH_MISSING")
 
-    def test_the_remedies_for_wire_fees_and_for_a_payout_that_was_sent_first(self):
+    def test_suggested_commands_resolve_wire_fees_and_a_payout_sent_before_it_was_booked(self):
         self.book("investor deposit bob 10000", 9975)
         self.follow("fee of 25.00 USD for transfer 1000002")
         self.run_line("investor withdraw bob 1000")
@@ -83,7 +83,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.json("transfer list"), [])
         self.run_line("replay --verify")
 
-    def test_a_deposit_is_a_task_after_five_working_days(self):
+    def test_a_pending_deposit_becomes_an_operator_task_after_five_working_days(self):
         self.run_line("investor deposit bob 700")
         self.day("2026-03-08")
         self.run_line("reconcile")
@@ -92,7 +92,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.follow("has not arrived since 2026-03-02")
         self.assertEqual(self.equity().get("bob", 0), 0)
 
-    def test_a_reversed_deposit_must_leave_its_subscription(self):
+    def test_a_reversed_deposit_must_be_released_from_its_subscription(self):
         self.book("investor deposit bob 1500", 1500)
         self.run_line("subscription add bob --investor bob --source desk --product SPY --capital 1500 --risk 1 --leverage 1")
         self.run_line("reconcile")
@@ -100,7 +100,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.await_task("CASH_OVERDRAWN")
         self.follow("use 1,500.00 USD of other investors")
 
-    def test_a_second_equal_payment_needs_the_balance_or_a_flag(self):
+    def test_a_second_payment_of_the_same_amount_needs_a_matching_broker_balance_or_a_flag(self):
         self.run_line("transfer policy --on")
         self.run_line("transfer announce ann 500")
         self.book("investor deposit ann 500", 500)
@@ -113,7 +113,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertIn("already processed", self.run_line("investor deposit ann 500 --key third"))
         self.assertEqual(self.equity(), {"ann": 102000})
 
-    def test_the_status_asks_for_the_unknown_result_of_a_liquidation(self):
+    def test_status_asks_the_operator_for_the_unknown_pnl_of_a_liquidation(self):
         self.broker.cash = None
         self.broker.session.send(op="report", number=0, message={
             "message": "VenueFactReported", "execution": "x1", "account": "demo", "product": "SPY", "quantity": "-50",
@@ -125,13 +125,13 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.summary("ann", "2026")["closing_equity"], 98500)
         self.run_line("replay --verify")
 
-    def test_no_remedy_assigns_a_deposit_in_transit(self):
+    def test_status_never_suggests_assigning_a_deposit_that_is_in_transit(self):
         self.book("investor deposit bob 5000", -900)
         self.run_tally("reconcile", "--data", "data")
         self.eventually(lambda: "At least 900.00 USD is missing" in self.run_tally("status", "--data", "data").stdout)
         self.assertNotIn("drift resolve", self.run_tally("status", "--data", "data").stdout)
 
-    def test_a_withdrawal_and_a_seal_find_missing_cash_by_themselves(self):
+    def test_withdrawals_and_period_closes_detect_missing_cash_automatically(self):
         self.assertIn("paid 1,000.00", self.run_line("investor withdraw ann 1000"))
         self.day("2026-05-02")
         self.broker.cash = "39000"
@@ -170,7 +170,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.json("investor close cy --yes")["paid"], "150")
         self.assertEqual(self.equity(), {"ann": 100000, "cy": 0})
 
-    def test_the_status_names_the_debtor_whose_reserve_delays_a_leaver(self):
+    def test_status_names_the_debtor_whose_cost_reserve_delays_another_investors_final_payout(self):
         self.book("investor deposit bob 100000", 100000)
         self.book("investor deposit cy 1000", 1000)
         self.book("fact charge 37000 --investor cy", -37000)

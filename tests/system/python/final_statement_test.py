@@ -40,7 +40,7 @@ class FinalStatements(lifecycle_test.Fund):
         self.eventually(lambda: self.json("transfer list cy"))
         return self.json("transfer list cy")[0]["number"]
 
-    def test_a_reserve_is_shown_and_its_payout_has_a_supplement(self) -> None:
+    def test_the_final_statement_shows_a_reserve_and_its_later_payout_gets_a_supplement(self) -> None:
         self.close_with_reserve()
         for extension in ("txt", "csv", "html"):
             self.assertRegex((self.folder / f"statements/cy/final-2026-03-12.{extension}").read_text(),
@@ -58,7 +58,7 @@ class FinalStatements(lifecycle_test.Fund):
         self.assertEqual(self.run_line("statement cy --period 2026-03"), sealed)
         self.assertEqual(self.json("investor close cy --yes")["paid"], "0")
 
-    def test_a_repeated_closing_reports_a_later_payout_as_paid_only_once(self) -> None:
+    def test_closing_an_investor_again_reports_a_supplementary_payout_as_paid_only_once(self) -> None:
         self.close_with_reserve()
         number = self.release_reserve()
         results = [self.json(f"investor close cy --yes --key {key}") for key in ("second", "second", "third")]
@@ -67,7 +67,7 @@ class FinalStatements(lifecycle_test.Fund):
         self.assertIn(f"transfer {number}", self.run_line("investor close cy --yes"))
         self.assertIn("UNKNOWN_INVESTOR", self.refused("investor", "close", "nobody", "--yes"))
 
-    def test_a_repeated_closing_waits_for_a_later_payout_that_is_under_way(self) -> None:
+    def test_closing_an_investor_again_waits_for_a_supplementary_payout_in_progress(self) -> None:
         self.close_with_reserve()
         held: list[dict] = []
         with mock.patch.object(self.broker.session, "send", lambda **line: held.append(line)):

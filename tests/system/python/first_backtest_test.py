@@ -38,7 +38,7 @@ class FirstBacktest(ProgramTest):
     def fills(self):
         return [(row[0][:10], *row[5:8]) for row in self.rows("out/trades.csv")]
 
-    def test_the_result_comes_first_and_the_saved_configuration_repeats_the_run(self):
+    def test_results_are_printed_first_and_the_saved_configuration_reproduces_the_run(self):
         self.prices([100] * 6)
         text = self.backtest(*self.rules(HOLD), "--capital", 50000, "--risk", "0.02", "--slippage", "0.001")
         self.assertRegex(text, r"\ABACKTEST s\s+initial equity +50,000.00 USD\nfinal equity")
@@ -55,7 +55,7 @@ class FirstBacktest(ProgramTest):
             ended = self.run_tally("backtest", "--bars", "X=p.csv", "--strategy", "trend", option, value)
             self.assertEqual((ended.returncode, option in ended.stderr), (2, True), ended.stderr)
 
-    def test_a_python_file_is_sized_like_rules_with_and_without_a_stop(self):
+    def test_a_python_strategy_sizes_positions_like_a_rule_based_strategy_with_and_without_a_stop(self):
         self.prices([100] * 6)
         for rules, stop, quantity in (HOLD, "stop=parameters['stop']", "200"), ("long: close > 0", "", "1000"):
             self.backtest(*self.rules(rules))
@@ -72,7 +72,7 @@ class FirstBacktest(ProgramTest):
         self.assertIn("stop ratio is empty in 1 of 2 entries", text)
         self.assertNotIn("default spread", self.backtest("--signals", "s.csv", "--tick", "0.001"))
 
-    def test_a_series_acts_after_its_bar_and_explicit_times_at_once(self):
+    def test_signals_in_a_pandas_series_act_after_their_bar_but_explicit_times_act_immediately(self):
         times = pandas.date_range("2024-01-02 10:00", periods=6, freq="h")
         bars = pandas.DataFrame({"open": [100, 100, 100, 110, 110, 110], "high": 110, "low": 100,
                                  "close": [100, 100, 110, 110, 110, 110], "volume": 10**6}, index=times)
@@ -100,7 +100,7 @@ class FirstBacktest(ProgramTest):
             self.assertEqual([fill[:2] for fill in self.fills()], [(day, "buy")])
         self.assertIn("never finished their warm-up in 4 bars", self.backtest(*self.rules("long: close > sma(9)", "1mo")))
 
-    def test_a_split_converts_the_earlier_days_of_its_week(self):
+    def test_a_split_adjusts_the_earlier_days_of_its_weekly_bar(self):
         self.prices([100] * 7 + [50] * 13)
         self.write("f.csv", "date,product,kind,new,old\n2024-01-10,X,split,2,1\n")
         self.backtest(*self.rules("long: close == high, exit: close < high", "1w"), "--facts", "f.csv")

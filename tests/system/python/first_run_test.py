@@ -70,7 +70,7 @@ class Stages(ScriptTest):
                 self.assertEqual(self.calls(**variables), first + AS_ONE_STAGE)
                 self.assertNotIn("every command", self.finished.stderr)
 
-    def test_the_first_stage_needs_clang_but_no_right_to_install(self):
+    def test_the_first_build_stage_needs_clang_but_no_permission_to_install_packages(self):
         self.assertIn(QUICK_DEMO, self.calls(BROKEN="clang-19"))
         shutil.rmtree(self.folder / "build")
         self.put("tools/setup.sh", (ROOT / "tools/setup.sh").read_text() + SETUP + "command() { false; }\n")
@@ -112,7 +112,7 @@ class Estimate(ScriptTest):
         self.put("tools/jobs", f"#!/bin/sh\necho {jobs}\n", executable=True)
         return self.output("bash", "-c", f"source '{ROOT}/tools/setup.sh'; optimized_build_time")
 
-    def test_the_estimate_counts_the_hot_units_that_are_not_optimized_yet(self):
+    def test_the_build_time_estimate_counts_performance_critical_units_that_are_not_yet_optimized(self):
         rows = [(5, "a_quick.dir/a_quick_1"), (200, "a_quick.dir/a_quick_1"), (100, "a_quick.dir/a_quick_2"),
                 (900, "a_cold.dir/a_cold_3")]
         self.put("build/release/.ninja_log", "# ninja log v5\n" + "".join(

@@ -114,7 +114,7 @@ class FixReconciliation(BrokerTest):
         self.wait_for_orders("filled", "filled", "filled")
         self.assertEqual((self.venue.position, self.venue.sides), (-20, ["1", "2", "5"]))
 
-    def test_an_exit_whose_fill_reaches_only_a_new_directory_is_not_sent_again(self):
+    def test_an_exit_is_not_resent_if_its_fill_arrives_after_the_broker_directory_is_replaced(self):
         self.begin(reports_positions=True)
         self.show_price()
         self.join("ann", 10000)
@@ -130,14 +130,14 @@ class FixReconciliation(BrokerTest):
         self.wait_for_orders("filled", "filled")
         self.assertEqual((self.reconcile()["drifts"], self.venue.sides), ([], ["1", "2"]))
 
-    def test_a_position_that_the_books_lack_is_a_break(self):
+    def test_a_broker_position_missing_from_the_books_is_a_reconciliation_break(self):
         self.begin(reports_positions=True, position=100)
         self.assertEqual([drift["reported"] for drift in self.reconcile()["drifts"]], ["100"])
 
     def test_a_position_can_be_closed_after_the_adapter_has_lost_its_directory(self):
         self.close_after_losing_the_directory(reports_positions=True)
 
-    def test_without_position_reports_it_can_be_closed_too_and_nothing_is_called_clean(self):
+    def test_without_position_reports_a_position_can_be_closed_but_reconciliation_is_never_clean(self):
         self.close_after_losing_the_directory(reports_positions=False)
         output = self.do("reconcile")
         self.assertIn("Nothing was verified", output)

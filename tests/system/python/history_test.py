@@ -70,7 +70,7 @@ class History(AccountTest):
             if not (cursor := page.get("next")):
                 return rows
 
-    def test_every_history_is_paged_filtered_and_the_same_at_a_past_moment(self):
+    def test_every_history_list_supports_paging_filters_and_point_in_time_queries(self):
         self.serve()
         own = ["fills", "intents", "payments", "investors/ann/timeline", "actors/subscription/ann/history"]
         lists = [("anna", path) for path in own]
@@ -102,7 +102,7 @@ class History(AccountTest):
         for path in ("payments?investor=bob", "investors/bob/timeline", "actors/subscription/bob/history", "intents/bob/1"):
             self.assertEqual([self.request(user, path)[0] for user in ("anna", "ada")], [404, 200], path)
 
-    def test_the_command_line_and_the_console_share_an_index_that_can_be_lost(self):
+    def test_the_cli_and_the_console_share_an_index_that_is_rebuilt_if_lost(self):
         fills = self.read("history fills --investor ann")
         self.assertEqual([row["price"] for row in fills], [str(100 + day) for day in range(DAYS, 1, -1)] + ["100"])
         self.assertEqual(self.read(f"history fills --investor ann --limit 2 --cursor {fills[0]['cursor']}"), fills[1:3])

@@ -130,7 +130,7 @@ class Identity(Consoles):
         self.call(None, "/link/password", {"link": link, "password": PASSWORD})
         self.assertTrue(self.call(None, "/login", login)["needs_second_factor"])
 
-    def test_a_second_approval_needs_two_operators_and_covers_users(self):
+    def test_second_approval_needs_two_operators_and_also_applies_to_user_changes(self):
         self.open_account()
         ada = self.log_in("data", "ada")
         link = json.loads(self.do("user invite ben --role operator --json"))["link"]

@@ -36,14 +36,14 @@ class InitTest(ProgramTest):
 
 
 class WithoutBroker(InitTest):
-    def test_a_deposit_warns_if_its_point_may_separate_thousands(self):
+    def test_a_deposit_warns_if_its_decimal_point_may_be_a_thousands_separator(self):
         self.init()
         self.assertIn("read as 35, not as 35000", self.run_tally("investor", "deposit", "bob", "35.000").stderr)
         for amount in ("35", "35.00", "1000.000"):
             self.assertNotIn("read as", self.run_tally("investor", "deposit", "bob", amount).stderr)
         self.assertEqual(self.investors()["bob"]["virtual_capital"], "1105")
 
-    def test_the_defaults_trade_and_the_status_follows_the_operator(self):
+    def test_an_account_with_default_settings_trades_and_status_reflects_operator_actions(self):
         self.assertIn("tally init", self.run_tally("status").stderr)
         self.init()
         self.assertEqual(self.run_tally("status").returncode, 5)
@@ -81,7 +81,7 @@ class WithoutBroker(InitTest):
         self.assertEqual(json.loads(self.tally("drift", "list", "--json")), [])
         self.assertIn("ann.DEMO", self.tally("subscription", "list"))
 
-    def test_a_wrong_answer_is_asked_again_and_a_killed_run_can_be_repeated(self):
+    def test_an_invalid_answer_repeats_the_prompt_and_a_killed_init_can_be_rerun(self):
         for killed in (True, False):
             terminal = Terminal(self, "init", "--investor=ann", "--stop-multiple=2", "--close-out=yes", "--guarantor=ann")
             terminal.answer(("Broker", "alpacca"), ("unknown broker", ""), ("Products", "A, B"), ("Strategy", "crossing"),
@@ -146,7 +146,7 @@ class WithoutBroker(InitTest):
             self.eventually(lambda: (self.folder / "data/log/node.log").read_text().count("DEMO ACCOUNT") == starts)
             self.kill(node)
 
-    def test_only_a_change_names_its_account_and_only_in_a_terminal(self):
+    def test_the_account_notice_is_printed_only_for_modifying_commands_in_a_terminal(self):
         self.init()
         for command in ("halt", "config apply --yes", "investor deposit bob 5"):
             terminal = Terminal(self, *command.split())
@@ -178,7 +178,7 @@ class WithoutBroker(InitTest):
             tested = re.findall(r"(?:riskFraction|stopRequired): (\S+)", (self.folder / "out/config.yaml").read_text())
             self.assertEqual([terms["risk_fraction"], json.dumps(terms["stop_required"])], tested)
 
-    def test_a_program_whose_stops_are_unknown_must_give_one(self):
+    def test_a_strategy_program_with_unknown_stop_ratios_is_required_to_supply_them(self):
         output, terms = self.sizing(self.program("None"))
         self.assertIn("without a stop is denied", output)
         self.assertEqual((terms["risk_fraction"], terms["stop_required"]), ("0.01", True))
@@ -263,7 +263,7 @@ class WithBroker(InitTest):
         terminal.expect(f"/data: {money}")
         terminal.process.wait()
 
-    def test_answers_that_only_the_broker_finds_wrong_are_asked_again(self):
+    def test_answers_rejected_by_the_broker_are_prompted_for_again(self):
         (self.folder / "keys.yaml").rename(self.folder / "typed.yaml")
         self.write("wrong.csv", "investor,cash\nann,5\n")
         self.exchange.positions["BBB"] = Decimal(10)
@@ -276,7 +276,7 @@ class WithBroker(InitTest):
                         ("Opening balances (", "all"), ("yes", "yes"))
         terminal.expect("ann follows rules on BBB with 100000 USD")
 
-    def test_a_broker_gets_the_questions_on_protection_and_size(self) -> None:
+    def test_init_with_a_broker_prompts_for_protection_and_position_size(self) -> None:
         terminal = Terminal(self, "init", "--broker=mock.yaml", "--money=paper", "--keys=keys.yaml", "--product=AAA",
                             "--strategy=rules.yaml", "--capital=all")
         terminal.answer(("Dead man's switch", ""), ("First investor", "a" * 64), ("First investor", "ann"),
@@ -322,7 +322,7 @@ class WithBroker(InitTest):
         holders = [file for file in (self.folder / "data").rglob("*") if file.is_file() and b"key-of-the-mock" in contents(file)]
         self.assertEqual([(file.name, file.stat().st_mode & 0o777) for file in holders], [("broker.key", 0o600)])
 
-    def test_an_opening_table_needs_no_price_and_its_only_investor_subscribes(self):
+    def test_an_opening_balance_table_needs_no_prices_and_its_only_investor_is_subscribed(self):
         self.options = [option for option in INIT_OPTIONS if option not in ("--investor", "ann")]
         self.exchange.positions["BBB"] = Decimal(10)
         table = "investor,cash,product,quantity,cost,date\nbob,60000,BBB,4,90,2021-02-01\n{},40000,BBB,6,80,2021-03-01\n"
@@ -334,7 +334,7 @@ class WithBroker(InitTest):
         self.assertIn("bob follows", self.init("--opening-balances", "one.csv"))
         self.assertEqual(self.investors()["bob"]["virtual_capital"], "101000")
 
-    def test_real_money_with_a_holding_needs_its_owner_and_an_approval(self):
+    def test_a_real_money_account_with_existing_holdings_needs_their_owner_and_an_approval(self):
         initialize = Connection.on_initialize
         self.enterContext(mock.patch.object(Connection, "on_initialize", lambda *args: {**initialize(*args), "simulated": False}))
         self.exchange.positions["BBB"] = Decimal(10)

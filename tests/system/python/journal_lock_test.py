@@ -15,7 +15,7 @@ class JournalLockTest(ProgramTest):
         self.addCleanup(file.close)
         return file
 
-    def test_a_cluster_node_starts_between_brief_locks(self):
+    def test_a_cluster_node_starts_although_the_journal_is_repeatedly_locked_for_short_periods(self):
         venue = f"\n  venue: paper\n  address: 127.0.0.1:{free_port()}\n"
         profile = self.write("profile.yaml", PROFILE.read_text().replace("\n  venue: paper\n", venue))
         self.tally("cluster", "init", "--data", "data", "--name", "a", "--listen", f"127.0.0.1:{free_port()}",

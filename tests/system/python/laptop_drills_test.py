@@ -32,7 +32,7 @@ class LaptopDrills(ProgramTest):
         self.assertEqual({row["node"] for row in failovers}, {"laptop-1", "laptop-2", "laptop-3"})
         self.assertEqual([row["fate"] for row in failovers if row["resolved"]], ["lost"])
 
-    def test_a_woken_leader_doubles_no_order(self):
+    def test_a_frozen_leader_sends_no_duplicate_order_when_it_resumes(self):
         self.assertEqual({row["fate"] for row in self.drill("laptop-frozen")["failovers"]}, {"unsent", "late"})
 
     def test_the_checks_find_doubled_orders_changed_settings_and_wrong_books(self):
@@ -47,7 +47,7 @@ class LaptopDrills(ProgramTest):
             investor = {"virtual_capital": equity, "subscriptions": [{"product": "AAA", "position": position}]}
             self.assertRaises(DrillFailure, check_books, "a", {"investors": [investor]}, Decimal(100))
 
-    def test_only_two_faulty_laptops_excuse_a_stop_loss_and_only_if_the_operator_is_told(self):
+    def test_a_missed_stop_loss_passes_the_drill_only_with_two_faulty_laptops_and_an_operator_alert(self):
         Outcome(["power-off"] * 2, faulty_laptops=2, told_by=["switch"]).check()
         Outcome(["no-broker"], faulty_laptops=1, figures={"exit_seconds": 45}).check()
         for outcome in (Outcome(["power-off"] * 2, faulty_laptops=2),
@@ -56,7 +56,7 @@ class LaptopDrills(ProgramTest):
                         Outcome(["slow-join-2"], figures={"exit_seconds": 1, "join_bytes_ratio": 1.6})):
             self.assertRaises(DrillFailure, outcome.check)
 
-    def test_fifty_seeds_draw_each_fault_alone_and_in_a_pair(self):
+    def test_fifty_seeds_cover_each_fault_alone_and_paired_with_another(self):
         draws = [draw_faults(seed, list(KINDS)) for seed in range(1, 51)]
         for count in (1, 2):
             self.assertEqual({name for names in draws if len(names) == count for name in names}, set(KINDS))

@@ -169,7 +169,7 @@ class OpeningBalances(Fund):
 
 
 class BrokerComparison(Fund):
-    def test_the_table_must_agree_with_the_broker(self):
+    def test_imported_opening_balances_must_match_the_broker(self):
         self.open_at_broker()
         table = "Owner;Cash;Symbol;Shares;Cost basis;Acquired;Price\nann;{};SPY;{};40000;17.05.2021;{}\n"
         for cells, cause in (((20000, 399, 200), "broker holds 400"), ((19000, 400, 200), "broker holds 20000"),
@@ -180,7 +180,7 @@ class BrokerComparison(Fund):
         self.assertEqual(self.json("drift list"), [])
         self.assertEqual(self.equity(), {"ann": 100200})
 
-    def test_a_raw_command_and_an_approval_are_compared_too(self):
+    def test_imports_by_raw_command_or_by_approval_are_also_compared_with_the_broker(self):
         broker = self.open_at_broker()
         self.serve("ada")
         self.run_line("transfer policy --approval-above 50")
@@ -200,7 +200,7 @@ class BrokerComparison(Fund):
 
 
 class Closing(Fund):
-    def test_a_closing_survives_a_restart_and_later_income_is_still_the_investors(self):
+    def test_closing_an_investor_survives_a_restart_and_they_still_receive_later_income(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
@@ -227,7 +227,7 @@ class Closing(Fund):
         self.assertEqual(self.rate("ann", "all"), 8.8)
         self.assertEqual(self.returns("all")["ann"]["money_weighted"], "0.088001")
 
-    def test_two_commands_for_one_closing_name_the_same_payout(self):
+    def test_two_close_commands_for_one_investor_report_the_same_payout(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
@@ -275,7 +275,7 @@ class LateAmounts(Fund):
         # 4.18 % until the withdrawal. The remainder of 19 bears 2.3 cents of the charge, and a cent of rounding is 0.05 % of it.
         self.assertAlmostEqual(self.rate("ann", "2026-03"), 4.06, delta=0.06)
 
-    def test_an_amount_of_a_sealed_period_is_a_correction_in_the_next(self):
+    def test_an_amount_dated_in_a_closed_period_appears_as_a_correction_in_the_next_period(self):
         self.leave(10499)
         self.bar("2026-04-02")
         self.run_line("fact dividend SPY 0.5 --date 2026-03-03")

@@ -50,7 +50,7 @@ class OldAdapterTest(ProgramTest):
         self.broker.advance_to(self.plan.start + DAY)
         self.broker.publish("ABC")
 
-    def test_a_weekend_is_no_stall_but_a_missing_monday_is(self):
+    def test_market_data_counts_as_stalled_on_a_monday_but_not_on_a_weekend(self):
         self.close_friday()
         self.await_health(lambda _: self.broker.orders)
         for day in (1, 3):

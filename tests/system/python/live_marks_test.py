@@ -97,7 +97,7 @@ class LiveMarks(DailyAccount):
     def equity(self):
         return Decimal(json.loads(self.command("statement", "ann", "--json"))["investors"][0]["virtual_capital"])
 
-    def test_a_watched_stop_acts_between_bars_although_entries_may_use_old_marks(self):
+    def test_a_node_monitored_stop_triggers_between_bars_even_if_entries_may_use_old_prices(self):
         self.signal("bob", "long")
         self.until(lambda: self.broker.positions["SPY"] == 100)
         self.signal("ann", "short")
@@ -110,7 +110,7 @@ class LiveMarks(DailyAccount):
         self.go_to(1, 15)
         self.until(lambda: self.broker.positions["SPY"] == 100)
 
-    def test_a_watched_stop_whose_quotes_fail_is_critical_long_before_its_bar_is_due(self):
+    def test_failing_quotes_for_a_node_monitored_stop_are_critical_before_the_next_bar_is_due(self):
         self.signal("bob", "long")
         self.until(lambda: self.broker.positions["SPY"] == 100)
         self.signal("ann", "short")
@@ -142,7 +142,7 @@ class LiveMarks(DailyAccount):
             self.until(lambda: self.broker.positions["SPY"] == 0)
         self.assertEqual(self.broker.open_orders(), [])
 
-    def test_a_price_in_doubt_is_critical_if_it_is_beyond_a_resting_stop(self):
+    def test_an_unconfirmed_price_beyond_a_resting_stop_is_a_critical_problem(self):
         self.command("protection", "stop", "ann", "--multiple", 1)
         self.signal("ann", "short")
         self.until(self.broker.resting_stops)
@@ -246,7 +246,7 @@ class LiveMarks(DailyAccount):
         self.stack.start()
         self.assertEqual(self.split_price(), "119")
 
-    def test_a_split_that_is_booked_after_an_outage_and_its_jump_is_priced_at_the_close_before_it(self):
+    def test_a_split_booked_after_an_outage_and_a_price_jump_uses_the_pre_split_close(self):
         self.hold()
         self.stack.kill()
         self.go_to(3, 16)
@@ -265,7 +265,7 @@ class LiveMarks(DailyAccount):
             self.assertEqual(self.split_price(), "100")
         self.assertIn("FACT_PRICE_UNKNOWN", self.command("alert", "list", "--all"))
 
-    def test_a_plain_adapter_has_no_problems_on_a_monday_after_an_outage_or_on_a_weekend(self):
+    def test_an_adapter_without_optional_features_is_healthy_after_an_outage_and_on_a_weekend(self):
         self.stack.kill()
         self.stack.adapter.features, self.broker.rules = frozenset(), BrokerRules(queues_while_closed=False)
         for day, hour in [(7, 16), (13, 12)]:
@@ -274,7 +274,7 @@ class LiveMarks(DailyAccount):
             self.await_problems()
             self.stack.kill()
 
-    def test_the_position_of_a_renamed_strategy_is_a_problem_until_it_is_closed(self):
+    def test_status_reports_the_position_of_a_renamed_strategy_until_it_is_closed(self):
         self.command("subscription", "add", "rules", "--investor", "ann", "--source", "trend", "--product", "SPY",
                      "--capital", 9000, "--risk", "0.02", "--leverage", 1)
         self.stack.node.kill()
@@ -307,7 +307,7 @@ class StrategyStops(DailyAccount):
         self.command("subscription", "add", "short", "--investor", "ann", "--source", "trend", "--product", "SPY",
                      "--capital", 50000, "--risk", "0.02", "--leverage", 1)
 
-    def test_a_signal_that_is_sent_after_a_wake_has_its_stop_at_a_distance_from_its_close(self):
+    def test_the_stop_of_a_signal_delayed_by_an_outage_is_measured_from_the_signals_bar_close(self):
         self.command("protection", "stop", "trend", "--multiple", 2)
         self.stack.kill()
         self.go_to(1, 15)
