@@ -35,7 +35,7 @@ class Members(MachinesTest):
         self.boot("c")
         self.await_voters("abc")
 
-    def test_a_token_works_once_and_mistakes_do_not_use_it_up(self):
+    def test_an_invitation_token_works_once_and_failed_attempts_do_not_consume_it(self):
         self.assertIn("no node is running", self.on("a", "cluster invite", 5))
         self.boot("e")
         self.assertIn("service.broker", self.on("e", f"cluster invite --listen {free_address()}", 4))
@@ -63,7 +63,7 @@ class Members(MachinesTest):
         self.on("a", "cluster remove b")  # it has never started
         self.assertIn("was removed", self.join("b", token, 4))
 
-    def test_nothing_on_the_disk_of_a_removed_founder_gives_access(self):
+    def test_the_files_of_a_removed_first_node_give_no_access_to_the_cluster(self):
         self.start_cluster()
         earlier = self.invite("a")
         self.lose("a")
@@ -128,7 +128,7 @@ class Members(MachinesTest):
         self.lose("a")
         self.assertIn("was removed", self.on("a", "cluster recover --yes", 4))
 
-    def test_a_recovered_node_invites_and_the_old_majority_stops(self):
+    def test_a_recovered_node_can_invite_new_nodes_and_the_former_majority_stops(self):
         self.start_cluster()
         for machine in "abc":
             self.lose(machine)
@@ -161,7 +161,7 @@ class Members(MachinesTest):
     def reconcile(self):
         self.eventually(lambda: self.run_tally("reconcile", "--data", "a/data").returncode == 0)
 
-    def test_a_period_is_sealed_at_a_follower_and_never_without_the_prices_of_its_venue(self):
+    def test_a_period_can_be_closed_on_a_follower_but_not_without_venue_prices(self):
         self.start_cluster()
         self.lead("a")
         self.play("2026-03-02", 100)

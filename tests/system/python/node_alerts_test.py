@@ -8,7 +8,7 @@ from support import main
 
 
 class NodeAlerts(MachinesTest):
-    def test_a_short_certificate_and_a_failed_start_are_recorded_once_the_account_runs(self):
+    def test_an_expiring_certificate_and_a_failed_start_raise_alerts_once_the_account_runs(self):
         self.write("profile.yaml", PROFILE.replace("{venue: example}", f"{{venue: example, address: '{free_address()}'}}"))
         self.on("a", f"cluster init --data data --name a --listen {free_address()} --profile ../profile.yaml")
         self.on("a", "certs rotate --authority data/authority --out data/certificates --days 3")

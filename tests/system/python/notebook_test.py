@@ -102,7 +102,7 @@ class Notebook(ProgramTest):
                     changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
                     self.assertEqual([row for row in fills(changed, *case) if row <= cut], [row for row in first if row <= cut])
 
-    def test_finer_signals_fill_after_the_prices_that_they_use_or_are_refused(self):
+    def test_signals_more_frequent_than_the_bars_fill_without_look_ahead_or_are_refused(self):
         left, right = {"label": "left", "closed": "left"}, {"label": "right"}
         accepted = [("B", "W-FRI", {}), ("B", "W-MON", left), ("B", "M", {}), ("D", "MS", {}),
                     ("60min", "240min", {}), ("60min", "W-MON", left)]
@@ -180,7 +180,7 @@ class Notebook(ProgramTest):
             self.assertEqual(self.filled_rows_of_column(bars, few, is_saved), [10, 33, 36])
         self.assertEqual(self.printed.getvalue().count("may look ahead"), 2)
 
-    def test_times_that_may_be_opens_or_closes_get_a_strong_warning_if_the_signals_foresee_prices(self):
+    def test_ambiguous_timestamps_get_a_strong_warning_if_the_signals_predict_later_prices(self):
         for seed, (step, rule) in enumerate((("60min", "60min"), ("60min", "240min"), ("1D", "1D"), ("1D", "3D"))):
             bars = prices(pandas.date_range("2021-03-01", periods=320, freq=step, tz="UTC", name="ts_utc"), seed)
             risen = bars.Close.resample(rule).last() > bars.Open.resample(rule).first()
@@ -194,7 +194,7 @@ class Notebook(ProgramTest):
                                      self.filled_rows_of_column(bars, closes, is_saved, options={"signal_stamp": "end"}))
                     self.assertEqual(self.printed.getvalue().count("almost certainly look ahead"), warned + 1)
 
-    def test_the_command_refuses_rare_rows_of_longer_periods_but_not_of_bars(self):
+    def test_sparse_signals_are_refused_if_they_label_longer_periods_but_accepted_if_they_label_bars(self):
         bars = prices(pandas.date_range("2021-01-04", periods=24 * 360, freq="60min", tz="UTC"))
         local = bars.index.tz_convert("America/New_York")
         for seed, (hours, count) in enumerate(itertools.product((1, 4, 24), (13, 60))):
@@ -211,7 +211,7 @@ class Notebook(ProgramTest):
         risen = (bars.Close > bars.Open).at_time("15:00")
         self.assertEqual(filled_rows(bars, risen), [24 * day + 9 for day in rows_after_changes(risen)])
 
-    def test_a_few_rows_act_after_their_bars_and_events_at_their_times(self):
+    def test_sparse_signals_act_after_their_bars_and_event_signals_act_at_their_own_times(self):
         bars = prices(pandas.date_range("2024-03-04", periods=96, freq="60min", name="ts_utc")).between_time("09:00", "15:00")
         few = pandas.DataFrame({"direction": [1, 0, 1]}, index=bars.index[[1, 6, 10]])
         split = bars.assign(Date=bars.index.date, Time=bars.index.time).reset_index(drop=True)[["Date", "Time", *bars]]
@@ -257,7 +257,7 @@ class Notebook(ProgramTest):
                                (self.folder / "bars.csv", risen), (local.tz_localize(None), risen.tz_convert("Europe/Berlin"))):
             self.assertEqual(filled_rows(table, signals), rows_after_changes(risen))
 
-    def test_a_frame_with_the_rows_of_intraday_bars_acts_after_them(self):
+    def test_a_dataframe_indexed_like_intraday_bars_acts_after_each_bar(self):
         bars = prices(pandas.date_range("2024-03-04 09:00", periods=30, freq="5min", tz="America/New_York", name="Datetime"))
         risen = (bars.Close > bars.Open) & (bars.Open > 1005)
         frame, after = risen.to_frame("direction"), rows_after_changes(risen)
@@ -314,7 +314,7 @@ class Notebook(ProgramTest):
         bars = prices(pandas.date_range("2024-03-04", periods=150, freq="60min", tz="America/New_York"))
         self.assertEqual(filled_rows(bars, bars.Close.resample("D").last() > 0), [24])
 
-    def test_the_frames_of_yfinance_and_closes_alone_are_bars(self):
+    def test_yfinance_dataframes_and_close_only_prices_are_accepted_as_bars(self):
         tickers = {"SPY": prices(days()), "^GDAXI": prices(days(), 2).iloc[5:]}
         by_ticker = pandas.concat(tickers, axis=1, names=["Ticker", "Price"])
         download = by_ticker.swaplevel(axis=1)
@@ -340,7 +340,7 @@ class Notebook(ProgramTest):
         self.assertEqual(runs.total_return[1], single.statistics["total_return"])
         self.assertEqual((single.run["first_bar_opened"][:10], single.run["last_bar_closed"][:10]), ("2024-03-18", "2024-04-20"))
 
-    def test_a_constraint_selects_the_runs(self):
+    def test_a_constraint_filters_the_runs_of_a_sweep(self):
         arguments = "crossing", {"BTC-USD": "generate:300"}, {"fast": [10, 30], "slow": [20, 30, 50]}
         every = tallystick.sweep(*arguments)
         for constraint in "fast < slow", lambda p: p.fast < p["slow"]:

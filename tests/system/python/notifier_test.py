@@ -121,7 +121,7 @@ class NotifierTest(ProgramTest):
         self.assertEqual(refused.returncode, 1)
         self.assertIn("no check with this URL", refused.stderr)
 
-    def test_a_failed_request_of_the_switch_is_repeated_within_the_rate_limit(self):
+    def test_a_failed_ping_of_the_dead_mans_switch_is_retried_within_the_rate_limit(self):
         self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
         self.write("url", f"http://{self.receiver.address}/t0ken").chmod(0o600)
         self.receiver.response = b"OK (not found)"
@@ -202,7 +202,7 @@ class NotifierTest(ProgramTest):
             self.assertIn("private file", refusal)
             self.assertNotIn("t0ken", refusal)
 
-    def test_init_tests_a_phone_and_the_switch_and_keeps_their_urls_private(self):
+    def test_init_tests_phone_alerts_and_the_dead_mans_switch_and_keeps_their_urls_private(self):
         url = f"http://{self.receiver.address}/t0ken"
         self.assertIn("private file", self.run_tally("init", "--yes", "--phone", url).stderr)
         self.assertIn("tally notify setup", self.run_tally("notify", "test").stderr)
@@ -242,7 +242,7 @@ class SupervisedNotifier(ServiceTest):
         wanted = self.phone.pings + count
         self.eventually(lambda: self.phone.pings >= wanted)
 
-    def test_the_switch_is_requested_only_while_exits_work_and_a_shutdown_is_announced(self):
+    def test_the_dead_mans_switch_is_pinged_only_while_exits_work_and_a_shutdown_is_announced(self):
         def tasks():
             return [task["code"] for task in self.ask("health")["accounts"][0]["hosted"]["tasks"]]
         self.use_real_money()
@@ -272,7 +272,7 @@ class SupervisedNotifier(ServiceTest):
         self.assertEqual(["SPY" in body["text"] for body in self.phone.bodies if body["kind"] == "shutdown"], [True])
         self.assertEqual(set(files_with_token(self.folder / "a")), {"phone.key", "switch.key"})
 
-    def test_alerts_arrive_below_the_disk_reserve_and_beside_an_unusable_destination(self):
+    def test_alerts_are_delivered_despite_low_disk_space_or_another_unusable_destination(self):
         self.configure("{notifier: notify.yaml}")
         self.store_url("a/phone.key", self.phone)
         self.write("a/notify.yaml", "destinations: [{name: phone, webhookFile: phone.key}, {name: chat, webhookFile: absent}]")

@@ -27,7 +27,7 @@ class Tasks(lifecycle_test.Fund):
     def post(self, path, **body):
         return json.loads(self.ok("ada", path, body))
 
-    def test_withdrawals_months_and_limits_are_listed_until_they_are_dealt_with(self):
+    def test_tasks_for_withdrawals_unclosed_months_and_limits_are_listed_until_resolved(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit ann 10000")
@@ -77,7 +77,7 @@ class Tasks(lifecycle_test.Fund):
         for code in ("POSITIONS_DIFFER", "USERS_UNREADABLE"):
             self.eventually(lambda: code in self.run_tally("status", "--data", "data").stdout)
 
-    def test_a_missing_rate_and_limits_without_room_are_listed_while_they_last(self):
+    def test_a_missing_fx_rate_and_exhausted_limits_are_listed_while_they_last(self):
         self.open(FOREIGN_PRODUCTS, lifecycle_test.IN_EUROS)
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit ann 10000")
@@ -100,7 +100,7 @@ class Tasks(lifecycle_test.Fund):
         self.bar("2026-03-20")
         self.await_list(("PRICES_NOT_PLAYED", ""))
 
-    def test_approvals_are_listed_and_a_restricted_token_is_no_second_operator(self):
+    def test_approvals_are_listed_and_a_restricted_token_does_not_count_as_a_second_operator(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit ann 10000")
@@ -116,7 +116,7 @@ class Tasks(lifecycle_test.Fund):
         self.await_list(("MONEY_TO_SEND", "1"), ("APPROVAL_PENDING", "3"), ("USER_APPROVAL_PENDING", invitation))
         self.assertIn("SAME_OPERATOR", self.refused("transfer", "approve", 3, "--by", "ada"))
 
-    def test_a_new_investor_is_never_an_existing_one(self):
+    def test_adding_an_investor_never_reuses_an_existing_investor(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit Bob 50")
@@ -139,7 +139,7 @@ class Tasks(lifecycle_test.Fund):
         self.assertIn("Ann Smith", self.ok("ada", "investors"))
         self.assertRegex(self.post("investors/preview", name="李安", amount="7")["lines"][0], r"id investor-\d+$")
 
-    def test_the_account_itself_denies_the_second_of_two_first_deposits(self):
+    def test_the_account_denies_a_second_initial_deposit_for_the_same_investor(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.serve("ada")

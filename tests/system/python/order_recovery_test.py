@@ -35,7 +35,7 @@ class OrderRecovery(ExternalTest):
         if copy:
             shutil.copytree(self.folder / copy, self.folder / "record")
 
-    def test_fills_and_facts_of_the_gap_are_booked_once_with_their_rounding(self):
+    def test_fills_and_payments_during_an_outage_are_booked_once_with_their_rounding(self):
         self.start_account()
         self.buy()
         self.post("fee", "-2", amount="-2")
@@ -56,7 +56,7 @@ class OrderRecovery(ExternalTest):
         self.assertEqual([fact["kind"] for fact in facts.values()], ["account_charge", "broker_fee"])
         self.assertEqual({event["fee"] for event in self.events("order.fill")[1:]}, {"0.024"})
 
-    def test_a_reversal_places_its_entry_once_with_a_new_and_then_a_stale_directory(self):
+    def test_a_position_reversal_enters_once_even_with_a_new_or_stale_broker_directory(self):
         self.start_account()
         self.buy()
         self.signal("short")
@@ -89,7 +89,7 @@ class OrderRecovery(ExternalTest):
         self.eventually(lambda: self.events("order.rejected"))
         self.assertEqual(self.placements(), [])
 
-    def test_a_waiting_exit_does_not_overtake_a_split_of_the_gap(self):
+    def test_a_pending_exit_waits_for_a_stock_split_that_occurred_during_the_outage(self):
         self.start_account()
         self.buy()
         self.intercept = lambda path, query: path == "/order" and (409, {"error": "closed"})
@@ -125,7 +125,7 @@ class OrderRecovery(ExternalTest):
         self.start_node("data", "--profile", "profile.yaml")
         return lost
 
-    def test_with_deadlines_an_absent_order_ends_only_by_the_brokers_clock(self):
+    def test_with_order_deadlines_a_missing_order_expires_only_by_the_brokers_clock(self):
         account = {"time": "2020-01-01T00:00:00Z", "cash": "7999.8", "margin": None, "stocks": {"SPY": "20"}}
         lost = self.lose_an_exit_and_move("deadline", lambda path, query: path == "/account" and (200, account))
         deadline = self.events("order.placement")[-1]["placement"]["deadline"]
@@ -140,7 +140,7 @@ class OrderRecovery(ExternalTest):
         self.assertNotEqual(self.fill()["tag"], lost["tag"])
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
-    def test_with_unique_ids_an_absent_order_is_sent_again_under_its_id_and_a_refusal_does_not_end_it(self):
+    def test_with_unique_ids_a_missing_order_is_resent_with_the_same_id_and_survives_a_rejection(self):
         def refuse_the_first_repetition(path, query):
             return path == "/order" and len(self.placements()) == 2 and (400, {"error": "no"})
         lost = self.lose_an_exit_and_move("unique_id", refuse_the_first_repetition)
@@ -161,7 +161,7 @@ class OrderRecovery(ExternalTest):
         self.fill()
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
-    def test_an_exit_outlasts_refusals_while_another_product_is_stuck(self):
+    def test_an_exit_is_retried_after_rejections_while_another_product_is_stuck(self):
         self.edit("broker.yaml", "products: [", "products: [{product: QQQ, symbol: QQQ, lot: 1, tick: 0.01, multiplier: 1}, ")
         self.edit("profile.yaml", "\nproducts:", "\nproducts:\n  - {product: QQQ, lot: 1, tick: 0.01, multiplier: 1}")
         self.edit("adapter.py", '"/trades", since', '"/trades", symbol=params.get("symbol"), since')

@@ -48,7 +48,7 @@ class PackageTest(ProgramTest):
         self.assertEqual((frame.iloc[-1] / frame.iloc[0]).to_dict(), {"a": 2, "b": 0.8})
         self.assertEqual(frame.index[-1].isoformat(), "2024-01-02T00:00:00+00:00")
 
-    def test_pip_installs_it_and_it_backtests_without_pandas(self):
+    def test_the_package_installs_with_pip_and_backtests_without_pandas(self):
         for module in ("pip", "setuptools", "wheel"):
             self.require(module)
         source = shutil.copytree(ROOT / "python", self.folder / "source")

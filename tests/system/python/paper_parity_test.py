@@ -100,12 +100,12 @@ class PaperParityTest(ProgramTest):
         self.prepare(FOLLOW, {"A": [",".join([str(mid - 1)] * 4 + [str(mid + 1)] * 4) for mid in (99, 100, 98, 97)]}, columns)
         self.check("04 buy 100 A 99", "05 sell 100 A 96")
 
-    def test_a_close_cannot_reach_a_loss_limit_after_the_exit_at_its_open(self):
+    def test_a_bars_close_cannot_trigger_a_loss_limit_if_the_position_exited_at_its_open(self):
         bars = [bar(99), bar(100), bar(100, 99), bar(99, 80), bar(81), bar(82)]
         self.prepare(FOLLOW, {"A": bars}, settings=[("drawdownMax: 0.5", "drawdownMax: 0.1")])
         self.check("04 buy 100 A 100.01", "05 sell 100 A 98.99", "09 buy 122 A 82.01")
 
-    def test_a_netting_window_costs_no_bar_and_a_split_converts_the_open_order(self):
+    def test_a_netting_window_does_not_delay_fills_and_a_split_adjusts_the_open_order(self):
         bars = [bar(99), bar(100), bar(101), bar(100), bar(49), bar(48)]
         self.prepare(FOLLOW, {"A": bars}, settings=[("windowMs: 0 ", "windowMs: 500 ")], facts="2024-01-08,A,split,,2,1\n")
         self.check("04 buy 100 A 101.01", "08 sell 200 A 48.99")
@@ -122,7 +122,7 @@ class PaperParityTest(ProgramTest):
         self.prepare(FOLLOW, {"A": [f"{row},{ratio}" for row, ratio in zip(bars, (1, 1, 2))]}, OHLC + ",split", SAME_CLOSE)
         self.assertEqual(self.paper("column"), expected)
 
-    def test_an_order_that_a_split_renews_does_not_trade_at_the_old_close(self):
+    def test_an_order_replaced_after_a_split_does_not_fill_at_the_pre_split_close(self):
         self.prepare("{a: {short: roc(1) > 0}}", {"A": [bar(99), bar(100), bar(50)]}, settings=SAME_CLOSE,
                      facts="2024-01-04,A,split,,2,1\n", limit=-20)
         self.check("04 sell 200 A 50.2")
@@ -131,14 +131,14 @@ class PaperParityTest(ProgramTest):
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99, 98), bar(110, 120), bar(125, 130), bar(131)],
                                 "B": [bar(50), bar(50), bar(50), bar(55, 52), bar(51, 50), bar(50)]}, **options)
 
-    def test_same_open_groups_buy_at_the_open_of_their_sale_and_are_sized_at_it(self):
+    def test_a_same_open_group_sizes_and_fills_its_purchase_at_the_open_of_its_sale(self):
         settings = [("windowMs: 0 ", "windowMs: 500 "), ("latencyMs: 0", "latencyMs: 50"),
                     ("drawdownMax: 0.5", "drawdownMax: 0.08")]
         self.rotation(group=True, investors=("ann", "bob"), settings=settings)
         self.check("04 buy 200 A 99.01", "05 sell 200 A 109.99", "05 buy 402 B 55.01",
                    "08 sell 402 B 50.99", "08 buy 164 A 125.01")
 
-    def test_other_groups_spend_a_bar_in_cash(self):
+    def test_a_group_without_same_open_buys_one_bar_after_its_sale(self):
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99), bar(98), bar(97)], "B": [bar(50)] * 5}, group=False)
         self.check("04 buy 100 A 99.01", "05 sell 100 A 97.99", "08 buy 197 B 50.01")
 
@@ -148,13 +148,13 @@ class PaperParityTest(ProgramTest):
                                     "B": [bar(50)] * 3 + [bar(55, close)]}, group=True)
             self.assertEqual(self.backtest()[2:], ["05 buy 201 B 55.01"])
 
-    def test_an_opened_bar_gives_its_volume_only_once(self):
+    def test_fills_at_a_bars_open_count_against_its_volume_limit(self):
         falling = [bar(price, volume=600) for price in (98, 97, 96)]
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99)] + falling, "B": [bar(50)] * 6}, group=True,
                      settings=[("participation: 0 ", "participation: 0.1 ")])
         self.assertEqual(self.backtest()[1:], ["05 sell 60 A 97.99", "08 sell 40 A 96.99", "08 buy 197 B 50.01"])
 
-    def test_a_rotation_outlasts_a_long_holiday(self):
+    def test_a_rotation_continues_after_a_long_holiday(self):
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(101)] + [None] * 4 + [bar(100)],
                                 "B": [bar(price) for price in (50, 50, 50, 52, 54, 56, 58, 60)]}, group=True)
         self.check("04 buy 100 A 101.01", "11 sell 100 A 99.99", "11 buy 164 B 60.01")

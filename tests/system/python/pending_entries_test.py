@@ -35,7 +35,7 @@ class PendingEntries(ProgramTest):
         rows = json.loads(self.settled("subscription", "mismatches", "--json"))["mismatches"]
         return [(row["subscription"], row["status"], row["rule"]) for row in rows]
 
-    def test_an_outside_signal_is_not_retried_by_default(self):
+    def test_an_external_signal_is_not_retried_by_default(self):
         self.open_account("")
         self.assertNotIn("pending", self.signal_on_stale_price())
         self.play(11)

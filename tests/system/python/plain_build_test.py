@@ -8,7 +8,7 @@ from support import ROOT, ProgramTest, in_turn, main
 
 
 class PlainBuild(ProgramTest):
-    def test_one_compiler_accepts_the_cold_units(self):
+    def test_a_single_compiler_can_build_the_unoptimized_units(self):
         subprocess.run(["cmake", "-S", ROOT, "-B", self.folder, "-G", "Ninja", "--log-level=WARNING",
                         "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER=g++", "-DCMAKE_UNITY_BUILD=ON", "-DTALLY_WERROR=ON",
                         "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON"], check=True)

@@ -98,7 +98,7 @@ class Commands(PlanAccount):
         trades = self.as_previewed("investor rebalance ann --yes")["trades"]
         self.assertEqual([trade["product"] for trade in trades], ["E", "EURUSD"])
 
-    def test_an_edit_lists_who_differs_until_a_rebalance(self) -> None:
+    def test_after_a_plan_edit_deviating_investors_are_listed_until_a_rebalance(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
         changed = self.set_plan("change main", "parts: [{source: bonds, product: B, weight: 1}]")
@@ -111,7 +111,7 @@ class Commands(PlanAccount):
         self.do("plan remove main")
         self.assertEqual(self.read("plan list"), [])
 
-    def test_a_printed_file_keeps_every_field(self) -> None:
+    def test_an_exported_plan_file_keeps_every_field(self) -> None:
         self.prepare()
         part = {"source": "stocks", "products": ["X", "Y"], "slots": 1, "weight": 0.5, "risk": 0.02, "leverage": 2, "lossMax": 70,
                 "notionalMax": 900, "stopRequired": False, "autoConvert": True, "sameOpen": True, "windowMs": 5,
@@ -143,7 +143,7 @@ class Commands(PlanAccount):
             self.fails(command, code, text)
         self.assertEqual((self.equity(), len(self.read("plan list"))), ({"first": 100}, 1))
 
-    def test_kept_cash_waits_for_a_rebalance(self) -> None:
+    def test_a_deposit_kept_as_cash_is_invested_only_by_a_rebalance(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
         self.do("transfer policy --on")
@@ -182,7 +182,7 @@ class Commands(PlanAccount):
         self.do("investor withdraw bob 5000 --immediate")
         self.assertEqual(self.read("investor rebalance --plan main --dry-run")["preview"]["left_out"], ["bob"])
 
-    def test_a_rebalance_raises_unpaid_fees_without_a_plan(self) -> None:
+    def test_a_rebalance_without_a_plan_raises_cash_for_unpaid_fees(self) -> None:
         self.prepare()
         self.hold("ann", "A", 10000, 10000)
         self.do("fee set --performance 0.2 --to manager")
@@ -216,7 +216,7 @@ class Commands(PlanAccount):
             self.assertRegex(self.do(command), "outside the plan.*: ann. To include one")
         self.assertEqual(self.read("plan show main")["differing"], [])
 
-    def test_an_investor_who_joins_with_other_weights_differs(self) -> None:
+    def test_an_investor_who_joins_with_other_weights_is_flagged_as_deviating(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
         for command in ("investor plan ann --none", "investor deposit ann 90000", "subscription allot ann-stocks-A 90000",
@@ -234,7 +234,7 @@ class Commands(PlanAccount):
         self.assertRegex(self.set_plan("change main --wait-for-signal", part),
                          "X, Y with weight 1, slots 1.*risk cap 5, no notional cap and no required stop; new money waits")
 
-    def test_a_copy_names_its_cash_keeps_waiting_and_can_be_retried(self) -> None:
+    def test_copying_a_plan_reports_its_cash_weight_keeps_wait_for_signal_and_is_idempotent(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
         self.do("investor deposit ann 10000 --keep-cash")
@@ -248,7 +248,7 @@ class Commands(PlanAccount):
             self.assertIn("already processed", self.do(command))
         self.fails("plan create other --like ann --key one", 3, "KEY_REUSED")
 
-    def test_the_preview_lists_purchases_behind_many_waiting_ones(self) -> None:
+    def test_the_preview_lists_purchases_even_if_many_others_are_pending(self) -> None:
         self.prepare()
         self.do("halt --reason test")
         for number in range(102):
@@ -306,7 +306,7 @@ class Routes(PlanAccount):
             self.assertEqual(self.request("anna", path, body)[0], 403, path)
         self.assertEqual(self.request("anna", "suggested-terms")[0], 404)
 
-    def test_a_copy_is_retried_after_a_price_move(self) -> None:
+    def test_copying_a_plan_can_be_retried_after_a_price_move(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
         self.serve("ada")
@@ -344,7 +344,7 @@ class Cluster(ServiceTest):
         self.await_fills()
         self.assertIn("Rebalancing bob", self.do("investor rebalance --plan main --yes"))
 
-    def test_a_pending_deposit_is_no_cash_weight(self) -> None:
+    def test_a_pending_deposit_does_not_count_towards_the_cash_weight(self) -> None:
         self.configure("{broker: broker.yaml}")
         self.start_cluster()
         self.subscribe()

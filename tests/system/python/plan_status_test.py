@@ -55,7 +55,7 @@ class PlanStatus(lifecycle_test.Fund):
             self.act(f"investor deposit ann {amount}")
             self.assertIn(f"{amount}.00 USD", self.follow("info DEPOSIT_IDLE ann", -1))
 
-    def test_money_from_before_the_plan_is_idle_but_its_cash_weight_is_not(self) -> None:
+    def test_cash_from_before_the_plan_is_reported_as_idle_but_the_planned_cash_weight_is_not(self) -> None:
         self.set_plan("create", 0.8)
         self.act("investor add bob 10000", "investor add cy 5000 --no-plan", "investor plan cy main")
         self.assertIn("4,000.00 USD", self.follow("info DEPOSIT_IDLE cy", 0))
@@ -64,7 +64,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.set_plan("change", 0.5)
         self.assertIn("bob, cy", self.follow("info PLAN_DIFFERS main", 0))
 
-    def test_a_fee_is_a_task_if_it_is_not_small_and_no_cash_can_pay_it(self) -> None:
+    def test_a_significant_fee_that_cash_cannot_cover_becomes_an_operator_task(self) -> None:
         self.run_line("fee set --performance 0.2 --to manager")
         self.bar(SPY="100.04")
         self.run_line("fee charge")
@@ -92,7 +92,7 @@ class PlanStatus(lifecycle_test.Fund):
             self.follow("warning RESIZE_REFUSED bob-ann-1-SPY", choice)
             self.assertEqual(self.position("bob"), 210)
 
-    def test_waiting_for_a_signal_or_staying_flat_after_a_stop_is_no_task(self) -> None:
+    def test_waiting_for_a_signal_or_staying_flat_after_a_stop_creates_no_operator_task(self) -> None:
         self.set_plan("create", 1, "--wait-for-signal")
         self.act("investor add bob 1000", "protection stop ann-1 --multiple 0.02")
         self.tasks()
@@ -103,7 +103,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.assertEqual((self.position("bob"), self.position("cy")), (0, 0))
         self.tasks()
 
-    def test_a_deposit_that_is_taken_back_names_the_sale(self) -> None:
+    def test_status_lists_the_sale_needed_after_a_deposit_is_reversed(self) -> None:
         self.set_plan("create", 1)
         self.act("investor add bob 10000")
         self.act("investor deposit bob 3050")
@@ -117,7 +117,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.assertIn("sells 21 SPY", self.run_line(f"transfer reverse {number} --reason returned"))
         self.follow("warning CASH_OVERDRAWN bob", 0)
 
-    def test_an_overdraft_needs_neither_a_plan_nor_a_known_reversal(self) -> None:
+    def test_an_overdraft_is_reported_even_without_a_plan_or_a_known_reversal(self) -> None:
         self.set_plan("create", 1)
         self.act("investor add bob 10000", "investor deposit bob 3000")
         self.act("undo deposit 3 --reason typo", "investor plan bob --none")
@@ -125,7 +125,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.act("fact charge 300 --investor ann")
         self.assertNotIn("deposit", self.follow("warning CASH_OVERDRAWN ann", 0))
 
-    def test_a_part_whose_name_is_taken_is_a_warning(self) -> None:
+    def test_a_plan_warns_if_another_investor_already_uses_its_subscription_name(self) -> None:
         self.set_plan("create", 1)
         self.act("investor deposit cy 1000",
                  "subscription add bob-ann-1-SPY --investor cy --source cy --product SPY --capital 1000 --risk 1 --leverage 1")

@@ -76,7 +76,7 @@ class PlayedBars(ProgramTest):
         self.play(*self.prices("AAA", [98, 98, 101, 104, 108]), *self.prices("BBB", [50, 50, None, 50, 50]))
         self.assertEqual([price for _, price in self.fills()], [103.01])
 
-    def test_a_followed_tape_closes_a_step_that_lacks_a_product(self):
+    def test_a_recorded_feed_completes_a_time_step_even_if_one_product_has_no_bar(self):
         followed = ", ".join(f"{{product: {name}, seenAs: {name}, bars: 1d, from: venue}}" for name in ("AAA", "BBB"))
         self.open(["AAA", "BBB"], more=f"feeds: [{{feed: f, tape: tape, begin: start, latenessMs: 0, products: [{followed}]}}]\n")
         self.tally("tape", "record", "--tape", "tape", "--reserve-mb", 1,

@@ -47,7 +47,7 @@ class PriceActions(BacktestTest):
         self.assertIn("overrides this check", self.backtest("--adjusted", "none")["warnings"][0])
         self.assert_level("--from", DAYS[4])
 
-    def test_the_prices_decide_between_pence_and_pounds(self):
+    def test_pence_or_pounds_is_inferred_from_the_prices(self):
         for closes, adjusted, listed in [(RAW, [5.8] * 7, 20), ([600] * 3 + [580] * 4, [580] * 7, 0.2),
                                          ([600] * 3 + [580] * 4, [599.8] * 3 + [580] * 4, 20)]:
             with self.subTest(adjusted=adjusted, listed=listed):
@@ -100,7 +100,7 @@ class PriceActions(BacktestTest):
             self.assertIn("pence and pounds", self.backtest(*override)["warnings"][0])
         self.assert_level(*self.facts(f"date,product,kind,new,old\n{DAYS[4]},X,split,100,1\n"))
 
-    def test_a_decision_without_an_adjusted_close_is_called_a_guess(self):
+    def test_an_adjustment_inferred_without_an_adjusted_close_is_reported_as_a_guess(self):
         for closes, effect in [(RAW, "counted twice"), ([6] * 7, "missing")]:
             self.file(closes, Dividends={3: 0.2})
             self.assertRegex(self.assert_level()["warnings"][0], f"is a guess .* {effect}")
@@ -111,7 +111,7 @@ class PriceActions(BacktestTest):
         self.file([100, 103, 99, 98, 101, 97, 100], Dividends={3: 2})
         self.assertEqual(self.backtest(*self.mismatch("does not show whether")[0])["income"], {})
 
-    def test_each_action_is_decided_by_itself(self):
+    def test_the_price_adjustment_is_inferred_separately_for_each_corporate_action(self):
         self.file([100] * 6 + [25] * 3, Stock_Splits={3: 2, 6: 4})
         self.assertEqual(self.assert_level()["held"], {"X": 400})
         self.file([100] * 6 + [95] * 3, Dividends={3: 4, 6: 5})
@@ -138,7 +138,7 @@ class PriceActions(BacktestTest):
         self.file([20] * 9)
         self.assertEqual(self.assert_level(*self.facts(spin_off + f"{DAYS[4]},X,split,,1,2\n"))["held"], {"X": 250, "Y": 250})
 
-    def test_a_small_difference_is_a_note_with_its_size(self):
+    def test_a_small_difference_prints_a_note_with_its_size(self):
         self.file(RAW, Adj_Close=[5.8] * 7, Dividends={3: 0.2}, Stock_Splits={})
         text = (self.folder / "x.csv").read_text()
         self.write("x.csv", text.replace("5.8,5.8,5.8,5.8,1000,5.8,0,", "5.8,5.79,5.7,5.8,1000,5.8,0,", 1))

@@ -125,7 +125,7 @@ class FirstAccount(ProgramTest):
         self.tally("proxy", "--remove")
         self.assertIn("only on this machine", self.run_tally("user", "reset", "ada").stderr)
 
-    def test_the_console_has_your_certificate_tests_the_notifier_and_warns_of_tokens(self):
+    def test_the_console_serves_a_custom_certificate_tests_the_notifier_and_warns_about_tokens(self):
         self.write("data/notify.yaml", "destinations:\n  - {name: log, command: [tee, -a, out/alerts.txt]}\n")
         (self.folder / "data/out").mkdir()
         setup = self.run_tally("notify", "setup")

@@ -27,7 +27,7 @@ class Remedies(live_marks_test.DailyAccount):
         return [(row["subject"], row["severity"]) for row in json.loads(self.command("alert", "list", "--all", "--json"))
                 if row["rule"] == rule]
 
-    def test_a_missed_entry_is_one_problem_until_it_is_entered_or_accepted(self):
+    def test_status_reports_a_missed_entry_once_until_it_is_entered_late_or_accepted(self):
         self.command("subscription", "add", "bob-2", "--investor", "bob", "--source", "ann", "--product", "SPY",
                      "--capital", 50000, "--risk", "0.02", "--leverage", 1)
         self.command("risk", "set", "grossNotionalMax=5000")
@@ -55,7 +55,7 @@ class Remedies(live_marks_test.DailyAccount):
         self.assertEqual(self.run_remedy("TRADING_HALTED").returncode, 0)
         self.await_problems()
 
-    def test_an_overdue_exit_cannot_be_accepted_and_ends_when_the_trade_by_hand_is_assigned(self):
+    def test_an_overdue_exit_cannot_be_dismissed_and_clears_when_the_manual_trade_is_assigned(self):
         for name, total in (("ann", 100), ("bob", 200)):
             self.signal(name, "long")
             self.until(lambda: self.broker.positions["SPY"] == total)
@@ -94,7 +94,7 @@ class Remedies(live_marks_test.DailyAccount):
         self.assertEqual(self.problem("EXIT_HELD")["commands"], [])
         self.assertRegex(self.problem("EXIT_HELD")["remedy"], "no such trade.*fact split.*transfer.*--assign bob --price PRICE")
 
-    def test_an_entry_that_is_signalled_before_an_exit_by_hand_is_assigned_is_missed(self):
+    def test_an_entry_is_missed_if_it_is_signalled_before_a_manual_exit_is_assigned(self):
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)
         self.broker.trade_by_hand("SPY", Decimal(-100))
@@ -121,7 +121,7 @@ class Remedies(live_marks_test.DailyAccount):
         self.assertRegex(self.run_tally("status", "--data", "node").stdout, "position of bob.*\n *-> See ")
         self.assertEqual((self.run_remedy("ENTRY_MISSED", 1).returncode, self.broker.positions["SPY"]), (0, 100))
 
-    def test_a_key_that_expires_soon_is_a_problem_until_it_is_replaced(self):
+    def test_status_reports_an_expiring_api_key_until_it_is_replaced(self):
         account = Connection.on_account
         for expiry, *codes in (("2024-02-05T00:00:00Z", "KEY_EXPIRING"), ("2024-04-05T00:00:00Z",)):
             with mock.patch.object(Connection, "on_account", lambda *request: {**account(*request), "key_expires": expiry}):

@@ -42,7 +42,7 @@ class Live(DailyAccount):
     def quoting(self, price, time):
         return mock.patch.object(Connection, "on_quote", return_value={"price": price, "time": f"2024-01-{time}:00:01Z"})
 
-    def test_a_pause_and_a_wrong_price_end_by_themselves_and_a_drawdown_halt_needs_a_reset(self):
+    def test_loss_pauses_and_bad_price_blocks_clear_automatically_but_a_drawdown_halt_needs_a_reset(self):
         self.command("risk", "set", "dailyLossMax=none", "dailyLossFractionMax=0.001", "dailyLossHaltEnds=true")
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)

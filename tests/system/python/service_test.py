@@ -39,7 +39,7 @@ class SingleNode(ServiceTest):
         self.buy()
         self.assertNotIn(b"cannot connect", contents(self.folder / "a/log/node.log"))
 
-    def test_the_named_processes_run_restart_and_end_with_the_node(self):
+    def test_configured_child_processes_start_restart_and_stop_with_the_node(self):
         port, closed = free_port(), free_port()
         feed = re.sub(r"data-\w+\.binance\.vision", "127.0.0.1", (ROOT / "cfg/feeds/binance.yaml").read_text())
         self.write("feed.yaml", feed.replace("443", str(closed)))
@@ -146,7 +146,7 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
 
 
 class NewMachine(ProgramTest):
-    def test_a_backup_and_the_keys_are_enough_for_the_stop_losses_of_both_strategies(self):
+    def test_stop_losses_of_both_strategies_work_after_a_restore_from_backup_and_api_keys(self):
         exchange = Exchange("deadline")
         self.enterContext(served(exchange, self.folder))
         self.tally("init", "--yes", "--no-console", *INIT_OPTIONS)
@@ -265,7 +265,7 @@ class Cluster(ServiceTest):
         self.assertEqual(len(rows), len(set(rows)))
         return rows
 
-    def test_a_new_leader_finds_a_missed_stop_on_its_tape(self):
+    def test_a_new_leader_detects_a_missed_stop_in_its_recorded_market_data(self):
         self.write("s.yaml", STRATEGY.replace("sma(close, 300) / 2", "100").replace("0.1}", "0.1, exits: {stop: 0.05}}"))
         self.configure("{broker: simulated}", """
 strategies: [{file: s.yaml, bind: {main: SPY}, entryExpiryBars: 30}]
@@ -309,7 +309,7 @@ feeds: [{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{product: SP
         self.start_cluster()
         return logons
 
-    def test_a_fix_session_moves_with_a_sequence_reset_and_restarts_without_one(self):
+    def test_a_fix_session_fails_over_with_a_sequence_reset_and_restarts_without_a_reset(self):
         logons = self.start_fix("true")
         self.lose(self.await_broker())
         self.await_broker()
@@ -318,7 +318,7 @@ feeds: [{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{product: SP
         self.await_broker()
         self.assertIsNone(logons[-1][1])
 
-    def test_any_other_fix_session_stays_on_its_node_until_an_operator_moves_it(self):
+    def test_a_fix_session_that_cannot_fail_over_stays_on_its_node_until_an_operator_moves_it(self):
         logons = self.start_fix("false")
         home = self.await_broker()
         self.eventually(lambda: all(f"stays on node {home}" in row["detail"] for row in self.processes("broker").values()))

@@ -38,12 +38,12 @@ class ServiceUser(ProgramTest):
         self.assertTrue((self.home / ".cache").exists())
         self.assertFalse((self.folder / "data").exists())
 
-    def test_an_own_account_in_the_working_directory_comes_first(self):
+    def test_an_account_in_the_working_directory_takes_precedence(self):
         self.as_service("restore --from backup --data /var/lib/tallystick")
         self.tally("investor", "deposit", "cy", 5)
         self.assertEqual(self.investors(), ["cy"])
 
-    def test_a_restore_keeps_the_owner_and_replaces_an_interrupted_one(self):
+    def test_a_restore_keeps_file_ownership_and_replaces_an_interrupted_restore(self):
         owner = os.geteuid() or 999
         self.folder.chmod(0o755)
         for name in (".init-unfinished", "profile.yaml"):

@@ -51,7 +51,7 @@ class ShiftedClockTest(ProgramTest):
         self.assertGreater(finished.returncode, 0)
         self.assertIn(reason, finished.stderr)
 
-    def test_a_deadline_fires_after_a_jump(self):
+    def test_a_deadline_fires_after_the_clock_jumps(self):
         with self.shifted():
             self.start_node("data", "--profile", "profile.yaml")
         with closing(ControlClient(self.folder / "data/node.sock")) as control:
@@ -59,7 +59,7 @@ class ShiftedClockTest(ProgramTest):
         self.clock.jump_to(START + DAY)
         self.eventually(lambda: any(event.get("cause") == "schedule" for event in self.events("system.reconciliation")))
 
-    def test_an_existing_account_refuses_it_whether_it_runs_or_not(self):
+    def test_an_existing_account_refuses_a_shifted_clock_whether_running_or_stopped(self):
         node = self.start_node("data", "--profile", "profile.yaml")
         deposit = "investor", "deposit", "ann", "100", "--data", "data"
         with self.shifted():
@@ -77,13 +77,13 @@ class ShiftedClockTest(ProgramTest):
         self.assert_refused("belongs to a rehearsal", "tally", *self.broker_arguments())
         self.assertIn("ann", self.tally("statement", "--data", "broker"))
 
-    def test_a_broker_process_refuses_it_unless_the_adapter_itself_is_simulated(self):
+    def test_a_broker_process_refuses_a_shifted_clock_unless_its_adapter_is_simulated(self):
         with self.shifted():
             self.assert_refused("does not report a simulated account", "tally", *self.broker_arguments())
             self.assert_refused("simulated", "tally", *self.broker_arguments(simulated=True))
         self.assertFalse((self.folder / "broker").exists())
 
-    def test_a_node_refuses_a_real_broker(self):
+    def test_a_node_on_a_shifted_clock_refuses_a_real_broker(self):
         self.clock.jump_to(time.time_ns() + DAY)
         self.start("tally", *self.broker_arguments())
         self.write("profile.yaml", self.profile.replace("  venue: paper\n", f"  venue: paper\n  address: {self.address}\n"))
@@ -92,7 +92,7 @@ class ShiftedClockTest(ProgramTest):
         self.eventually(lambda: "SHIFTED_CLOCK" in self.tally("alert", "list", "--json", "--data", "data"))
         self.assertNotIn('"what":"ask"', (self.folder / "broker/history.jsonl").read_text())
 
-    def test_a_file_that_is_no_clock_is_an_error(self):
+    def test_an_invalid_clock_file_is_an_error(self):
         for file in (self.folder / "missing", self.folder, self.write("short", "1"), self.write("zeros", "\0" * 16)):
             with mock.patch.dict(os.environ, TALLY_CLOCK_FILE=str(file)):
                 self.assert_refused("is not the clock file of a rehearsal", "tallyd", "--data", "data")

@@ -72,7 +72,7 @@ class Signals(Account):
                 received, text = send(1, ratio)
                 self.assertEqual((received, EXITS in text, self.directions()[-1]), (status, False, 0), text)
 
-    def test_a_bad_ratio_on_the_command_line_denies_only_the_entry(self):
+    def test_an_invalid_stop_ratio_on_the_command_line_denies_only_the_entry(self):
         def queue(direction, ratio):
             self.write("lines", signal(direction, ratio) + "\n")
             finished = self.run_tally("signal", "queue", "lines", "--source", "chart", "--data", "data")
@@ -82,7 +82,7 @@ class Signals(Account):
         self.send("long")
         self.assertEqual((self.send("short", "--stop", "")[0], self.directions()[-2:]), (2, [1, 0]))
 
-    def test_a_bad_ratio_in_the_console_denies_only_the_entry(self):
+    def test_an_invalid_stop_ratio_in_the_console_denies_only_the_entry(self):
         self.serve()
         self.check_bad_ratios(lambda direction, ratio: self.request("accounts/demo/signals", signal(direction, ratio)),
                               422, 400, 200)
@@ -90,7 +90,7 @@ class Signals(Account):
         self.check_bad_ratios(lambda direction, ratio: self.alert("flat" if direction == 1 else "long", direction, ratio),
                               422, 400, 200)
 
-    def test_a_bad_ratio_of_a_python_strategy_withholds_only_the_entry(self):
+    def test_an_invalid_stop_ratio_from_a_python_strategy_blocks_only_the_entry(self):
         self.write("s.yaml", "strategy: s\nuniverse: [main]\ntimeframes: {anchor: 1m}\n"
                    "program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}\n")
         self.write("s.py", "from tallystick import long, short\n"
@@ -119,7 +119,7 @@ class Signals(Account):
         self.assertIn("was ignored", self.alert("{{strategy.prev_position}}", "flat")[1])
         self.assertEqual(self.directions()[-1], 0)
 
-    def test_a_repeated_exit_that_may_be_a_second_one_ends_flat_and_is_reported(self):
+    def test_a_possibly_duplicate_exit_signal_still_closes_the_position_and_is_reported(self):
         console = self.serve()
         self.alert("flat", "long")
         self.bar += 1
@@ -131,7 +131,7 @@ class Signals(Account):
         self.assertEqual(self.directions(), [1, 0, 0])
         self.eventually(lambda: any("more than one position" in alert.get("text", "") for alert in self.events("system.alert")))
 
-    def test_a_reversal_exits_below_the_disk_reserve(self):
+    def test_a_reversal_signal_still_exits_when_disk_space_is_low(self):
         self.send("long", "--key", "first")
         self.send("short", "--key", "old")
         self.send("long")

@@ -41,7 +41,7 @@ class Instructions(lifecycle_test.Fund):
         refused = self.run_tally("protection", "stop", "ann-1", "--off", "--data", "data")
         self.assertIn("ENTITY_STOPPED", refused.stdout + refused.stderr)
 
-    def test_a_profile_names_its_operator_and_undoes_no_command(self):
+    def test_protection_in_a_profile_names_its_operator_and_does_not_override_commands(self):
         self.open()
         self.serve("ada")
         profile = self.run_line("config show profile.yaml")

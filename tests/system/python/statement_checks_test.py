@@ -84,7 +84,7 @@ class StatementChecksTest(ProgramTest):
             with self.subTest(rows):
                 self.refused(activity(BOUGHT, *rows), reason)
 
-    def test_a_sale_by_another_method_is_noted(self):
+    def test_a_sale_with_another_lot_matching_method_prints_a_note(self):
         notes = self.books(activity(BOUGHT, trade(4, 100, 105), trade(5, -100, 110, 10500, code=";LI")), A=(100, 1000))
         self.assertIn("another cost method", notes)
 
@@ -122,7 +122,7 @@ class StatementChecksTest(ProgramTest):
                    A=(120, 0), R=(0, 0))
         self.assertEqual(self.column("open_lots.csv", "open_price"), [100, 80])
 
-    def test_a_coin_is_one_holding(self):
+    def test_a_coin_traded_against_several_quote_currencies_is_one_holding(self):
         bought = ("ETH", "USDT", 2, 2000, 0)
         self.assertIn("no totals to check", self.books(binance(bought, ("ETH", "USDC", -2, 3000, 0)), ETHUSDT=(0, 2000)))
         self.books(binance(bought, ("ETH", "BTC", -1, 0.1, 0), ("BTC", "USDT", -0.1, 25000, 0)), ETHUSDT=(1, 0), BTCUSDT=(0, 500))
@@ -141,7 +141,7 @@ class StatementChecksTest(ProgramTest):
         for row in "2,Journaled Shares,5,,", "2,Stock Split,,,", "2,Reverse Split,1,,", "2,Sell,5,,":
             self.refused(table(bought, row), "s.csv:3: not booked")
 
-    def test_formats_are_decided_for_the_whole_file_and_the_advice_works(self):
+    def test_formats_are_detected_per_file_and_the_suggested_options_work(self):
         text = FLEX + "USD,A,01/10/2023,10,10.5,0\nUSD,A,02/01/2023,10,20.5,0\nUSD,A,06/14/2023,-10,30.5,0\n"
         for form in text, text.replace("\n", "\r"), text.replace(",", ";").replace(".", ","):
             self.books(form, A=(10, 200))
@@ -161,7 +161,7 @@ class StatementChecksTest(ProgramTest):
         self.assertIn("limit of 256 MiB", self.run_tally("lots", "--fills", "s.csv", "--out", "out").stderr)
         self.refused(start + row, "it ends within Trades")
 
-    def test_each_row_is_proved_by_its_cash(self):
+    def test_each_row_is_checked_against_its_cash_amount(self):
         bought = "Buy,2,2.00,1.30,-401.30"
         self.assertIn("multiplier 100", self.books(listed(bought, "Sell,2,3.00,1.30,598.70"), A=(0, 200)))
         self.assertIn("off by 0.04 USD", self.books(listed(bought, "Sell,2,3.00,1.30,598.66"), A=(0, 200)))
@@ -173,7 +173,7 @@ class StatementChecksTest(ProgramTest):
         self.refused(listed(bought, "Buy,2,2.00,,400"), "sign of the opposite side")
         self.books(listed(bought, "Sell,2,3.00,,900"), "--columns", "total=none", A=(0, 2))
 
-    def test_a_mistyped_price_is_no_multiplier_and_no_fee(self):
+    def test_a_mistyped_price_is_not_mistaken_for_a_multiplier_or_a_fee(self):
         sold = "Sell,10,120,1,1199"
         for price in 10, 1, 50, 10000:
             self.refused(listed(f"Buy,10,{price},1,-1001"), "s.csv:2: the amount")
@@ -187,7 +187,7 @@ class StatementChecksTest(ProgramTest):
         self.assertIn("shows (line 2)", self.books(listed("Buy,2,2,,-400,CALL A INC", more=",Description"), A=(2, 0)))
         self.assertIn("shows (lines 2, 3)", self.books(listed("Buy,1,20,,-200", "Sell,1,21,,210"), A=(0, 10)))
 
-    def test_cash_in_another_currency_and_a_conversion_are_no_mismatch(self):
+    def test_foreign_cash_and_currency_conversions_are_not_reported_as_mismatches(self):
         self.books(listed("Buy,10,20,,160,1.25", "Sell,10,30,,250,1.2", more=",Exchange rate"), A=(0, 100))
         text = listed("Buy,10,20,,-161,USD", "Sell,10,30,,250,USD", more=",Currency")
         self.assertIn("not checked", self.books(text + "2023-01-05,EUR.USD,Forex Trade Component,90,1.1,,-0.2,USD\n", A=(0, 100)))
@@ -266,7 +266,7 @@ class StatementChecksTest(ProgramTest):
                 self.refused(text, "Give each contract its own symbol")
                 self.books(text, "--columns", "contract=none", A=(0, 1))
 
-    def test_an_orders_expiry_is_no_contract(self):
+    def test_an_order_expiry_is_not_mistaken_for_a_contract_expiry(self):
         for column, first, second in [("Order ID,Expiry", "1,2024-03-02", "2,2024-03-03"),
                                       ("Order Type,Expiration", "Limit,2024-03-02", "Market,"),
                                       ("TIF,Expiry", "GTD,2024-03-15", "GTD,2024-03-18"),
@@ -288,7 +288,7 @@ class StatementChecksTest(ProgramTest):
         self.assertIn("contract may differ", self.books(months, A=(0, 1000)))
         self.books(months, "--columns", "symbol=Description", **{"Crude Mar 24": (1, 0), "Crude Jun 24": (-1, 0)})
 
-    def test_a_flat_book_takes_the_next_contract_despite_duplicate_fills(self):
+    def test_a_flat_position_moves_to_the_next_contract_despite_duplicate_fills(self):
         lines = documented("expiry", "buy,5,202403", "sell,6,202403", "buy,7,202406").splitlines(keepends=True)
         for rows in lines, lines[:2] + lines[1:]:
             self.books("".join(rows), A=(1, 1))

@@ -118,7 +118,7 @@ class StatementYear(AccountTest):
         self.assertEqual(self.book(text)["booked"], 0)
         self.assertEqual(self.equity(), {"ann": 989, "bob": 850})
 
-    def test_rows_that_miss_the_ending_cash_are_booked_only_on_request(self):
+    def test_rows_that_do_not_add_up_to_the_ending_cash_are_booked_only_on_request(self):
         self.open_account()
         self.play(1, SPY=100)
         self.do("investor deposit ann 1000")
@@ -137,7 +137,7 @@ class StatementYear(AccountTest):
         self.fails("reconcile --book --statement s.xml --ignore-mismatches", 6, "between the books")
         self.assertEqual(self.equity(), {"ann": 892})
 
-    def test_an_import_renews_a_lapsed_request_and_names_a_waiting_or_reversed_row(self):
+    def test_an_import_renews_an_expired_approval_request_and_reports_pending_or_reversed_rows(self):
         self.open_account()
         self.play(1, SPY=100)
         self.do("investor deposit ann 1000")

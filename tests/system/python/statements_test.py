@@ -141,7 +141,7 @@ class Returns(Account):
         self.bar("2026-03-04")
         self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.08")
 
-    def test_fees_that_a_deposit_accrues_count_before_it(self):
+    def test_fees_accrued_at_a_deposit_are_counted_before_the_deposit(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
@@ -302,7 +302,7 @@ class Statements(Account):
 
 
 class NewestRows(Account):
-    def test_last_prints_the_end_of_a_list_or_history_table(self):
+    def test_the_last_option_prints_the_final_rows_of_a_list_or_history_table(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         for investor in ("ann", "bob", "cat"):
@@ -368,7 +368,7 @@ class ClosedPeriods(Account):
         self.assertFalse(self.verifies("march/ann/2026-03.csv", proof, "0" * 64))
         self.assertFalse([name for name, body in self.files("march").items() if name.startswith("ann") and b"bob" in body])
 
-    def test_a_split_that_is_booked_after_the_period_is_no_loss_in_it(self):
+    def test_a_split_booked_after_a_period_does_not_show_as_a_loss_in_that_period(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
@@ -408,7 +408,7 @@ class Cluster(Account):
         self.tally("venue", "bars", "--to", self.venue, *arguments)
         self.eventually(lambda: f"{self.now + timedelta(minutes=1):%Y-%m-%dT%H:%M}" in self.do("time"))
 
-    def test_another_node_gives_the_same_bytes_without_the_venue(self):
+    def test_another_node_produces_identical_statements_without_the_venue(self):
         self.venue, first, second = (f"127.0.0.1:{free_port()}" for _ in range(3))
         profile = self.write_profile(replace=[("  venue: paper\n", f"  venue: paper\n  address: {self.venue}\n")])
         venue = self.start("tally", "venue", "run", "--data", "venue", "--listen", self.venue, "--profile", profile)

@@ -28,7 +28,7 @@ class StopDistance(ProgramTest):
         self.tally("signal", "send", "--product", "BTC-USD", "--direction", "long", "--source", source, "--stop", ratio,
                    "--data", "data")
 
-    def test_only_a_position_that_its_source_keeps_gets_a_warning_and_only_one(self):
+    def test_a_position_past_its_stop_distance_warns_once_and_only_if_its_strategy_has_not_exited(self):
         self.minute = 0
         files = [self.write(f"{name}.yaml", STRATEGY.format(name, stop)) for name, stop in (("tight", 0.05), ("wide", 0.5))]
         listed = ", ".join(f"{{file: {file}, bind: {{main: BTC-USD}}}}" for file in files)

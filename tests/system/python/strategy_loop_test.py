@@ -234,7 +234,7 @@ class PaperAccount(Console, ProgramTest):
         sizing = self.eventually(lambda: self.call("strategies")["rows"][0].get("default_sizing"))
         self.assertEqual(sizing, {"risk_fraction": "1", "stop_required": False})
 
-    def test_the_live_result_equals_its_backtest_until_a_halt_costs_a_trade(self):
+    def test_live_pnl_equals_the_backtest_until_a_halt_blocks_a_trade(self):
         self.change("products", product="QQQ", lot="1", tick="0.01")
         for product in ("SPY", "QQQ"):
             self.upload(product, prices())
@@ -268,7 +268,7 @@ class PaperAccount(Console, ProgramTest):
         self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})
         self.eventually(lambda: "begins when" in self.comparison()["problem"])
 
-    def test_investors_fees_open_no_gap_between_live_and_backtest(self) -> None:
+    def test_investor_fees_cause_no_difference_between_live_and_backtest_results(self) -> None:
         self.upload("SPY", prices())
         self.change("deployments", draft=new())
         self.play("2024-01-15")
@@ -282,7 +282,7 @@ class PaperAccount(Console, ProgramTest):
         self.assertEqual(Decimal(result["period"]["live"]["pnl"]), Decimal(ann["result"]) + Decimal(manager["fee_income"]))
         self.assertEqual((result["difference"], result["period"]["notes"]), ("0", []))
 
-    def test_both_sides_end_with_the_last_finished_bar_and_warm_up_on_the_price_file(self):
+    def test_live_and_backtest_both_end_at_the_last_complete_bar_and_warm_up_on_the_price_file(self):
         bars = prices(62, timedelta(hours=1), "%Y-%m-%dT%H:%M:%SZ").splitlines(True)
         self.upload("SPY", "".join(bars[:1] + bars[21:]))
         self.play("2024-01-01", 22)

@@ -55,7 +55,7 @@ class StrategyProgramTest(ProgramTest):
     def play(self, first, until):
         self.tally("play", "--bars", f"BTC-USD={self.bars(first, until)}", "--data", "data")
 
-    def test_the_recipe_gives_the_intents_of_the_rules_on_real_bars(self):
+    def test_the_python_example_emits_the_same_intents_as_the_rule_based_strategy_on_real_bars(self):
         if not SHARED.exists():
             self.skipTest("../shared is missing")
         rules = self.write("rules.yaml", RULES)
@@ -113,7 +113,7 @@ class StrategyProgramTest(ProgramTest):
         self.tally("strategy", "check", self.strategy(
             "state['n'] = state.get('n', 0) + random.Random(bars.seed).random(); return flat(n=state['n'])"))
 
-    def test_a_split_in_the_price_file_is_no_crash_to_a_program(self):
+    def test_a_program_does_not_see_a_stock_split_as_a_price_crash(self):
         strategy = self.strategy("return short(stop=0.1) if bars['main'].close[-1] < 0.9 * bars['main'].close[0] else None")
         for ratio, intents in ((2, 0), (0, 1)):
             rows = [f"2024-01-02T00:0{minute}:00Z,{price},{price},{price},{price},100,{ratio if minute == 4 else 0}"
@@ -121,7 +121,7 @@ class StrategyProgramTest(ProgramTest):
             bars = self.write("split.csv", "\n".join(["time,open,high,low,close,volume,Stock Splits", *rows]) + "\n")
             self.assertEqual(len(self.intents(strategy, bars)), intents)
 
-    def test_a_program_gets_no_secrets_and_an_untrusted_configuration_runs_none(self):
+    def test_programs_get_no_secrets_and_untrusted_configurations_cannot_run_programs(self):
         os.environ["TALLY_TOKEN"] = "secret"
         self.addCleanup(os.environ.pop, "TALLY_TOKEN")
         strategy = self.strategy("open('ran', 'w').write(os.environ.get('TALLY_TOKEN', 'nothing'))")

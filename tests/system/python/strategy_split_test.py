@@ -23,7 +23,7 @@ class Stops(ProgramTest):
         unaware = self.round_trips("unaware", "--strategy", "breakout")[0]
         self.assertEqual([trip["closed_ts_utc"][:10] for trip in (informed, unaware)], ["2014-12-16", "2014-06-10"])
 
-    def test_a_gap_loses_more_than_the_stop(self):
+    def test_a_price_gap_causes_a_larger_loss_than_the_stop_distance(self):
         closes = {"02": 100, "03": 100, "04": 80, "05": 80}
         self.write("bars.csv", "date,open,high,low,close,volume\n"
                    + "".join(f"2024-01-{day}{f',{close}.00' * 4},1000000\n" for day, close in closes.items()))

@@ -64,7 +64,7 @@ class Standby(ServiceTest):
         time.sleep(0.3)
         return self.problems("NODE_NOT_READY")
 
-    def test_a_node_without_a_package_is_passed_over_and_a_program_that_fails_everywhere_moves_the_account_once(self):
+    def test_leadership_skips_a_node_without_a_package_and_moves_only_once_if_a_program_fails_everywhere(self):
         self.write("s.yaml", HEAD % "1s" + "program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}\n")
         self.write("s.py", FRAGILE_PROGRAM.format(folder=str(self.folder.resolve())))
         self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
@@ -88,7 +88,7 @@ class Standby(ServiceTest):
         self.eventually(lambda: not self.unready())
         self.assertEqual(self.leader(), second)
 
-    def test_a_leader_without_keys_yields_even_to_a_node_that_cannot_start_a_program(self):
+    def test_a_leader_without_api_keys_transfers_leadership_even_to_a_node_that_cannot_start_a_program(self):
         self.write("s.yaml", HEAD % "1s" + "program: {run: [sh, s.sh], files: [s.sh], lookback: 1}\n")
         self.write("s.sh", f'''test -e {self.folder}/broken && exit 1\necho '{{"op": "ready", "runtime": "sh"}}'; cat >&2''')
         self.configure("{broker: broker.yaml}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
@@ -102,7 +102,7 @@ class Standby(ServiceTest):
         (self.folder / "a/keys.yaml").unlink()
         self.eventually(lambda: self.leader() == "b")
 
-    def test_a_standby_tests_its_own_key_but_not_the_leaders(self):
+    def test_a_standby_checks_its_api_key_only_if_it_differs_from_the_leaders(self):
         checked = self.folder / "checked"
         record = f"import os; open({str(checked)!r}, 'a').write(os.path.basename(os.getcwd()))"
         self.edit("adapter.py", "offset = abs(", record + "; offset = abs(")

@@ -29,7 +29,7 @@ class Sweep(ProgramTest):
         self.assertEqual(len({row["deflated_sharpe"] for row in rows}), 6)
         return rows
 
-    def test_a_local_sweep_gives_the_rows_of_the_command_as_a_data_frame(self):
+    def test_a_local_sweep_returns_the_same_rows_as_the_cli_in_a_dataframe(self):
         with mock.patch("tallystick.sweeping._pandas", tallystick.backtesting._pandas):
             table = tallystick.sweep("crossing", BARS, RANGES)
         self.assertEqual(list(table.deflated_sharpe), [float(row["deflated_sharpe"]) for row in self.expected()])

@@ -41,7 +41,7 @@ class Jobs(ScriptTest):
             with self.subTest(files):
                 self.assertEqual(self.jobs(32, 128, groups, files), expected)
 
-    def test_a_variable_overrides_the_limits(self):
+    def test_an_environment_variable_overrides_the_job_limits(self):
         self.assertEqual(self.jobs(2, 1, TALLY_JOBS="5"), 5)
         refused = self.run_script(ROOT / "tools/jobs", TALLY_JOBS="many")
         self.assertEqual(refused.returncode, 2)
@@ -97,7 +97,7 @@ class Skips(FakeProjectTest):
         self.assertEqual(self.run_tests(commands, TALLY_ALLOWED_SKIPS="allowed").returncode, 0)
         self.assertNotEqual(self.run_tests(commands, TALLY_ALLOWED_SKIPS="mistyped").returncode, 0)
 
-    def test_no_kind_of_skip_stays_hidden(self):
+    def test_every_kind_of_skipped_test_is_reported(self):
         for command, reason in [("exit 77", "no reason given"), ("echo SKIPPED: a part", "a part"),
                                 ("echo SKIPPED: no tmpfs && echo SKIPPED: no browser && exit 77", "no browser")]:
             with self.subTest(command):
@@ -124,11 +124,11 @@ class Selection(FakeProjectTest):
         self.assertEqual(self.ran(), {"longer1"})
         self.assertEqual(self.ran(TALLY_TURN="7"), {"longer7"})
 
-    def test_all_runs_every_test_and_every_seed(self):
+    def test_the_all_option_runs_every_test_and_every_seed(self):
         self.assertEqual(self.ran("--all"), {"long", "longer", "even", "odd"})
         self.assertNotIn("left out", self.finished.stdout)
 
-    def test_a_test_of_another_round_runs_only_if_its_folders_changed(self):
+    def test_a_test_scheduled_for_another_ci_round_runs_only_if_its_folders_changed(self):
         self.assertIn("even", self.ran("--all", TALLY_ROUND="3"), "without a history, everything counts as changed")
         self.commit(GIT_COMMITTER_DATE="2020-01-01T00:00:00Z")
         self.commit()
@@ -139,7 +139,7 @@ class Selection(FakeProjectTest):
         self.commit()
         self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "even", "odd"})
 
-    def test_a_typing_mistake_runs_nothing(self):
+    def test_a_mistyped_argument_runs_no_tests(self):
         for arguments, table in (["--al"], ""), ([], "9 | lnog | | a: passes\n"):
             finished = self.run_tests({}, *arguments, table=table)
             self.assertEqual(finished.returncode, 2)
@@ -199,7 +199,7 @@ class Lint(ScriptTest):
     def given_to(self, linter):
         return (self.folder / "calls" / linter).read_text().split()
 
-    def test_the_stamp_limits_only_clang_tidy(self):
+    def test_only_clang_tidy_is_limited_to_files_changed_since_the_last_lint(self):
         self.put("new/07.cpp", "changed")
         self.output("tools/lint")
         self.assertEqual({word for word in self.given_to("clang-format") if word.endswith(".cpp")}, self.sources)
@@ -220,7 +220,7 @@ class Lint(ScriptTest):
         self.output("tools/lint")
         self.assertEqual(self.given_to("tidy")[:3], ["new/edited_source.cpp", "new/guarded_source.cpp", "--uncached"])
 
-    def test_the_samples_cover_every_file(self):
+    def test_clang_tidy_samples_every_file_over_successive_commits(self):
         sampled = []
         for _ in range(40):
             self.commit()
@@ -228,7 +228,7 @@ class Lint(ScriptTest):
             sampled += self.given_to("tidy")[1:]
         self.assertEqual(sorted(sampled), sorted(self.sources))
 
-    def test_a_failing_linter_fails_the_run_and_leaves_the_stamp(self):
+    def test_a_failing_linter_fails_the_run_and_does_not_update_the_last_lint_marker(self):
         head = self.commit()
         for linter in ("clang-format", "tidy", "shellcheck", "flake8", "mypy", "check_commits"):
             self.assertEqual(self.run_script("tools/lint", "--record", BROKEN=linter).returncode, 1, linter)
@@ -236,7 +236,7 @@ class Lint(ScriptTest):
         self.output("tools/lint", "--record")
         self.assertEqual((self.folder / ".ci/linted").read_text().strip(), head)
 
-    def test_an_exemption_ends_with_its_file(self):
+    def test_a_lint_exemption_must_be_removed_with_its_file(self):
         self.output("git", "mv", "old/moved.cpp", "new/moved.cpp")
         refused = self.run_script("tools/lint")
         self.assertEqual(refused.returncode, 1)

@@ -39,7 +39,7 @@ class Trades(Account):
         self.headers["pat"] = {"Authorization": "Bearer " + token}
         return token
 
-    def test_a_trade_runs_from_flat_to_flat_and_others_see_no_amounts(self):
+    def test_a_trade_spans_flat_to_flat_and_its_amounts_are_hidden_from_other_users(self):
         self.follow("ann", 20000)
         self.follow("bob", 10000)
         self.trade("desk", "long")
@@ -78,7 +78,7 @@ class Trades(Account):
             self.assertAlmostEqual(figures[key], value, msg=key)
         self.assertEqual(self.read("anna", "sources/desk/statistics?at=" + before)["trades"], "1")
 
-    def test_a_protective_stop_is_in_the_position_and_then_the_reason_of_its_exit(self):
+    def test_a_protective_stop_is_shown_on_the_position_and_later_as_its_exit_reason(self):
         self.follow("ann", 20000)
         self.do("protection", "stop", "desk", "--multiple", 1)
         self.do("signal", "send", "--source", "desk", "--product", "SPY", "--direction", "long", "--stop", "0.25")
@@ -90,7 +90,7 @@ class Trades(Account):
         self.bar(SPY=74)
         self.assertEqual(columns(self.read("anna", "investors/ann/trades"), "profit exit_reason"), [("-5200", "stop")])
 
-    def test_an_exit_that_repeats_its_key_is_not_lost_silently(self):
+    def test_an_exit_with_a_reused_idempotency_key_is_not_dropped_silently(self):
         self.follow("ann", 20000)
         self.serve("ada")
         token = self.add_provider()
@@ -105,7 +105,7 @@ class Trades(Account):
         self.assertEqual(alert["severity"], "critical")
         self.assertIn("source 'desk'", self.request("pat", "signals", {"source": "dsek", "product": "SPY", "direction": 0})[1])
 
-    def test_an_exit_that_repeats_its_key_through_the_api_raises_an_alert_too(self):
+    def test_an_api_exit_with_a_reused_idempotency_key_also_raises_an_alert(self):
         self.follow("ann", 20000)
         self.serve("ada")
         self.add_provider()

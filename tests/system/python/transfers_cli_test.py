@@ -42,7 +42,7 @@ class TransfersTest(AccountTest):
         self.assertEqual(self.statuses(), {2: "confirmed", 3: "confirmed", 4: "expired"})
         self.check_books()
 
-    def test_editing_the_profile_does_not_lift_the_limit(self):
+    def test_editing_the_profile_does_not_remove_the_approval_limit(self):
         self.profile(more="transfers: {approvalAbove: 1000}\n")
         self.do("investor deposit ann 5000 --profile profile.yaml")
         self.profile(more="transfers: {enabled: false}\n")

@@ -23,7 +23,7 @@ class TypedTables(Fund):
                          "19,000.00, far from .* 'Email' is ignored$")
         self.assertIn("Bjørn O'Neil", self.run_line("statement bjorn-o-neil --period all"))
 
-    def test_doubtful_cells_are_refused(self):
+    def test_ambiguous_cells_are_refused(self):
         lot = "investor,product,quantity,cost,date,{}\nann,SPY,10,120,{},{}".format
         for text, cause in (("investor,cash\nann,35.000", "may mean 35 or 35000"),
                             ("investor,cash\nann,€500", "seem to be in USD"),

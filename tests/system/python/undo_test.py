@@ -101,7 +101,7 @@ class Undo(Account):
         self.assertEqual(self.summary("ann", "2026")["unrealized_pnl"], 120 * 30 + 100 * 20)
         self.assertEqual(self.equity(), {"ann": 15000})
 
-    def test_a_late_split_and_an_undone_dividend_leave_no_trace_in_the_score(self):
+    def test_a_late_split_and_a_reversed_dividend_do_not_distort_the_scoreboard(self):
         self.invest("ann", 10000)
         self.bar("2026-03-28", SPY=50)
         self.bar("2026-03-30")
@@ -131,7 +131,7 @@ class Undo(Account):
         self.assertEqual(self.rows("gains", "ann", "--year", 2026), [])
         self.cli("reconcile")
 
-    def test_mistakes_that_outlast_a_fee_period_leave_the_same_figures_as_none(self):
+    def test_mistakes_undone_after_a_fee_period_give_the_same_figures_as_no_mistakes(self):
         self.cli("fee set --management 0.0365 --performance 0.2 --to manager")
         for investor in ("ann", "bob", "cy"):
             self.invest(investor, 10005)
@@ -153,7 +153,7 @@ class Undo(Account):
             self.assertAlmostEqual(float(self.summary(investor, "2026")["closing_equity"]), 10600 - march - april, delta=0.03)
             self.assertNotRegex(self.cli(f"statement {investor}"), r"free cash +-")
 
-    def test_a_mistyped_split_is_questioned_in_a_terminal_a_script_and_the_api(self):
+    def test_a_mistyped_split_causes_a_warning_in_a_terminal_a_script_and_the_api(self):
         self.invest("ann", 5700)
         self.bar("2026-03-30", SPY=10)
         wrong = "fact split SPY 1:10 --date 2026-03-30"
@@ -202,7 +202,7 @@ class Undo(Account):
         self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
         self.cli("statement")
 
-    def test_fee_set_keeps_the_terms_that_it_does_not_name(self):
+    def test_fee_set_leaves_omitted_terms_unchanged(self):
         self.cli("investor deposit ann 100")
         self.assertIn("--to is required", self.refused("fee", "set", "--performance", "0.2"))
         self.cli("fee set --performance 0.2 --to manager --period year")

@@ -29,12 +29,12 @@ class Unoptimized(ProgramTest):
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         return finished.stdout
 
-    def test_the_version_names_them(self):
+    def test_the_version_output_marks_unoptimized_programs(self):
         for name in "tally", "tallyd":
             self.assertTrue(self.output(QUICK / name, "--version").endswith(", unoptimized\n"))
             self.assertNotIn("unoptimized", self.output(BUILD / name, "--version"))
 
-    def test_a_node_warns_in_its_log(self):
+    def test_an_unoptimized_node_logs_a_warning(self):
         for folder, data in (QUICK, "quick"), (BUILD, "optimized"):
             with open(self.folder / f"{data}.log", "w") as log:
                 node = subprocess.Popen([folder / "tallyd", "--data", data], cwd=self.folder, stderr=log)
@@ -42,7 +42,7 @@ class Unoptimized(ProgramTest):
             self.eventually(lambda: b" runs in " in contents(log.name))
             self.assertEqual(b"is unoptimized" in contents(log.name), folder == QUICK)
 
-    def test_the_demo_has_the_same_books(self):
+    def test_the_unoptimized_demo_produces_the_same_books(self):
         quick, optimized = (json.loads(self.output(program, "demo", "--json", "--data", program.name))
                             for program in (QUICK / "demo", TALLY))
         self.assertTrue(quick["sound"])
@@ -70,7 +70,7 @@ class Unoptimized(ProgramTest):
         finished = self.run_program(ROOT / "tests/system/first_hour/check_manual", QUICK)
         self.assertEqual(finished.stdout.count("commands passed"), 2, finished.stdout + finished.stderr)
 
-    def test_no_benchmark_takes_them(self):
+    def test_benchmarks_refuse_unoptimized_programs(self):
         for script, *arguments in [("age.py", QUICK), ("history.py", QUICK), ("soak.py", QUICK), ("starts.sh", QUICK),
                                    ("idle.py", "--build", QUICK), ("whole_commands.py", "--tally", QUICK / "tally"),
                                    ("peers/compare.py", "--programs", QUICK)]:
@@ -79,7 +79,7 @@ class Unoptimized(ProgramTest):
                 self.assertEqual(finished.returncode, 1)
                 self.assertIn("is unoptimized", finished.stderr)
 
-    def test_no_package_takes_them(self):
+    def test_packaging_refuses_unoptimized_programs(self):
         (self.folder / "staged/usr/bin").mkdir(parents=True)
         shutil.copy(QUICK / "tallyd", self.folder / "staged/usr/bin")
         finished = self.run_program("cpack", "--config", BUILD / "CPackConfig.cmake", "-D", "CPACK_INSTALL_CMAKE_PROJECTS=",

@@ -123,7 +123,7 @@ class Users(Consoles):
         (self.folder / "b/console/users.log").unlink()
         self.eventually(lambda: self.status("b", session) == 200)
 
-    def test_different_people_files_on_three_nodes_are_merged(self):
+    def test_different_legacy_user_files_on_three_nodes_are_merged(self):
         self.create_cluster()
         shared = legacy_user("sam", "auditor", PASSWORD, 1_700_000_000, "tally_sam")
         self.write_people("a", legacy_user("ada", "operator", "the older password", 1_700_000_001, "tally_ada_a"),
@@ -145,7 +145,7 @@ class Users(Consoles):
         self.assertEqual([row["applied"] for row in self.audit("c", "--user", "bob", "--event", "user_added")], [False, True])
         self.assertFalse((self.folder / "a/console/people.json").exists())
 
-    def test_a_damaged_people_file_is_not_migrated(self):
+    def test_a_damaged_legacy_user_file_is_not_migrated(self):
         file = self.write_people("data", legacy_user("ada", "auditor", PASSWORD, 1_700_000_000, "tally_ada"))
         file.write_text(file.read_text().replace("auditor", "operator"))
         listing = self.run_tally("user", "list", "--data", "data")
@@ -153,7 +153,7 @@ class Users(Consoles):
         self.assertIn("people.json is invalid", listing.stderr)
         self.assertTrue(file.exists())
 
-    def test_the_audit_log_is_apart_from_the_journal_and_in_backups(self):
+    def test_the_audit_log_is_separate_from_the_journal_and_included_in_backups(self):
         self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
         ada = self.add("data", "ada")
         self.serve("data")

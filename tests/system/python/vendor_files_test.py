@@ -34,14 +34,14 @@ class FactLists(BacktestTest):
                 result = self.backtest("--facts", self.write("d.csv", dividends), "--facts", self.write("s.csv", splits))
                 self.assertEqual((result["held"], result["income"]), ({"X": 200}, {"dividend": 200}))
 
-    def test_doubtful_lists_are_refused(self):
+    def test_ambiguous_corporate_action_lists_are_refused(self):
         for text, error in [("Date,Dividend\n2024-01-04,2\nTotal,5\n", "the total is 5, but the rows add up to 2"),
                             ("Date,Type,Dividend\n2024-01-04,Stock,2\n", "not a known type of cash dividend"),
                             ("Date,Dividend\n13/01/2024,2\n01/14/2024,2\n", "some dates have the day first"),
                             ("date,amount\n2024-01-04,2\n", "'kind' is missing")]:
             self.assertIn(error, self.refusal("--config", "run.yaml", "--facts", self.write("f.csv", text)))
 
-    def test_the_advised_options_reach_a_facts_file(self):
+    def test_the_suggested_parsing_options_also_apply_to_a_corporate_actions_file(self):
         self.prices("x.csv", [100.5] * 3 + [98.5] * 2)
         self.write("f.csv", "Date\tSymbol\tDividend\n04/01/2024\tX.US\t2,000\n")
         for command in (["--config", "run.yaml"], ["--bars", "X=x.csv", "--strategy", "s.yaml"]):
@@ -51,7 +51,7 @@ class FactLists(BacktestTest):
             result = self.backtest(*command[2 * ("--config" in command):], "--facts", "X=f.csv")
             self.assertEqual(result["income"], {"dividend": 2 * result["held"]["X"]})
 
-    def test_funding_with_a_late_stamp_belongs_to_its_hour(self):
+    def test_funding_with_a_slightly_late_timestamp_is_booked_on_the_hour(self):
         """The entry at the open of 2 January pays nothing for that midnight."""
         for text in ("calc_time,funding_interval_hours,last_funding_rate\n1704153600007,8,0.002\n1704240000003,8,0.001\n",
                      '[{"symbol": "XUSDT", "fundingTime": 1704240000003, "fundingRate": "0.00100000000004", "markPrice": ""}]',
@@ -92,14 +92,14 @@ class Formats(BacktestTest):
                     self.assertEqual(self.read((self.folder / "new.csv").read_bytes()).stdout, expected)
         self.assertIn("is a Feather file", self.read(gzip.compress(b"ARROW1\0\0")).stderr)
 
-    def test_a_long_first_of_january_does_not_hide_the_order_of_day_and_month(self):
+    def test_an_ambiguous_date_format_is_detected_after_thousands_of_rows_dated_january_first(self):
         rows = [f"01/01/2024 {n // 3600:02}:{n // 60 % 60:02}:{n % 60:02}" for n in range(2500)] + ["01/02/2024 00:00:00"]
         text = "time,open,high,low,close\n" + "".join(f"{row},5,7,4,6\n" for row in rows)
         self.assertIn("'01/02/2024 00:00:00' is an ambiguous date", self.read(text.encode()).stderr)
 
 
 class Imports(AccountTest):
-    def test_an_import_takes_a_vendors_list_and_has_a_limit(self):
+    def test_an_import_accepts_a_vendors_list_and_limits_the_number_of_rows(self):
         self.open_account()
         self.play(1, SPY=100)
         self.hold("ann", "SPY", 10000)

@@ -143,7 +143,7 @@ class WideGroupsTest(ProgramTest):
             options += ("--bars", f"{name}={self.write(name + '.csv', HEADER + ''.join(rows))}")
         return self.run_tally("backtest", "--strategy", "best.yaml", "--slots", 1, "--json", "--out", "out", *options)
 
-    def test_fills_in_the_same_open_have_a_known_spread(self):
+    def test_spread_cost_is_reported_for_same_open_fills(self):
         summary = json.loads(self.rotate("ABC", "--same-open").stdout)
         trades = list(csv.DictReader((self.folder / "out/trades.csv").read_text().splitlines()))
         self.assertGreater(len(trades), 8)

@@ -84,7 +84,7 @@ class Workers(ProgramTest):
         self.node.terminate()
         self.assertEqual(self.node.wait(60), 73)
 
-    def test_a_frozen_child_is_restarted_but_a_sleep_is_no_freeze(self):
+    def test_a_frozen_child_is_restarted_but_a_sleep_is_not_mistaken_for_a_freeze(self):
         (self.folder / "data").mkdir()
         self.write("data/notify.yaml", "destinations: [{name: file, command: [tee, -a, alerts.txt]}]")
         self.boot("service: {broker: simulated, console: true, notifier: notify.yaml}\n"

@@ -58,7 +58,7 @@ class WrongClockTest(ServiceTest):
         self.assertNotRegex(self.do("alert list"), "IMPOSSIBLE_TIME|ACCRUED_AHEAD")
         self.do("replay --verify")
 
-    def test_exits_go_on_and_entries_wait_while_the_broker_does_not_report_its_time(self):
+    def test_exits_continue_and_entries_wait_while_the_broker_does_not_report_its_time(self):
         self.edit("adapter.py", '        return {"time": self',
                   f'        while __import__("os").path.exists("{self.folder}/mute"):\n'
                   '            time.sleep(0.05)\n        return {"time": self')

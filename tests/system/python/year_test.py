@@ -21,7 +21,7 @@ class Year(ProgramTest):
         self.assertEqual(finished.returncode, 0, finished.stderr)
         return finished.stdout
 
-    def test_every_check_holds(self):
+    def test_all_checks_of_the_simulated_year_pass(self):
         checks = [line for line in self.lines if line["kind"] == "then"]
         self.assertGreaterEqual(len(checks), 30)
         self.assertEqual([line["text"] for line in checks if not line["holds"]], [])
