@@ -6,6 +6,14 @@
 #include "messages/codes.hpp"
 
 namespace tally {
+namespace {
+
+// Whether the request only refers to a change that its requester keeps.
+bool is_request_by_reference(const Transfer& transfer) {
+  return transfer.kind >= TransferKind::reversal || (transfer.kind == TransferKind::policy && !transfer.command.policy);
+}
+
+}  // namespace
 
 std::string policy_text(const TransferPolicy& policy) {
   if (!policy.enabled) return "transfer workflows off";
@@ -17,7 +25,7 @@ std::string policy_text(const TransferPolicy& policy) {
 std::string transfer_text(const Transfer& transfer) {
   const std::string investor(transfer.investor.text());
   const GuardedCommand& command = transfer.command;
-  if (transfer.kind >= TransferKind::reversal) return transfer.reference;
+  if (is_request_by_reference(transfer)) return transfer.reference;
   if (command.ceiling)
     return "a leverage ceiling of " + command.ceiling->leverage_max.value_or(Ratio{}).text() + " for " + investor;
   if (command.drift) return "the assignment of drift " + std::to_string(command.drift->drift);
@@ -95,7 +103,7 @@ void TransferSteps::release(Transfer transfer) {
   transfer.status = TransferStatus::approved;
   transfer.expires_at.reset();
   record(transfer);
-  if (transfer.kind >= TransferKind::reversal) return;  // the record itself is the approval
+  if (is_request_by_reference(transfer)) return;  // the record itself is the approval
   if (const auto& change = transfer.command.policy)
     return out_(TransferPolicyApplied{
         state_.policies_applied + 1, change->policy, {state_.investors.begin(), state_.investors.end()}, moment_.now});

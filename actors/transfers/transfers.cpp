@@ -5,6 +5,7 @@
 
 #include "actors/rule_changes.hpp"
 #include "actors/transfer_keys.hpp"
+#include "actors/transfers/payment_instructions_key.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
@@ -39,6 +40,15 @@ bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, T
   if (policy.enabled || !state.policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
   steps.deny(Code::TRANSFERS_OPEN, "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
   return false;
+}
+
+// The request carries no command. The node applies the configuration version when it sees the approval.
+void request_payment_instructions(const std::string& version, TransferSteps& steps) {
+  if (!steps.has_room({})) return;
+  Transfer request = steps.create(TransferKind::policy, {});
+  request.reference = "the payment instructions in `tally config show --at " + version + '`';
+  request.approval_reason = "it changes where investors send their deposits";
+  steps.submit(std::move(request));
 }
 
 const Transfer* known_transfer(const TransfersState& state, std::uint64_t number, InvestorId only, TransferSteps& steps) {
@@ -171,6 +181,8 @@ void Transfers::decide(const State& state, const SetTransferPolicy& command, con
   TransferSteps steps(state, moment, out);
   const TransferPolicy& policy = command.policy;
   if (!steps.begin({}, command.key, command.by, policy_text(policy))) return;
+  if (const std::string version = payment_instructions_version(command.key); !version.empty() && offers_plans(moment.rules))
+    return request_payment_instructions(version, steps);
   if (policy.approval_above && (*policy.approval_above < Money{} || !policy.enabled))
     return steps.deny(Code::POLICY_OUT_OF_RANGE,
                       "the approval limit must be at least zero, and needs the workflows to be enabled");

@@ -311,6 +311,36 @@ class SingleNode(ConfigTest):
         self.assertEqual((self.limits(), self.history()[0]["approved_by"]), ((500, 2), "bob"))
         self.assertIn("management", self.do("fee list --json"))
 
+    def test_payment_instructions_wait_until_another_operator_approves(self) -> None:
+        policy = "transfers: {approvalAbove: 100}\n"
+        self.begin(policy)
+        changed = PROFILE.replace("USD", "USD, paymentInstructions: Example Bank") + policy
+        self.write("both.yaml", changed.replace("approvalAbove: 100", "approvalAbove: 200"))
+        self.assertIn("TWO_APPROVALS", self.refusal("config apply both.yaml --by ada"))
+        request = json.loads(self.apply(changed, "--by ada --key first --json"))["transfer"]
+        self.assertIn("SAME_OPERATOR", self.refusal(f"transfer approve {request} --by ada"))
+        self.do("transfer policy --approval-above 100 --by ada --key first")  # it needs no approval, and gives none
+        self.restart()
+        self.assertNotIn("Example Bank", self.do("config show"))
+        self.assertIn("config show --at 2", self.do("transfer list"))
+        self.assertIn("Example Bank", self.do("config show --at 2"))
+        self.do(f"transfer approve {request} --by bob")
+        self.eventually(lambda: self.history()[0]["status"] == "applied")
+        self.do(f"transfer cancel {json.loads(self.do('config rollback 1 --by ada --json'))['transfer']}")
+        self.eventually(lambda: self.history()[0]["status"] == "dropped")
+        self.assertIn("Example Bank", self.do("config show"))
+        self.do("transfer policy --approval-above 100 --by ada --key payment-instructions:4")
+        self.assertIn("KEY_REUSED", self.refusal("config rollback 1 --by ada"))
+
+    def test_a_start_leaves_out_payment_instructions_that_need_an_approval(self) -> None:
+        self.begin("transfers: {approvalAbove: 100}\n")
+        self.edit("data/profile.yaml", "currency: USD", "currency: USD, paymentInstructions: Example Bank")
+        self.restart()
+        self.assertNotIn("Example Bank", self.do("config show"))
+        self.eventually(lambda: "CONFIG_EDIT_PENDING" in self.problems())
+        self.do(f"transfer approve {json.loads(self.do('config apply --by ada --json'))['transfer']} --by bob")
+        self.eventually(lambda: "Example Bank" in self.do("config show"))
+
     def test_the_api_changes_rules_and_limits_but_no_program(self):
         self.begin(WITH_BOTH)
         self.write("password", "correct horse battery staple")

@@ -9,6 +9,7 @@
 #include "node/account/service_hooks.hpp"
 #include "node/account/bundle/bundle_checks.hpp"
 #include "node/account/bundle/migration.hpp"
+#include "node/account/bundle/payment_approval.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/starting_point.hpp"
@@ -210,6 +211,13 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
     if (edit.bundle.files() != base.files()) {
       const CheckedBundle next = checked(edit.bundle, base);
       edit.bundle = next.bundle;
+      if (const Lock lock(mutex_); next.bundle.profile() != base.profile() &&
+                                   policy_guarding_payment_instructions(profile_in(folder_.unpack(local_.with_local_keys(base))),
+                                                                        next.profile, *ports_.journal, ports_.account)) {
+        spdlog::warn("{}: the edited payment instructions need a second operator. Run `tally config apply`",
+                     ports_.account.text());
+        return false;
+      }
       if (is_checked || next.profile.service.runs_broker()) check_open_positions(base, next, log, *ports_.journal);
       if (is_checked) check_with_broker(base, next, !in_cluster());  // a takeover must not wait for the broker
       if (in_cluster() && next.bundle.profile() == base.profile() && changes_a_program(base, next.bundle))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/transfers/payment_instructions_key.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/cached_fold.hpp"
@@ -35,10 +36,14 @@ void fold_bundle_version(BundleLog& log, const BundleRecorded& record, Time at) 
 // A requested version has the key of the command that needs the approval.
 void fold_bundle_approval(BundleLog& log, const Message& event) {
   BundleRecorded& record = log.versions.back().record;
-  if (const auto* denied = std::get_if<CommandDenied>(&event); denied && denied->key == record.key && record.transfer == 0)
+  const auto is_its_key = [&](const IdempotencyKey& key) {
+    return key == record.key || key == payment_instructions_key(record.version);
+  };
+  if (const auto* denied = std::get_if<CommandDenied>(&event); denied && is_its_key(denied->key) && record.transfer == 0)
     log.approval = TransferStatus::failed;
   const auto* step = std::get_if<TransferUpdated>(&event);
-  if (!step || step->transfer.key != record.key || !step->transfer.investor.empty()) return;
+  if (!step || !is_its_key(step->transfer.key) || !step->transfer.investor.empty()) return;
+  if (record.transfer != 0 && record.transfer != step->transfer.number) return;  // another command has used the other key
   record.transfer = step->transfer.number;
   record.approved_by = step->transfer.approved_by;
   log.approval = step->transfer.status;

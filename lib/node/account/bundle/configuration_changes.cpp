@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/transfers/payment_instructions_key.hpp"
 #include "files/wall_time.hpp"
 #include "messages/codes.hpp"
 #include "messages/utf8.hpp"
@@ -13,6 +14,7 @@
 #include "node/account/bundle/api_guard.hpp"
 #include "node/account/bundle/bundle_checks.hpp"
 #include "node/account/bundle/effective_settings.hpp"
+#include "node/account/bundle/payment_approval.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
@@ -41,6 +43,25 @@ ConfigResult result_of_version(const BundleRecorded& record) {
 }
 
 TryAgain account_not_serving() { return TryAgain("NO_LEADER: the account is starting or stopping. Try again"); }
+
+Denied two_approvals() {
+  return Denied(
+      "TWO_APPROVALS: fees, protection, the transfer policy and the payment instructions each need an approval. Change them one "
+      "at a time");
+}
+
+// Throws if the trial has denied the command.
+bool waits_for_approval(const Message& command, const std::vector<Entry>& trial) {
+  bool waits = false;
+  for (const Entry& entry : trial)
+    for (const Event& event : entry.events) {
+      if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == key_of(command))
+        throw Denied(fmt::format("{}: {}", denied->rule.text(), denied->reason));
+      if (const auto* step = std::get_if<TransferUpdated>(&event.body); step && step->transfer.key == key_of(command))
+        waits = step->transfer.status == TransferStatus::requested;
+    }
+  return waits;
+}
 
 // Another leader, or an earlier release, may have accepted the request. No console sees a refusal here, so the node audits it.
 void check_approved_api_change(const Bundle& base, const Bundle& next, const BundleLog& log, const DataDirectory& data) {
@@ -167,6 +188,18 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
   const bool reloads = needs_reload(bundle_changes(base, next.bundle));
   const bool changes_profile = base.empty() || base.profile() != next.bundle.profile();
   Trial trial = changes_profile ? try_commands(next.profile, record) : Trial{};
+  if (changes_profile) {
+    Lock lock(mutex_);
+    const Profile before = base.empty() ? node_->profile() : profile_in(folder_.unpack(local_.with_local_keys(base)));
+    lock.unlock();
+    if (const auto policy = policy_guarding_payment_instructions(before, next.profile, *ports_.journal, ports_.account)) {
+      if (trial.to_approve) throw two_approvals();
+      const Message request = SetTransferPolicy{payment_instructions_key(record.version), record.by, *policy};
+      if (!waits_for_approval(request, ShardReading(*ports_.journal, ports_.account).try_out({request}, node_->time().now())))
+        throw Denied("KEY_REUSED: another command has used the key of this version's approval. Apply any other change first");
+      trial.to_approve = request;
+    }
+  }
   if (dry_run)
     return {ConfigOutcome::valid, log.version(), record.changes, reloads, trial.to_approve.has_value(), 0, {}, trial.effective};
   store(next.bundle);
@@ -202,17 +235,8 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
     input.push_back(command);
     if (auto kept = overrides_to_keep(copy->state<RiskAuthority>(ports_.account), point, command))
       input.push_back(*std::move(kept));
-    bool waits = false;
-    for (const Entry& entry : copy->try_out(std::move(input), node_->time().now()))
-      for (const Event& event : entry.events) {
-        if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == key_of(command))
-          throw Denied(fmt::format("{}: {}", denied->rule.text(), denied->reason));
-        if (const auto* step = std::get_if<TransferUpdated>(&event.body); step && step->transfer.key == key_of(command))
-          waits = step->transfer.status == TransferStatus::requested;
-      }
-    if (!waits) continue;
-    if (guarded)
-      throw Denied("TWO_APPROVALS: fees, protection and the transfer policy each need an approval. Change them one at a time");
+    if (!waits_for_approval(command, copy->try_out(std::move(input), node_->time().now()))) continue;
+    if (guarded) throw two_approvals();
     const auto sign = [&](auto* request) {
       if (request) std::tie(request->key, request->by) = std::tie(record.key, record.by);
     };

@@ -1,0 +1,23 @@
+// The key of a SetTransferPolicy that changes no policy, and only requests the approval of new payment instructions. No entity
+// holds their text, so the key names the configuration version that does.
+#pragma once
+
+#include <string>
+
+#include "messages/ids.hpp"
+
+namespace tally {
+
+inline constexpr std::string_view payment_instructions_key_prefix = "payment-instructions:";
+
+inline IdempotencyKey payment_instructions_key(std::uint64_t version) {
+  return IdempotencyKey(std::string(payment_instructions_key_prefix) + std::to_string(version));
+}
+
+// Empty for any other key.
+inline std::string payment_instructions_version(const IdempotencyKey& key) {
+  if (!key.text().starts_with(payment_instructions_key_prefix)) return "";
+  return std::string(key.text().substr(payment_instructions_key_prefix.size()));
+}
+
+}  // namespace tally
