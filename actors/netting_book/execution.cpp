@@ -30,6 +30,13 @@ std::string why_unusable(const State& state, const Moment& moment) {
   return "the book is " + std::to_string((moment.now - state.mid->at) / ns_per_ms) + " ms old";
 }
 
+Quantity quantity_on_order(const State& state, Side side) {
+  Quantity sum;
+  for (const Batch& batch : state.open)
+    if (batch.phase == BatchPhase::ordered && batch.side == side) sum += quantity_of(batch.ordered - batch.filled, batch.lot);
+  return sum;
+}
+
 // How many of `lots` on `side` stay back: what is missing at the provider and could not be borne by what is held beside them.
 // Sent all the same, they would open a position on the other side.
 std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
@@ -38,20 +45,36 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
   if (holds_back_exits(rules))
     for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing -= abs(exit.quantity);
-  Quantity beside = towards(state.position) - quantity_of(lots, batch.lot);
-  for (const Batch& other : state.open)
-    if (other.phase == BatchPhase::ordered && other.side == side) beside -= quantity_of(other.ordered - other.filled, other.lot);
+  const Quantity beside = towards(state.position) - quantity_of(lots, batch.lot) - quantity_on_order(state, side);
   const Quantity unborne = missing - std::max(beside, Quantity{});
   if (unborne <= Quantity{}) return 0;
   const std::int64_t whole = whole_lots(unborne, batch.lot);
   return std::min(lots, quantity_of(whole, batch.lot) == unborne ? whole : whole + 1);
 }
 
+// A spot venue refuses a sale of more than the account holds. The sellers own more than that if another subscription is short, as
+// after a drift assignment. A repeated sale therefore takes what is there. If the deficit is too small to buy, the rest is dust.
+// A larger deficit must not be hidden, so the rest is still ordered, and the venue's refusal raises the alert.
+Orderable within_balance(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
+  const auto is_bound = [](const Member& member) { return member.cash_bound && member.wish.close < Quantity{}; };
+  Orderable whole = orderable(state, batch, lots, rules);
+  if (side != Side::sell || whole.lots == 0 || !offers_plans(rules) || std::ranges::none_of(batch.members, is_bound))
+    return whole;
+  const Quantity balance = state.position + std::max(state.drift, Quantity{}) - quantity_on_order(state, side);
+  const std::int64_t there = std::max<std::int64_t>(whole_lots(balance, batch.lot), 0);
+  if (there >= whole.lots) return whole;
+  if (Orderable part = orderable(state, batch, there, rules); part.lots > 0) return part;
+  const Quantity deficit = quantity_of(lots, batch.lot) - balance;
+  if (state.drift != Quantity{} || orderable(state, batch, whole_lots(deficit, batch.lot), rules).lots > 0) return whole;
+  return {0, given_back::quantity_below_minimum,
+          "the account holds only " + balance.text() + ", which is too little to sell, because another subscription is short"};
+}
+
 // What may be ordered of `rest` lots now.
 Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest, std::uint16_t rules) {
   const std::int64_t there = rest - held_back(state, batch, side, rest, rules);
   if (there == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
-  Orderable allowed = orderable(state, batch, there, rules);
+  Orderable allowed = within_balance(state, batch, side, there, rules);
   const auto is_partly_held = [&](const Member& member) {
     const auto exit = state.returned_exits.find(member.wish.intent.subscription);
     return exit != state.returned_exits.end() && exit->second.held;

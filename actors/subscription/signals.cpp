@@ -113,6 +113,19 @@ bool is_small_reduction(const State& state, const RuleId& why, const Moment& mom
          outstanding(state) != -state.position;
 }
 
+// Whether its last sale fell short at a venue that sells only what the account holds.
+bool repeats_spot_sale(const State& state) {
+  return !state.allows_short && state.position > Quantity{} && state.intent && state.intent->close < Quantity{} &&
+         state.intent->filled - state.intent->close >= state.lot;
+}
+
+// Whether the position has grown during a reversal's exit, so that a part of it would be left.
+bool outgrows_exit(const State& state) {
+  if (!works(state) || !unwanted(state) || sign(state.intent->close) != -sign(state.position)) return false;
+  const Quantity left = state.position + outstanding(state);
+  return sign(left) == sign(state.position) && closable(state, left);
+}
+
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
 
 bool is_ours(const State& state, const SignalReceived& signal) {
@@ -134,6 +147,7 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
 // A position that nobody wished for, while the latest signal wants none.
 void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);  // the position may be gone
+  if (grows_open_positions(moment.rules) && outgrows_exit(state)) return supersede_intent(state, moment, out);
   if (!held_flat(state) || !closable(state, state.position + outstanding(state))) return;
   if (works(state)) return supersede_intent(state, moment, out);
   close_position(state, IntentReason::late_fill, moment, out);
@@ -200,6 +214,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
   intent.report_end = stages_entries(state) || withdrawal_awaits_open(state) || is_resizing(state);
+  intent.cash_bound = offers_plans(moment.rules) && reason != IntentReason::conversion && repeats_spot_sale(state);
   if (state.loss_exit) intent.by = state.loss_exit->by;
   else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;

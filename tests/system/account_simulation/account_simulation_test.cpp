@@ -244,6 +244,20 @@ TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers a
   });
 }
 
+TEST_CASE("An exit at a spot venue ends although another subscription is short by a fraction of a lot") {
+  for (const std::uint64_t seed : {165U, 657U, 814U, 950U})
+    run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
+  run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
+  for (const std::uint64_t seed : {583U, 1343U})
+    run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
 TEST_CASE("A position that a bust has left against its signal holds up no deposit and no rebalance") {
   for (const std::uint64_t seed : {26U, 44U}) run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }

@@ -93,7 +93,8 @@ void EntryChecks::take_resizes(const Message& event) {
   for (const SubscriptionId subscription : due->signal->subscriptions) {
     Follower& follower = followers_.at(subscription);
     for (const IdempotencyKey& key : follower.purchases) {
-      follower.may_wait[key] = due->signal->window->until;
+      // A pending entry keeps its expiry, which is the later one if the clock was set back.
+      follower.may_wait[key] = std::max(follower.may_wait[key], due->signal->window->until);
       follower.ended.erase(key);
       if (follower.deferred && follower.deferred->signal == key) follower.deferred.reset();
     }

@@ -262,6 +262,7 @@ void PlanChecks::take_signals(const Message& event) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
     if (holding.terms.investor != updated->investor) return;                                    // the name is taken
     if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;  // it joins a plan again
+    if (updated->previous_product && side_of(updated->subscription) == 0) holding.exit_side = 0;  // the roll's exit is complete
     holding.has_moved = holding.has_moved || updated->previous_product;
     holding.terms = *updated;
   }
