@@ -307,6 +307,12 @@ constexpr bool survives_small_reductions(std::uint16_t rules) { return rules >= 
 constexpr bool dates_fee_payments(std::uint16_t rules) { return rules >= 9; }
 // A limit or stop entry is sent as a market order if another intent waits behind it already.
 constexpr bool hurries_blocking_entries(std::uint16_t rules) { return rules >= 9; }
+// A repeated sale at a spot venue is limited to the account's balance.
+constexpr bool caps_spot_sales(std::uint16_t rules) { return rules >= 9; }
+// A reversal also exits a quantity that is booked during its exit.
+constexpr bool exits_late_additions(std::uint16_t rules) { return rules >= 9; }
+// New payment instructions can wait for a second operator.
+constexpr bool guards_bank_details(std::uint16_t rules) { return rules >= 9; }
 // A late entry adds to an open position.
 constexpr bool grows_open_positions(std::uint16_t rules) { return rules >= 9; }
 

@@ -98,7 +98,8 @@ struct IntentCreated {
   std::optional<EntryTerms> entry{};     // of what it opens; none: market
   bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
   Time expires_at{};                     // the book returns its entry if that is in no batch by then; ns 0: never
-  bool cash_bound = false;               // it buys with nearly all the cash, so its size holds only at the current quote
+  bool cash_bound = false;               // it buys with nearly all the cash, so its size holds only at the current quote.
+                                         // On a sale: the order must not exceed the account's balance
   OperatorId by{};  // whose standing instruction or rebalance caused it
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),

@@ -58,7 +58,7 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
 Orderable within_balance(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
   const auto is_bound = [](const Member& member) { return member.cash_bound && member.wish.close < Quantity{}; };
   Orderable whole = orderable(state, batch, lots, rules);
-  if (side != Side::sell || whole.lots == 0 || !offers_plans(rules) || std::ranges::none_of(batch.members, is_bound))
+  if (side != Side::sell || whole.lots == 0 || !caps_spot_sales(rules) || std::ranges::none_of(batch.members, is_bound))
     return whole;
   const Quantity balance = state.position + std::max(state.drift, Quantity{}) - quantity_on_order(state, side);
   const std::int64_t there = std::max<std::int64_t>(whole_lots(balance, batch.lot), 0);

@@ -147,7 +147,7 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
 // A position that nobody wished for, while the latest signal wants none.
 void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);  // the position may be gone
-  if (grows_open_positions(moment.rules) && outgrows_exit(state)) return supersede_intent(state, moment, out);
+  if (exits_late_additions(moment.rules) && outgrows_exit(state)) return supersede_intent(state, moment, out);
   if (!held_flat(state) || !closable(state, state.position + outstanding(state))) return;
   if (works(state)) return supersede_intent(state, moment, out);
   close_position(state, IntentReason::late_fill, moment, out);
@@ -214,7 +214,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
   intent.report_end = stages_entries(state) || withdrawal_awaits_open(state) || is_resizing(state);
-  intent.cash_bound = offers_plans(moment.rules) && reason != IntentReason::conversion && repeats_spot_sale(state);
+  intent.cash_bound = caps_spot_sales(moment.rules) && reason != IntentReason::conversion && repeats_spot_sale(state);
   if (state.loss_exit) intent.by = state.loss_exit->by;
   else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;

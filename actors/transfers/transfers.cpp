@@ -181,7 +181,8 @@ void Transfers::decide(const State& state, const SetTransferPolicy& command, con
   TransferSteps steps(state, moment, out);
   const TransferPolicy& policy = command.policy;
   if (!steps.begin({}, command.key, command.by, policy_text(policy))) return;
-  if (const std::string version = payment_instructions_version(command.key); !version.empty() && offers_plans(moment.rules))
+  if (const std::string version = payment_instructions_version(command.key);
+      !version.empty() && guards_bank_details(moment.rules))
     return request_payment_instructions(version, steps);
   if (policy.approval_above && (*policy.approval_above < Money{} || !policy.enabled))
     return steps.deny(Code::POLICY_OUT_OF_RANGE,
