@@ -257,7 +257,8 @@ export interface Adapter {
   place(order: NewOrder): Promise<string>;
   cancel(order: OrderReference): Promise<void>;
   order(order: OrderQuery): Promise<Order | null>;
-  openOrders(): Promise<Order[]>;
+  /** `all_conditional` adds the conditional orders of others, if the broker lists those separately. */
+  openOrders(query?: { all_conditional?: boolean }): Promise<Order[]>;
   fills(query: FillQuery): Promise<Page<Fill>>;
   facts(query: ListQuery): Promise<Page<Fact>>;
   /** The broker's clock. */

@@ -42,7 +42,7 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
     place: async (params: Params<"place">) => ({ order_id: await adapter().place(params) }),
     cancel: (params: Params<"cancel">) => adapter().cancel(params),
     order: async (params: Params<"order">) => ({ order: await adapter().order(params) }),
-    open_orders: async () => ({ orders: await adapter().openOrders() }),
+    open_orders: async (params: Params<"openOrders">) => ({ orders: await adapter().openOrders(params) }),
     async fills(params: Params<"fills"> & { paged?: boolean }) {
       if (!params.paged) return { fills: await allFills(adapter(), params) };
       const { rows, next } = await adapter().fills(params);

@@ -19,7 +19,7 @@ const mocks = {
 };
 
 /** An order that somebody placed on the exchange's website. */
-type ManualTerms = { symbol: string; side: Side; quantity: string };
+type ManualTerms = { symbol: string; side: Side; quantity: string; type?: "stop"; stop_price?: string };
 
 export function createMock() {
   const server = new MockServer<MockExchange>((start) => {
@@ -32,7 +32,7 @@ export function createMock() {
     return new Mock(start);
   });
   const placeManually = (terms: ManualTerms) =>
-    server.broker.account.place({ ...terms, client_id: "", type: "market", time_in_force: "gtc", reduce_only: false });
+    server.broker.account.place({ type: "market", ...terms, client_id: "", time_in_force: "gtc", reduce_only: false });
   return {
     ...server.controls(),
     configure(conditions: Partial<Conditions>) {

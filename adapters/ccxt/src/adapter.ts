@@ -125,11 +125,12 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(() => this.lookUp(reference, this.dialect.clock.earliest(reference.since)));
   }
 
-  openOrders() {
+  openOrders(query?: { all_conditional?: boolean }) {
+    const withForeign = query?.all_conditional === true;
     return this.transport.run(async () => {
       const symbols = this.knownSymbols();
       const orders = (await this.dialect.openOrders(symbols)).filter((order) => symbols.includes(order.symbol ?? ""));
-      const stops = await eachSymbol(symbols, async (symbol) => this.dialect.separateStops?.resting(symbol) ?? []);
+      const stops = await eachSymbol(symbols, async (symbol) => this.dialect.separateStops?.resting(symbol, withForeign) ?? []);
       return [...orders.map((order) => toOrder(order, this.dialect.clientIdOf(order))), ...stops];
     });
   }

@@ -83,9 +83,10 @@ export class BinanceAlgoStops implements SeparateStops {
     return { order_id, client_id, symbol, side, quantity, filled_quantity: "0", status: "canceled" };
   }
 
-  async resting(symbol: string): Promise<Order[]> {
-    const own = (await this.list(symbol)).filter((row) => row.algoStatus === "NEW" && protectiveId.test(row.clientAlgoId));
-    return Promise.all(own.map((row) => this.report(symbol, row)));
+  async resting(symbol: string, withForeign: boolean): Promise<Order[]> {
+    const open = (await this.list(symbol)).filter((row) => row.algoStatus === "NEW");
+    const listed = open.filter((row) => withForeign || protectiveId.test(row.clientAlgoId));
+    return Promise.all(listed.map((row) => this.report(symbol, row)));
   }
 
   private async fetch(stop: OrderReference): Promise<AlgoOrder | undefined> {

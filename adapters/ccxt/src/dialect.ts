@@ -48,7 +48,7 @@ export interface SeparateStops {
   cancel(stop: OrderReference): Promise<void>;
   lookUp(query: OrderQuery): Promise<Order | null>;
   /** Those that have not triggered. */
-  resting(symbol: string): Promise<Order[]>;
+  resting(symbol: string, withForeign: boolean): Promise<Order[]>;
 }
 
 interface Features {

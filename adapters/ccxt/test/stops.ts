@@ -82,6 +82,14 @@ for (const [days, event, status] of [
     assert.equal((await adapter.order(stop))?.status, status);
   });
 
+test("a foreign algo order is listed only on request", async () => {
+  const { adapter, trade } = await connect("binance", perpetual);
+  await trade();
+  await adapter.place(newOrder({ ...terms, client_id: "MANUAL", symbol: perpetual }));
+  assert.deepEqual(await adapter.openOrders(), []);
+  has((await adapter.openOrders({ all_conditional: true }))[0], { client_id: "MANUAL", status: "open" });
+});
+
 test("only a missing endpoint counts as an empty list of algo orders", async () => {
   const { mock, adapter } = await connect("binance", perpetual);
   mock.configure({ nextResponse: { path: "openAlgoOrders", status: 404, body: { code: -5000, msg: "Path is invalid" } } });
