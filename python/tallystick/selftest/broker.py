@@ -49,6 +49,10 @@ class SentOrder:
     def client_id(self) -> str:
         return str(self.params["client_id"])
 
+    @property
+    def is_refused(self) -> bool:
+        return bool(self.error and self.error.is_refusal and not self.order_id)
+
     def reference(self) -> Json:
         return {"symbol": self.params["symbol"], "client_id": self.client_id, "order_id": self.order_id,
                 "protective": self.params.get("protective")}
@@ -155,9 +159,10 @@ class Broker:
                 self.reports[report["order_id"]] = report
         return report
 
-    def open_orders(self) -> dict[str, Json]:
+    def open_orders(self, **params: Any) -> dict[str, Json]:
         """By order id. An order that has one of our client ids and a new order id is added to the sent ones."""
-        listed = {row["order_id"]: row for row in self.query("open_orders")["orders"] if row["symbol"] == self.symbol}
+        rows = self.query("open_orders", **params)["orders"]
+        listed = {row["order_id"]: row for row in rows if row["symbol"] == self.symbol}
         for order_id, row in listed.items():
             same = [order for order in self.sent if order.client_id == row.get("client_id")]
             if same and all(order.order_id != order_id for order in same):

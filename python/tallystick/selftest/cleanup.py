@@ -7,10 +7,10 @@ from decimal import Decimal
 
 from .broker import Broker, Holdings, SentOrder
 from .errors import AdapterError, describe
-from .market import FEE_IN_KIND_MAX, plain, round_down
+from .market import FEE_IN_KIND_MAX, number, plain, round_down
 from .preflight import Start
 
-CLOSING_ORDERS_MAX = 3
+UNFILLED_ORDERS_MAX = 3
 RESTARTS_MAX = 5
 CANCEL_PAUSE_SECONDS = 2
 
@@ -22,7 +22,8 @@ class Cleanup:
         self.listed: set[str] = set()
         self.absent: set[str] = set()  # the client ids of orders that can no longer arrive
         self.cancelled_at: dict[str, float] = {}
-        self.closing_orders = self.restarts = 0
+        self.first_closing_order: int | None = None  # an index into the sent orders
+        self.restarts = 0
         self.obstacle = ""
         # Enough for an order in doubt to appear, and then for the closing order to be listed.
         self.seconds_max: float = broker.window + 2 * broker.grace + broker.setup["timeout_ms"] / 1000
@@ -47,9 +48,15 @@ class Cleanup:
         def may_be_open(order: SentOrder) -> bool:
             if order.order_id:
                 return bool(self.broker.reports.get(order.order_id, {}).get("status", "open") == "open")
-            return not (order.error and order.error.is_refusal) and order.client_id not in self.absent
+            return not order.is_refused and order.client_id not in self.absent
         return list({order.order_id or order.client_id: order for order in self.broker.sent
                      if may_be_open(order) or order.order_id in self.listed}.values())
+
+    def unfilled_orders(self) -> int:
+        """Counts the closing orders that were not refused and show no fill. They are limited, because each may hide one."""
+        closing = [] if self.first_closing_order is None else self.broker.sent[self.first_closing_order:]
+        return sum(not order.is_refused and not number(self.broker.reports.get(order.order_id or "", {}), "filled_quantity")
+                   for order in closing)
 
     def attempt(self, may_act: bool) -> None:
         broker = self.broker
@@ -68,10 +75,11 @@ class Cleanup:
         quantity = round_down(min(abs(traded), abs(change)), self.start.market.lot)
         side = "sell" if traded > 0 else "buy"
         may_close = any(order.params["side"] == side for order in self.unfinished())
-        if may_act and traded * change > 0 and quantity and not may_close and self.closing_orders < CLOSING_ORDERS_MAX:
-            if self.closing_orders:
+        if may_act and traded * change > 0 and quantity and not may_close and self.unfilled_orders() < UNFILLED_ORDERS_MAX:
+            if self.first_closing_order is None:
+                self.first_closing_order = len(broker.sent)
+            else:
                 broker.pause(broker.poll)
-            self.closing_orders += 1
             self.holdings = None
             if refusal := broker.send(side, "market", quantity, reduce_only=True).error:
                 self.obstacle = str(refusal)
@@ -106,4 +114,6 @@ class Cleanup:
         fee_max = bought * FEE_IN_KIND_MAX if market.base else Decimal()
         if abs(after - before) >= market.lot or abs(bought - sold) >= market.lot + fee_max or not market.is_flat(after - before):
             lines.append(f"The position in {broker.symbol} is {plain(after)}, and was {plain(before)} before. {trades}")
+            if 0 < after - before < (minimum := market.minimum(market.price)):
+                lines[-1] += f" The broker's smallest order is {plain(minimum)}, so you may have to buy more before you can sell."
         return lines

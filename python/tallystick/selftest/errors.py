@@ -19,6 +19,10 @@ class NotTested(Exception):
     """The current assumption cannot be tested here or now."""
 
 
+class NotNeeded(NotTested):
+    """The node does not rely on the current assumption at this broker, so it has no consequence."""
+
+
 class AdapterError(Exception):
     """An error response of the adapter."""
 

@@ -8,6 +8,8 @@ from .broker import Broker, Holdings
 from .errors import REFUSED, USAGE, AdapterError, Stopped
 from .market import Market, plain
 
+PRICE_FACTOR_MAX = 2  # a stale quote is closer to the price than this, and a misplaced digit is not
+
 
 @dataclass
 class Start:
@@ -24,14 +26,17 @@ def positive(option: str, text: str) -> Decimal:
 
 
 def current_price(broker: Broker) -> Decimal:
-    if broker.setup["price"]:
-        return positive("--price", broker.setup["price"])
-    cause = "the adapter has no quotes"
+    given = positive("--price", broker.setup["price"]) if broker.setup["price"] else None
+    quote, cause = None, "the adapter has no quotes"
     if broker.capabilities.get("quotes"):
         try:
-            return Decimal(broker.query("quote", symbol=broker.symbol)["price"])
+            quote = Decimal(broker.query("quote", symbol=broker.symbol)["price"])
         except AdapterError as error:
             cause = str(error)
+    if given and quote and max(given / quote, quote / given) > PRICE_FACTOR_MAX:
+        raise Stopped(USAGE, f"--price is {plain(given)}, but the broker quotes {plain(quote)}. Correct it, or omit --price")
+    if price := given or quote:
+        return price
     raise Stopped(USAGE, f"cannot get a price of {broker.symbol}: {cause}. Pass the current price with --price")
 
 
@@ -46,7 +51,7 @@ def preflight(broker: Broker) -> Start:
     alternative = "choose another product with --product"
     if not instrument["tradable"] and not market.is_closed:
         raise Stopped(REFUSED, f"{symbol} is not tradable ({instrument.get('status')}). Try again later, or {alternative}")
-    if orders := broker.open_orders():
+    if orders := broker.open_orders(all_conditional=True):
         raise Stopped(REFUSED, f"{symbol} has open orders ({', '.join(orders)}). Cancel them, or {alternative}")
     holdings = broker.holdings()
     if not market.is_flat(holdings.position) and not (market.base and setup["keep_coins"]):

@@ -27,7 +27,7 @@ class Printer:
         self.line(f"{'BROKEN' if row['result'] == 'broken' else row['result']:<{len(INDENT)}}{row['statement']}")
         if row["detail"]:
             self.line(INDENT + row["detail"][0].upper() + row["detail"][1:])
-        if row["result"] != "held":
+        if row["result"] != "held" and row["consequence"]:
             self.line(f"{INDENT}{'Consequence' if row['result'] == 'broken' else 'If it is false'}: {row['consequence']}")
 
     def summary(self, report: Json, data: str) -> None:
@@ -42,12 +42,17 @@ class Printer:
             self.line("The market is closed, so the steps that need a fill were skipped. Run the test again while it is open.")
         if not report["left"]:
             self.line(f"The self-test left no position and no open order in {report['symbol']}.")
-        where = f" --data {shlex.quote(data)}" if data else ""
+            self.bookkeeping(report, f" --data {shlex.quote(data)}" if data else "")
+
+    def bookkeeping(self, report: Json, where: str) -> None:
+        """The dust comes first, because its assignment explains a part of the change in cash."""
+        if report["dust"]:
+            self.line(f"\nThe fee left {report['dust']}, which is less than one lot and cannot be sold.\n"
+                      "The account denies entries until you assign this dust, so do that first after you start tallyd.\n"
+                      f"`tally status{where}` prints the command. Use the price {report['price']}, even if it finds no trade.")
         if report["cash_changes"]:
             changes = " and ".join(f"{amount} {currency}" for currency, amount in report["cash_changes"].items())
-            self.line(f"The broker's cash changed by {changes}. These trades are in no journal.\n"
-                      f"After you start tallyd, `tally status{where}` shows how to book the difference.")
-        if report["dust"]:
-            self.line(f"The fee left {report['dust']}, which is less than one lot and cannot be sold.\n"
-                      "An existing account denies entries until you assign this dust. `tally status` prints the command.\n"
-                      f"Use the price {report['price']}.")
+            self.line(f"\nThe broker's cash changed by {changes}. These trades are in no journal.\n"
+                      f"After you start tallyd, `tally status{where}` shows how to book the difference, "
+                      "and may call it a bank fee.\n"
+                      "Book it before you add investors. Until then, a cost is held back from the investors.")

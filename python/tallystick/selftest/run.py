@@ -5,7 +5,7 @@ from __future__ import annotations
 from .assumptions import ASSUMPTIONS
 from .broker import Broker
 from .cleanup import Cleanup
-from .errors import DIFFERS, FAILED, AdapterError, Broken, NotTested, Stopped, describe
+from .errors import DIFFERS, FAILED, AdapterError, Broken, NotNeeded, NotTested, Stopped, describe
 from .link import Json
 from .market import plain
 from .preflight import Start
@@ -13,34 +13,37 @@ from .report import Printer
 from .steps import Steps
 
 
-def run_step(steps: Steps, name: str) -> tuple[str, str]:
+def run_step(steps: Steps, name: str) -> Json:
+    """Returns the fields of the assumption's row that the step determines."""
     try:
-        return "held", getattr(steps, name)() or ""
+        return {"result": "held", "detail": getattr(steps, name)() or ""}
+    except NotNeeded as error:
+        return {"result": "not tested", "detail": str(error), "consequence": ""}
     except NotTested as error:
-        return "not tested", str(error)
+        return {"result": "not tested", "detail": str(error)}
     except Broken as error:
-        return "broken", str(error)
+        return {"result": "broken", "detail": str(error)}
     except AdapterError as error:
         if error.code in ("unavailable", "rate_limited"):
             raise Stopped(FAILED, f"the broker is unavailable: {error}. Try again later")
-        return "broken", str(error)
+        return {"result": "broken", "detail": str(error)}
 
 
 def run_steps(steps: Steps, printer: Printer) -> tuple[list[Json], Stopped | None]:
     rows: dict[str, Json] = {}
     stopped = None
     for name, needs, statement, consequence in ASSUMPTIONS:
-        result, detail = "not tested", "the self-test ended early"
+        row = rows[name] = {"name": name, "result": "not tested", "statement": statement, "detail": "the self-test ended early",
+                            "consequence": consequence}
         if needs and rows[needs]["result"] != "held":
-            detail = "it depends on a broken assumption" if rows[needs]["result"] == "broken" else rows[needs]["detail"]
+            row["detail"] = "it depends on a broken assumption" if rows[needs]["result"] == "broken" else rows[needs]["detail"]
         elif not stopped:
             try:
-                result, detail = run_step(steps, name)
+                row.update(run_step(steps, name))
             except Exception as error:
                 stopped = error if isinstance(error, Stopped) else Stopped(FAILED, describe(error))
-        rows[name] = {"name": name, "result": result, "statement": statement, "detail": detail, "consequence": consequence}
         if not stopped:
-            printer.verdict(rows[name])
+            printer.verdict(row)
     return list(rows.values()), stopped
 
 

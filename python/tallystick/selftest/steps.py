@@ -9,7 +9,7 @@ from typing import Any
 
 from .books import Books
 from .broker import Broker, SentOrder, iso_time, new_client_id, parse_time
-from .errors import FAILED, AdapterError, Broken, NotTested, Stopped, require
+from .errors import FAILED, AdapterError, Broken, NotNeeded, NotTested, Stopped, require
 from .link import Json
 from .market import BID_RATIO, OFFER_RATIO, STOP_RATIO, number, plain, round_down
 from .preflight import Start
@@ -117,7 +117,7 @@ class Steps:
             self.withdraw(order)
         observation = "the broker created a second order" if doubles else str(again.error or "it returned the first order")
         if self.broker.capabilities.get("late_orders") != "unique_id":
-            raise NotTested(f"the node never repeats an id at this broker. Observed: {observation}")
+            raise NotNeeded(f"the node never repeats an id at this broker. Observed: {observation}")
         require(not doubles, observation)
         require(not again.error or again.error.code != "rejected", f"the response denies that the order exists: {again.error}")
         return observation
@@ -175,7 +175,7 @@ class Steps:
 
     def reused_id(self) -> str:
         if self.broker.capabilities.get("late_orders") != "unique_id":
-            raise NotTested("the node never repeats an id at this broker")
+            raise NotNeeded("the node never repeats an id at this broker")
         return self.repeat_bid()
 
     def deadline(self) -> str:
@@ -289,7 +289,7 @@ class Steps:
 
     def reduce_only(self) -> str:
         if self.market.base or not self.broker.capabilities.get("protective_stops"):
-            raise NotTested("the node needs this only for resting stops in a product that can be sold short")
+            raise NotNeeded("the node needs this only for resting stops in a product that can be sold short")
         order = self.broker.send("sell", "market", self.start.quantity)
         if order.error and order.error.code == "rejected":
             return str(order.error)

@@ -28,7 +28,8 @@ class FlawedBroker:
         if self.has("foreign_order"):
             self.add(client_id="MANUAL", side="buy", type="limit", quantity="1")
         return {"protocol": "1", "name": "flawed broker", "simulated": None if self.has("no_kind") else not self.has("real"),
-                "order_types": ["market", "limit"], "late_orders": "unique_id", "protective_stops": True, "quotes": True,
+                "order_types": ["market", "limit"], "protective_stops": True, "quotes": True,
+                "late_orders": None if self.has("no_unique_id") else "unique_id",
                 "grace_ms": "2000" if self.has("slow_list") else "300"}
 
     def has(self, flaw):
@@ -51,12 +52,13 @@ class FlawedBroker:
 
     def instruments(self):
         return {"instruments": [{"symbol": "SPY", "lot": "1", "tick": "0.01", "fee_rate": "0.01",
+                                 "min_quantity": "2" if self.has("minimum") else "1",
                                  "tradable": not self.has("halted"), "market_open": not self.has("closed")}]}
 
     def quote(self, symbol):
         return {"price": "100"}
 
-    def check_order(self, client_id, side, type, deadline, reduce_only, **_):
+    def check_order(self, client_id, side, type, quantity, deadline, reduce_only, **_):
         if self.has("closed"):
             raise Refusal("unavailable", "closed")
         if deadline < iso(time.time() - 1.9) and not self.has("deadline"):
@@ -69,6 +71,11 @@ class FlawedBroker:
             stops[0]["status"] = "canceled"
         if reduce_only and not self.state["position"] and not self.has("reduce_only"):
             raise Refusal("rejected", "no position")
+        if (type, side) == ("market", "sell") and self.has("busy") and self.state["mishaps"] < 5:
+            self.state["mishaps"] += 1
+            raise Refusal("unavailable", "overloaded")
+        if self.has("minimum") and quantity == "1":
+            raise Refusal("rejected", "too small")
         flaw = {"limit buy": "opposite_order" if stops else "limit_order", "market buy": "purchase", "stop sell": "stop",
                 "market sell": "no_exit" if self.state["mishaps"] else "sale"}.get(f"{type} {side}")
         if self.has(flaw):
@@ -93,11 +100,16 @@ class FlawedBroker:
         return {"order_id": order["order_id"]}
 
     def fill(self, order):
-        change, fee = int(order["quantity"]) * (1 if order["side"] == "buy" else -1), 2 if self.has("fees") else 1
-        order.update(status="filled", filled_quantity=order["quantity"])
+        if order["side"] == "sell" and self.has("no_bids"):
+            order["status"] = "expired"
+            return
+        quantity = "1" if self.has("thin_" + order["side"]) else order["quantity"]
+        change, fee = int(quantity) * (1 if order["side"] == "buy" else -1), 2 if self.has("fees") else 1
+        order.update(status="filled" if quantity == order["quantity"] else "expired", filled_quantity=quantity)
         self.state["position"] += change * (2 if self.has("position") else 1) + (5 if self.has("rival") and change > 0 else 0)
         self.state["cash"] -= 100 * change + fee + self.has("cash")
-        self.state["fills"].append({**order, "price": "100", "time": iso(time.time() - 120 * self.has("fill_time")),
+        self.state["fills"].append({**order, "quantity": quantity, "price": "100",
+                                    "time": iso(time.time() - 120 * self.has("fill_time")),
                                     "fees": [{"amount": str(fee), "currency": "USD"}]})
 
     def cancel(self, order_id, **_):
@@ -120,7 +132,7 @@ class FlawedBroker:
         flaw = order and {"limit open": "client_id", "stop open": "stop_found"}.get(f"{order['type']} {order['status']}")
         return {"order": None if self.has(flaw) else order}
 
-    def open_orders(self):
+    def open_orders(self, **_):
         def is_hidden(order):
             lag = 1000 if self.has("open_list") else 3 if self.has("slow_list") else 0
             return order["type"] == "limit" and time.time() < order["created"] + lag

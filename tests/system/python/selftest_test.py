@@ -67,8 +67,8 @@ class FlawedBrokerTest(SelftestCase):
         return state["position"], [order["type"] for order in state["orders"] if order["status"] == "open"]
 
     def test_every_assumption_holds_without_a_flaw(self):
-        output = self.selftest(0, "--config", self.flawed("none")).stdout
-        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s"):
+        output = self.selftest(0, "--config", self.flawed("none"), "--price", "101").stdout
+        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s", "bank fee"):
             self.assertIn(text, output)
         self.assertRegex(output, r"\ncancel +[\d.]+ s +15 s")
 
@@ -90,7 +90,8 @@ class FlawedBrokerTest(SelftestCase):
                        ("halted", 4, "not tradable"), ("a", 2, "bundled adapter", "--record", "new"),
                        ("b", 2, "Choose a new file", "--record", "b/keys.yaml"), ("c", 2, "Choose one of: P", "--product", "Q"),
                        ("d", 2, "positive number", "--price", "NaN"), ("e", 2, "multiple of 1", "--quantity", "1.5"),
-                       ("f", 2, "Omit the other options", "--replay", "new")], test)
+                       ("f", 2, "Omit the other options", "--replay", "new"),
+                       ("g", 2, "broker quotes 100", "--price", "1000"), ("h", 2, "broker quotes 100", "--price", "10")], test)
         self.assertFalse((self.folder / "new").exists())
 
     def test_a_built_in_adapter_is_refused(self):
@@ -113,6 +114,23 @@ class FlawedBrokerTest(SelftestCase):
                  ("hang@stop_sell", (0, []), "did not respond"), ("garbage", (0, []), "cannot interpret"),
                  *((f"crash@{moment}", (0, []), "out of memory") for moment in ("limit_buy", "market_buy", "market_sell"))]
         self.for_each(in_turn(cases), test)
+
+    def test_the_cleanup_limits_only_orders_that_may_hide_a_fill(self):
+        def test(flaws, code, quantity, position, sales, message):
+            config = self.flawed(flaws, timeout_ms=5000 if position else 60000)
+            finished = self.selftest(code, "--config", config, "--quantity", quantity)
+            self.assertIn(message, finished.stderr)
+            self.assertEqual(self.remains(flaws), (position, []))
+            self.assertEqual([(row["type"], row["side"]) for row in self.state(flaws)["orders"]].count(("market", "sell")), sales)
+            self.assertEqual("book the difference" in finished.stdout, not position)
+        self.for_each(in_turn([("busy", 1, "1", 0, 1, "overloaded"), ("thin_sell", 6, "5", 0, 5, "broken: sale"),
+                               ("no_bids", 1, "1", 1, 4, "position in SPY is 1"),
+                               ("thin_buy minimum", 1, "2", 1, 0, "smallest order is 2")]), test)
+
+    def test_an_assumption_that_the_node_does_not_need_has_no_consequence(self):
+        output = self.selftest(0, "--config", self.flawed("no_unique_id repeated_id")).stdout
+        self.assertIn("the broker created a second order", output)
+        self.assertNotIn("If it is false", output)
 
     def hold_at_stop(self, flaws, *arguments):
         """Starts a self-test that waits with a position and a stop until `release`."""
@@ -205,6 +223,12 @@ class BundledAdapterTest(SelftestCase):
             self.assertAlmostEqual(Decimal(mock("books")["positions"][0]["quantity"]), coins + dust, delta=Decimal("1e-8"))
             self.assertLess(dust, Decimal("0.00001"))
         self.for_each(in_turn(MARKETS), test)
+
+    def test_a_foreign_conditional_order_in_a_perpetual_is_refused(self):
+        mock, config = self.paper("ccxt", PERPETUAL, exchange="binance")
+        mock("manual_order", symbol=PERPETUAL, side="buy", type="stop", quantity="0.01", stop_price="50000")
+        self.assertIn("has open orders (algo-", self.selftest(4, "--config", config).stderr)
+        self.assertEqual(len(mock("books")["orders"]), 1)
 
     def test_alpaca_and_a_replay_that_differs(self):
         mock, config = self.paper("alpaca", "SPY")
