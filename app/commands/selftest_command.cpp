@@ -105,6 +105,8 @@ void run_selftest(const CommandLine& line, const SelftestOptions& options) try {
   Where where = line.where;
   const DataDirectory node = options.config.empty() ? data_directory(where) : DataDirectory{};
   if (options.config.empty()) where.data = node.path;
+  if (where.data && !std::filesystem::is_directory(*where.data))
+    throw CommandFailed(exit_usage, "there is no account in " + where.data->string() + ". Check --data, or run `tally init`.");
   const BrokerConfig config = options.config.empty()
                                   ? service_broker_config(node, profile_to_check(node, where.profile, where.account))
                                   : read_broker_config(options.config);

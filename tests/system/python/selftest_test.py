@@ -96,6 +96,7 @@ class FlawedBrokerTest(SelftestCase):
 
     def test_a_built_in_adapter_is_refused(self):
         self.assertIn("built-in 'fix' adapter", self.selftest(2, "--config", ROOT / "cfg/brokers/fix.yaml").stderr)
+        self.assertIn("no account in nope", self.selftest(2, "--data", "nope", "--config", "any.yaml").stderr)
 
     def test_a_closed_market_that_refuses_orders_breaks_nothing(self):
         self.assertIn("the steps that need a fill were skipped", self.selftest(0, "--config", self.flawed("closed")).stdout)
