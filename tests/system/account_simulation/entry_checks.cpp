@@ -96,7 +96,8 @@ void EntryChecks::track_resizes(const Message& event) {
   for (const SubscriptionId subscription : due->signal->subscriptions) {
     SubscriptionModel& model = models_.at(subscription);
     for (const IdempotencyKey& key : model.purchases) {
-      model.wait_deadlines[key] = due->signal->window->until;
+      // A pending entry keeps its expiry, which is the later one if the clock was set back.
+      model.wait_deadlines[key] = std::max(model.wait_deadlines[key], due->signal->window->until);
       model.ended_signals.erase(key);
       if (model.deferred && model.deferred->signal == key) model.deferred.reset();
     }
