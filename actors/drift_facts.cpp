@@ -7,7 +7,7 @@ namespace tally {
 
 // Infers from the description of a reconciliation break which holders share it. The first matching keyword counts, so a tax on a
 // dividend is a tax, and a funding fee is funding.
-std::optional<ProRataBasis> basis_named_by(std::string_view text) {
+std::optional<ProRataBasis> infer_pro_rata_basis(std::string_view text) {
   using enum ProRataBasis;
   static constexpr std::pair<std::string_view, ProRataBasis> keywords[] = {
       {"tax", net_side},        {"withh", net_side},    {"dividend", all_holders}, {"funding", all_holders},

@@ -10,8 +10,7 @@ inline const RuleId unknown_order(Code::UNKNOWN_ORDER);
 
 // The cause of a cash drift that is a placeholder for an unknown P&L, and may therefore be zero. Such a drift is opened just
 // before the product's position drift is resolved.
-inline constexpr const char* unknown_result_cause =
-    "a trade without a price offset a trade of the broker, so their P&L is unknown";
+inline constexpr const char* unknown_pnl_cause = "a trade without a price offset a trade of the broker, so their P&L is unknown";
 
 // Whether the report is incomplete: it may describe a trade, but lacks the product or the quantity. Only a query to the broker
 // can then reveal the trade.
@@ -28,6 +27,6 @@ inline bool assigns_account_cash(const DriftResolved& drift) {
 }
 
 // Infers from a drift's cause or reason which holders share it. Returns nullopt if the text names no known kind of event.
-std::optional<ProRataBasis> basis_named_by(std::string_view text);
+std::optional<ProRataBasis> infer_pro_rata_basis(std::string_view text);
 
 }  // namespace tally

@@ -16,7 +16,7 @@ inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.
 // A reserved requester name. Resubmitting an open withdrawal under it only creates the transfer record, never a new withdrawal.
 inline constexpr std::string_view unattended_requester = "tally:unattended";
 inline bool is_left_unattended(const WithdrawFunds& command) { return command.by.text() == unattended_requester; }
-inline WithdrawFunds left_unattended(WithdrawFunds command) {
+inline WithdrawFunds as_unattended_withdrawal(WithdrawFunds command) {
   command.by = OperatorId(unattended_requester);
   return command;
 }

@@ -11,7 +11,7 @@
 namespace tally {
 
 // `origin` and `currency` are those of a cash drift.
-inline bool has_unknown_result(const DriftOrigin& origin, std::string_view currency, std::uint16_t rules) {
+inline bool is_unknown_pnl_drift(const DriftOrigin& origin, std::string_view currency, std::uint16_t rules) {
   return tracks_unknown_results(rules) && currency.empty() && origin.cash == Money{};
 }
 

@@ -87,7 +87,7 @@ Money allottable(const State& state) {
 }
 
 // Free cash that covers a subscription's debt cannot be used for trading. It may be allotted only to that subscription.
-Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
+Denial check_debt_coverage(const State& state, SubscriptionId target, Money amount) {
   Money debts, repaid;
   for (const auto& [subscription, holding] : state.holdings) {
     const Money debt = debt_of(state, holding);
@@ -123,7 +123,7 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
                                "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
                                "subscription with `tally subscription release`",
                                amount, allottable(state));
-  return covers_debts_first(moment.rules) ? judge_debts(state, target, amount) : Denial{};
+  return covers_debts_first(moment.rules) ? check_debt_coverage(state, target, amount) : Denial{};
 }
 
 // A loss limit above the current equity would close the subscription at once, so it is denied as a probable typing error.

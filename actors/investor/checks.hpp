@@ -31,7 +31,7 @@ Money unfunded_deliveries(const State& state);
 // The free cash that can go to subscriptions. It excludes group pools, payables and unfunded deliveries.
 Money allottable(const State& state);
 
-Denial judge_debts(const State& state, SubscriptionId target, Money amount);
+Denial check_debt_coverage(const State& state, SubscriptionId target, Money amount);
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment);
 Denial judge_loss_limit(const std::optional<Money>& level, Money equity);
 Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling);

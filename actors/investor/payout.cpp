@@ -216,7 +216,7 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
 void Investor::decide(const State& state, const PayoutHeld& held, const Moment& moment, Out<Events>& out) {
   if (held.rule == Code::MARKET_CLOSED && state.withdrawal && state.withdrawal->key == held.key) {
     const Withdrawal& due = *state.withdrawal;
-    const WithdrawFunds open = left_unattended({due.key, held.investor, due.asked, due.immediate, due.minimum_unit});
+    const WithdrawFunds open = as_unattended_withdrawal({due.key, held.investor, due.asked, due.immediate, due.minimum_unit});
     return out(ApprovalRequested{open.key, open.by, {.withdrawal = open}, moment.now});
   }
   if (held.action != PayoutHoldAction::deny) return;

@@ -56,8 +56,8 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
 }
 
 // A spot venue refuses a sale of more than the account holds. The sellers own more than that if another subscription is short, as
-// after a drift assignment. A repeated sale therefore is limited to the balance. If the deficit is too small to buy, the rest is dust.
-// A larger deficit must not be hidden, so the rest is still ordered, and the venue's refusal raises the alert.
+// after a drift assignment. A repeated sale therefore is limited to the balance. If the deficit is too small to buy, the rest is
+// dust. A larger deficit must not be hidden, so the rest is still ordered, and the venue's refusal raises the alert.
 Orderable within_balance(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
   const auto is_bound = [](const Member& member) { return member.cash_bound && member.wish.close < Quantity{}; };
   Orderable whole = orderable(state, batch, lots, rules);

@@ -43,7 +43,7 @@ std::int64_t stop_lots_within_venue_limits(const NettingBook::State& state, std:
 
 // Allocates at most `capacity` among the stop's holders, in proportion to the lots that they are not already exiting.
 void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, Quantity>& intents, Quantity capacity,
-                WantedStop& wanted) {
+                TargetStopOrder& wanted) {
   const Direction direction = wanted.stop->terms.direction;
   std::vector<Share> shares;
   std::int64_t weight = 0;
@@ -78,8 +78,8 @@ const char* why_not_at_broker(const NettingBook::State& state, const SourceStop&
   if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
   if (stop.unrested_since) return "the broker has not accepted the stop order yet";
   if (state.drift != Quantity{}) return "a reconciliation break is open in the product";
-  const Quantity others = resting_for(book, direction) - (order ? order->leaves() : Quantity{});
-  if (net_position(state, direction) - others < held_under(state, stop))
+  const Quantity others = resting_stop_quantity(book, direction) - (order ? order->leaves() : Quantity{});
+  if (net_position(state, direction) - others < quantity_protected_by(state, stop))
     return "an opposite position offsets it at the broker, so the node watches the level";
   return "the broker takes no stop order for this quantity, so the node watches the level";
 }
@@ -90,7 +90,7 @@ bool is_missing_at_broker(const NettingBook::State& state, const SourceStop& sto
   if (!stop.was_placed || stop.triggered) return false;
   if (!book.unsupported && !stop.deferred) return stop.unrested_since.has_value();
   const StopOrder* order = open_stop_order(book, stop.source);
-  Quantity unprotected = held_under(state, stop) - (order ? order->leaves() : Quantity{});
+  Quantity unprotected = quantity_protected_by(state, stop) - (order ? order->leaves() : Quantity{});
   for_each_open_intent(state, false, [&](SubscriptionId subscription, Quantity wanted) {
     if (const auto holder = book.holders.find(subscription);
         holder != book.holders.end() && is_protected_by(state, holder->second, stop))
@@ -137,14 +137,14 @@ Quantity covered_by(const StopOrder& order, SubscriptionId owner) {
   return quantity_of(batch.shares[member_index].weight - batch.shares[member_index].allotted, batch.lot);
 }
 
-Quantity resting_for(const StopBook& book, Direction direction) {
+Quantity resting_stop_quantity(const StopBook& book, Direction direction) {
   Quantity sum;
   for (const StopOrder& order : book.orders)
     if (order.direction() == direction) sum += order.leaves();
   return sum;
 }
 
-Quantity held_under(const NettingBook::State& state, const SourceStop& stop) {
+Quantity quantity_protected_by(const NettingBook::State& state, const SourceStop& stop) {
   Quantity sum;
   for (const auto& [subscription, holder] : state.protection->holders)
     if (is_protected_by(state, holder, stop)) sum += quantity_of(whole_lots(abs(holder.position), state.lot), state.lot);
@@ -159,7 +159,7 @@ Quantity net_position(const NettingBook::State& state, Direction direction) {
 Quantity stop_capacity(const NettingBook::State& state, Direction direction) {
   Quantity sum = -unassigned_reduction(state, direction);
   for (const SourceStop& stop : state.protection->stops)
-    if (stop.terms.direction == direction && stop.terms.level) sum += held_under(state, stop);
+    if (stop.terms.direction == direction && stop.terms.level) sum += quantity_protected_by(state, stop);
   return std::clamp(sum, Quantity{}, net_position(state, direction));
 }
 
@@ -174,18 +174,18 @@ bool is_below_venue_minimum(const NettingBook::State& state, Quantity size, Pric
          (size < state.bounds->quantity_min || abs(notional(price, size, state.multiplier)) < state.bounds->notional_min);
 }
 
-std::vector<WantedStop> wanted_stops(const NettingBook::State& state) {
-  std::vector<WantedStop> all;
+std::vector<TargetStopOrder> target_stop_orders(const NettingBook::State& state) {
+  std::vector<TargetStopOrder> all;
   for (const SourceStop& stop : state.protection->stops)
     if (const auto level = level_of(state, stop.terms)) all.push_back({&stop, *level});
   if (all.empty() || state.protection->unsupported || state.product_ended) return all;
   const Direction direction{static_cast<std::int8_t>(sign(state.position))};
-  std::ranges::stable_sort(all, {}, [&](const WantedStop& one) { return direction.value > 0 ? -one.level : one.level; });
+  std::ranges::stable_sort(all, {}, [&](const TargetStopOrder& one) { return direction.value > 0 ? -one.level : one.level; });
   std::map<SubscriptionId, Quantity> intents;
   for_each_open_intent(state, true, [&](SubscriptionId subscription, Quantity wanted) { intents[subscription] += wanted; });
   Quantity capacity =
       std::min(stop_capacity(state, direction), net_position(state, direction) - open_intents(state, true).against(direction));
-  for (WantedStop& wanted : all) {
+  for (TargetStopOrder& wanted : all) {
     if (wanted.stop->terms.direction != direction || capacity < state.lot || wanted.stop->deferred) continue;
     allot_stop(state, intents, capacity, wanted);
     capacity -= wanted.size;
@@ -194,7 +194,7 @@ std::vector<WantedStop> wanted_stops(const NettingBook::State& state) {
 }
 
 // Whether less than the target quantity of an untriggered stop rests at the broker.
-bool is_unrested(const StopBook& book, const WantedStop& wanted) {
+bool lacks_resting_quantity(const StopBook& book, const TargetStopOrder& wanted) {
   const StopOrder* order = open_stop_order(book, wanted.stop->source);
   const bool rests = order && order->rests() && order->level == wanted.level;
   return !wanted.stop->triggered && wanted.size > (rests ? order->leaves() : Quantity{});

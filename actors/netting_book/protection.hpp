@@ -49,9 +49,9 @@ const StopOrder* find_stop_order(const StopBook& book, const BatchId& batch);
 
 // The quantities below are unsigned.
 Quantity covered_by(const StopOrder& order, SubscriptionId owner);
-Quantity resting_for(const StopBook& book, Direction direction);
+Quantity resting_stop_quantity(const StopBook& book, Direction direction);
 // The whole lots that the stop's subscriptions hold.
-Quantity held_under(const NettingBook::State& state, const SourceStop& stop);
+Quantity quantity_protected_by(const NettingBook::State& state, const SourceStop& stop);
 // The account's position in that direction, less unassigned trades against it.
 Quantity net_position(const NettingBook::State& state, Direction direction);
 // The largest quantity that may rest in stop orders, before open intents are deducted.
@@ -71,16 +71,16 @@ OpenIntents open_intents(const NettingBook::State& state, bool with_waiting);
 bool is_below_venue_minimum(const NettingBook::State& state, Quantity size, Price price);
 
 // The order that should rest for a stop.
-struct WantedStop {
+struct TargetStopOrder {
   const SourceStop* stop = nullptr;
   Price level{};
   Quantity size{};
   std::vector<BatchRow> rows{};
 };
 // Returns the target order for each stop that has a level, nearest level first. A size may be zero.
-std::vector<WantedStop> wanted_stops(const NettingBook::State& state);
+std::vector<TargetStopOrder> target_stop_orders(const NettingBook::State& state);
 // Whether less than the target quantity of an untriggered stop rests at the broker.
-bool is_unrested(const StopBook& book, const WantedStop& wanted);
+bool lacks_resting_quantity(const StopBook& book, const TargetStopOrder& wanted);
 
 }  // namespace netting
 }  // namespace tally

@@ -25,9 +25,9 @@ StopOrder* order_to_change(NettingBook::State& state, const BatchId& id) {
 
 // Updates `unrested_since`, the time since which a stop has not fully rested at the broker. Without `now`, it is only cleared.
 void record_unrested(NettingBook::State& state, std::optional<Time> now) {
-  for (const WantedStop& wanted : wanted_stops(state)) {
+  for (const TargetStopOrder& wanted : target_stop_orders(state)) {
     std::optional<Time>& since = const_cast<SourceStop*>(wanted.stop)->unrested_since;
-    if (!is_unrested(*state.protection, wanted))
+    if (!lacks_resting_quantity(*state.protection, wanted))
       since.reset();
     else if (!since)
       since = now;
@@ -80,10 +80,12 @@ void move_holder(NettingBook::State& state, SubscriptionId subscription, Quantit
 
 void refresh_stops(NettingBook::State& state) {
   StopBook& book = *state.protection;
-  std::erase_if(book.stops, [&](const SourceStop& stop) { return held_under(state, stop) == Quantity{}; });
+  std::erase_if(book.stops, [&](const SourceStop& stop) { return quantity_protected_by(state, stop) == Quantity{}; });
   for (const auto& [source, terms] : book.offered) {
     const SourceStop stop{source, terms};
-    if (terms.direction.value == 0 || find_stop(book, source, terms.direction) || held_under(state, stop) == Quantity{}) continue;
+    if (terms.direction.value == 0 || find_stop(book, source, terms.direction) ||
+        quantity_protected_by(state, stop) == Quantity{})
+      continue;
     book.stops.push_back(stop);
     book.unsupported = false;  // the venue may have changed
   }

@@ -23,7 +23,7 @@ Quantity tradable_part(const Member& member, Quantity lot) { return quantity_of(
 
 }  // namespace
 
-bool can_trade_now(const NettingBook::State& state, Time now) {
+bool is_market_trading(const NettingBook::State& state, Time now) {
   return !is_closed(state.closure, now) && (!state.bounds || state.bounds->trades);
 }
 
@@ -103,7 +103,7 @@ Quantity StopGate::conflict_free_quantity(const Member& member, const OpenIntent
     part = std::min(part, quantity_not_covered(member, order));
   }
   const Direction direction = direction_reduced(member);
-  const Quantity resting = resting_for(book_, direction);
+  const Quantity resting = resting_stop_quantity(book_, direction);
   if (resting == Quantity{}) return part;
   return std::clamp(net_position(state_, direction) - before.against(direction) - resting, Quantity{}, part);
 }
@@ -160,7 +160,7 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
 // night, and some brokers reject a stop that opposes it.
 void StopGate::hold_back_opposing(std::vector<Member>& members) const {
   if (!takes_orders_while_closed(state_, moment_) || !state_.bounds->stop_blocks_opposite) return;
-  for (const WantedStop& wanted : wanted_stops(state_)) {
+  for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
     const SourceStop& stop = *wanted.stop;
     if (wanted.size == Quantity{} || !stop.was_placed || stop.triggered || open_stop_order(book_, stop.source)) continue;
     std::erase_if(members, [&](const Member& member) { return direction_reduced(member) != stop.terms.direction; });
@@ -179,7 +179,7 @@ bool StopGate::was_restored_too_often(const StopOrder& order) const {
 // In a closed market, selects the exits for which stops may be cancelled, so that the broker can queue the exits for the open.
 std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const {
   const OpenIntents intents = open_intents(state_, false);
-  for (const WantedStop& wanted : wanted_stops(state_)) {
+  for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
     const StopOrder* order = open_stop_order(book_, wanted.stop->source);
     if (!order || wanted.size >= order->leaves()) continue;
     const bool is_blocked = state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{};
@@ -196,7 +196,7 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
   hold_back_opposing(members);
   if (book_.orders.empty()) return;
-  const bool is_market_open = can_trade_now(state_, moment_.now), queues = queues_exits(state_, moment_);
+  const bool is_market_open = is_market_trading(state_, moment_.now), queues = queues_exits(state_, moment_);
   if (is_market_open) cancel_conflicts(members);
   if (queues) cancel_conflicts(exits_to_queue(members));
   const bool cancel_in_flight =

@@ -13,7 +13,7 @@
 
 namespace tally::netting {
 
-bool can_trade_now(const NettingBook::State& state, Time now);
+bool is_market_trading(const NettingBook::State& state, Time now);
 // Whether the market is closed, and the broker takes orders for the open.
 bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
 // Like takes_orders_while_closed(), but false if the broker has rejected an exit since the close. Requires `state.protection`.

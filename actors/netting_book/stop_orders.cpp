@@ -72,7 +72,7 @@ std::optional<Time> local_trigger_time(const NettingBook::State& state, const So
   if (is_crossed_only_by_split(state, stop)) return std::nullopt;
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
-  if (!order || order->leaves() < held_under(state, stop)) return now;
+  if (!order || order->leaves() < quantity_protected_by(state, stop)) return now;
   if (queues_exits(state, moment) && was_crossed_in_session(state, stop))
     return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
   const bool clock_set_back = now < order->batch.formed_at;
@@ -88,14 +88,14 @@ class StopUpkeep {
   // Returns the time of the next check, if one is needed.
   std::optional<Time> run() {
     bool any_crossed = false;
-    for (const WantedStop& wanted : wanted_stops(state_)) {
+    for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
       const StopOrder* order = open_stop_order(book_, wanted.stop->source);
       if (!order && place(wanted)) {
         if (wanted.stop->crossed_at) schedule_check(moment_.now);
         continue;
       }
       if (order) resize(*order, wanted);
-      if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) schedule_check(moment_.now);
+      if (lacks_resting_quantity(book_, wanted) != wanted.stop->unrested_since.has_value()) schedule_check(moment_.now);
       if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) schedule_check(moment_.now);
       if (const auto due = local_trigger_time(state_, *wanted.stop, moment_); due && is_due_or_schedule(*due)) any_crossed = true;
     }
@@ -126,12 +126,12 @@ class StopUpkeep {
     return clock_set_back || is_due_or_schedule(since + fill_batching_delay_ns);
   }
 
-  bool place(const WantedStop& wanted) {
+  bool place(const TargetStopOrder& wanted) {
     const SourceStop& stop = *wanted.stop;
     const Direction direction = stop.terms.direction;
     const Quantity room =
         std::min(stop_capacity(state_, direction), net_position(state_, direction) - intents_.against(direction));
-    if (wanted.size == Quantity{} || wanted.size + placed_ + resting_for(book_, direction) > room || !may_send(stop))
+    if (wanted.size == Quantity{} || wanted.size + placed_ + resting_stop_quantity(book_, direction) > room || !may_send(stop))
       return false;
     placed_ += wanted.size;
     const BatchId batch{book_.product, BatchKind::stop, book_.planned + ++placements_};
@@ -141,12 +141,12 @@ class StopUpkeep {
     return true;
   }
 
-  void resize(const StopOrder& order, const WantedStop& wanted) {
+  void resize(const StopOrder& order, const TargetStopOrder& wanted) {
     if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
     if (!order.rests() || wanted.stop->triggered || book_.unsupported || has_queued_intents() || !may_send(*wanted.stop)) return;
     if (is_closed(state_.closure, moment_.now)) schedule_check(state_.closure.opens_at);
     const bool grows = wanted.size > order.leaves();  // for example after a queued exit has ended unfilled
-    if (can_trade_now(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
+    if (is_market_trading(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
   }
 
   void report_crossing() {

@@ -158,7 +158,7 @@ Money deficit_during_position_drifts(const ReconciliationState& state, Money acc
   if (!excess) return {};
   const Money tolerance =
       Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) + accrued_fees;
-  if (!lists_pending_transfers(state.rules)) return legacy_deficit_beside_drifts(state, *excess, tolerance, now);
+  if (!lists_pending_transfers(state.rules)) return legacy_deficit_with_open_drifts(state, *excess, tolerance, now);
   const auto shortfall_from = [&](Money end) { return end - *excess < tolerance ? Money{} : end - *excess; };
   if (!range) range.emplace().pending = state.pending.list();
   if (match_transfers(range->pending, *excess, tolerance).match == BalanceMatch::none)
@@ -178,7 +178,7 @@ bool reconcile_with_report(const ReconciliationState& state, const VenueStateFol
       alert_inconclusive(state, product, moment.now, out);
       continue;
     }
-    if (difference == Quantity{}) take_unknown_result(state, product, {}, {}, new_drifts, moment.now, out);
+    if (difference == Quantity{}) open_unknown_pnl_drift(state, product, {}, {}, new_drifts, moment.now, out);
     const bool is_new_drift =
         restate(state,
                 {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,
@@ -246,7 +246,8 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   using namespace reconciling;
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // not for the current request
   if (!report.complete) return ask_later(state, moment, out);
-  if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules)) return ask_with_booked(state, moment, out);
+  if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules))
+    return request_with_booked_positions(state, moment, out);
   if (has_inconclusive_position(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = reconcile_with_report(state, report, moment, out);
   if (may_predate_partial_report(state) || (clean && needs_balance_recheck(state)))

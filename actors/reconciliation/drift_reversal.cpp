@@ -7,7 +7,7 @@ namespace tally {
 namespace reconciling {
 namespace {
 
-void take_back_shares(const ReconciliationState& state, const BookingReversed& reversed, Time now, Output& out) {
+void reverse_assigned_shares(const ReconciliationState& state, const BookingReversed& reversed, Time now, Output& out) {
   const DriftAssignment& drift = *reversed.drift;
   const ComparedPosition position = drift.kind == DriftKind::position ? state.positions.at(drift.product) : ComparedPosition{};
   Quantity ours = position.ours;
@@ -60,7 +60,7 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
 
 void Reconciliation::decide(const State& state, const BookingReversed& reversed, const Moment& moment, Out<Events>& out) {
   if (reversed.drift) {
-    reconciling::take_back_shares(state, reversed, moment.now, out);
+    reconciling::reverse_assigned_shares(state, reversed, moment.now, out);
     reconciling::reopen_drift(state, *reversed.drift, moment.now, out);
     if (reversed.drift->kind == DriftKind::position)
       out(AlertTriggered{Code::POSITION_DRIFT, Severity::critical, std::string(reversed.drift->product.text()),

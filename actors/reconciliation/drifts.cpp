@@ -123,12 +123,12 @@ bool restate(const ReconciliationState& state, const Restatement& updated, std::
 // Adds `amount` to the cash drift of the product and currency.
 void add_to_cash_drift(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                        const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
-  const bool is_amount_known = cause != unknown_result_cause;
+  const bool is_amount_known = cause != unknown_pnl_cause;
   if ((amount == Money{} && is_amount_known) || !records_drift_causes(state.rules)) return;  // older rules have no cash drifts
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
   const bool awaits_operator =
-      !is_amount_known || (open && open->second.origin && has_unknown_result(*open->second.origin, currency, state.rules));
+      !is_amount_known || (open && open->second.origin && is_unknown_pnl_drift(*open->second.origin, currency, state.rules));
   const bool ends = sum == Money{} && !awaits_operator;
   if (open)
     out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
@@ -145,13 +145,13 @@ void add_to_cash_drift(const ReconciliationState& state, ProductId product, Mone
 }
 
 // Opens a placeholder cash drift if the broker's trades end a position drift with an unknown P&L. Returns whether it did.
-bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
-                         std::uint64_t& new_drifts, Time now, Output& out) {
+bool open_unknown_pnl_drift(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
+                            std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   if (!tracks_unknown_results(state.rules) || state.balance || !open || !open->second.origin) return false;
   const DriftOrigin& origin = *open->second.origin;
   if (origin.trade.empty() && closing_trade.trade.empty()) return false;
-  add_to_cash_drift(state, product, fee, {}, unknown_result_cause, {origin.first_at}, new_drifts, now, out);
+  add_to_cash_drift(state, product, fee, {}, unknown_pnl_cause, {origin.first_at}, new_drifts, now, out);
   return true;
 }
 
@@ -164,7 +164,7 @@ void take_report(const ReconciliationState& state, const UnbookedReport& report,
   std::uint64_t new_drifts = 0;
   const Money fee = report.currency.empty() ? report.amount : Money{};
   const bool fee_included =
-      closes && !priced && take_unknown_result(state, report.product, report.trade, fee, new_drifts, now, out);
+      closes && !priced && open_unknown_pnl_drift(state, report.product, report.trade, fee, new_drifts, now, out);
   add_to_position_drift(state, report.product, report.quantity, report.cause, report.trade, new_drifts, now, out);
   if (fee_included && report.currency.empty()) return;
   const std::string traded_in = currency_of(state, report.product);

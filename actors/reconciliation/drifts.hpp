@@ -71,8 +71,8 @@ void add_to_cash_drift(const ReconciliationState& state, ProductId product, Mone
 // Call this before a position drift returns to zero without a known P&L. If the broker made one of the drift's trades, such as a
 // liquidation, and reports no balance that would show the loss, this opens a cash drift for an operator to resolve. That drift
 // includes `fee`. Returns whether it was opened.
-bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
-                         std::uint64_t& new_drifts, Time now, Output& out);
+bool open_unknown_pnl_drift(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
+                            std::uint64_t& new_drifts, Time now, Output& out);
 
 // Adds a report to the drifts. If its trade takes the position drift back to zero, the round trip's P&L remains as a cash drift.
 void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out);

@@ -170,7 +170,7 @@ TransfersInTransit open_transfers_of(const ReconciliationState& state) {
   return open;
 }
 
-std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {
+std::string pending_withdrawal_error(const ReconciliationState& state, const OpenDrift& drift) {
   if (!matches_transfers_to_cash(state.rules) || drift.kind != DriftKind::cash || !drift.product.empty() ||
       !drift.currency.empty())
     return "";
@@ -236,7 +236,7 @@ Money hidden_deficit_max(const ReconciliationState& state) {
   return unproven < cash_tolerance(state) ? Money{} : unproven;
 }
 
-Money legacy_deficit_beside_drifts(const ReconciliationState& state, Money excess, Money noise, Time now) {
+Money legacy_deficit_with_open_drifts(const ReconciliationState& state, Money excess, Money noise, Time now) {
   excess -= pending_sum(state.open_transfers.withdrawals);
   if (excess >= noise) excess -= surplus_from_transfers_max(state, excess, now);
   return -excess < noise ? Money{} : -excess;

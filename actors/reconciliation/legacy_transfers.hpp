@@ -16,10 +16,10 @@ TransfersInTransit open_transfers_of(const ReconciliationState& state);
 std::optional<CashCheck> legacy_cash_check(const ReconciliationState& state, const CashDifference& difference,
                                            std::uint64_t& new_drifts, Time now, Output& out);
 Money hidden_deficit_max(const ReconciliationState& state);
-Money legacy_deficit_beside_drifts(const ReconciliationState& state, Money excess, Money noise, Time now);
+Money legacy_deficit_with_open_drifts(const ReconciliationState& state, Money excess, Money noise, Time now);
 
 // Explains why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can account for the drift.
-std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);
+std::string pending_withdrawal_error(const ReconciliationState& state, const OpenDrift& drift);
 
 void note_legacy_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved);
 void note_open_transfer(ReconciliationState& state, const Transfer& transfer);

@@ -57,7 +57,7 @@ void ask(const ReconciliationState& state, std::string cause, const Moment& mome
   send_request(state, std::move(cause), state.sends_booked, moment, out);
 }
 
-void ask_with_booked(const ReconciliationState& state, const Moment& moment, Output& out) {
+void request_with_booked_positions(const ReconciliationState& state, const Moment& moment, Output& out) {
   send_request(state, state.request->cause, true, moment, out);
 }
 

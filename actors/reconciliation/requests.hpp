@@ -23,7 +23,7 @@ void ask(const ReconciliationState& state, std::string cause, const Moment& mome
 
 // Repeats the outstanding request with the booked positions, for a broker that reports no positions. The adapter's own sum of
 // trades cannot replace them, because it restarts from zero if the adapter's directory is lost.
-void ask_with_booked(const ReconciliationState& state, const Moment& moment, Output& out);
+void request_with_booked_positions(const ReconciliationState& state, const Moment& moment, Output& out);
 
 // Sends a request now, even during a retry back-off. Does nothing if a request is already in flight.
 void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out);

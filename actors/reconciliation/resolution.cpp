@@ -103,7 +103,7 @@ std::string shared_resolution_error(const ReconciliationState& state, const Open
 }
 
 std::string transfer_doubt(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (!lists_pending_transfers(state.rules)) return withdrawal_doubt(state, drift);
+  if (!lists_pending_transfers(state.rules)) return pending_withdrawal_error(state, drift);
   if (drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty() || !state.balance) return "";
   const auto assignee = state.subscriptions.find(command.subscription.value_or(SubscriptionId{}));
   return assignment_obstacle(

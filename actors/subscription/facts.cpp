@@ -166,7 +166,8 @@ void Subscription::evolve(State& state, const PositionsSettled& event, Row row) 
   state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
   state.fees += own_row.fee;
   state.position += own_row.quantity;
-  if (own_row.quantity != Quantity{}) state.realized += take_and_keep(state, state.lots, settlement_fill(event, own_row));
+  if (own_row.quantity != Quantity{})
+    state.realized += apply_fill_with_checkpoint(state, state.lots, settlement_fill(event, own_row));
   wishes::note_position(state, side, std::nullopt);
   wishes::see_price(state, event.price, "settlement", event.effective_at);
   if (state.stop && own_row.quantity != Quantity{}) state.stop->rolled_from = event.price;

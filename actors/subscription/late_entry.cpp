@@ -53,7 +53,7 @@ void begin_addition(Subscription::State& state, const LateEntryGranted& granted)
   priced.price = state.price;
   priced.virtual_capital = virtual_capital(state, state.price);
   if (!wishes::can_be_sized(state) ||
-      wishes::within_cash(state, priced, wishes::room_to_grow(state, signal), true) != Quantity{}) {
+      wishes::within_cash(state, priced, wishes::additional_quantity_allowed(state, signal), true) != Quantity{}) {
     state.answered.remember(late_entry_key(granted.key), signal.received_at, Money{});
     state.resize.emplace({.key = granted.key, .at = signal.received_at, .intents_before = state.intents});
     wishes::begin_purchase(state, signal);

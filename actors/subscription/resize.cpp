@@ -159,7 +159,7 @@ bool is_halt(const RuleId& rule) {
                          Code::STRATEGY_OFF, Code::DRAWDOWN_EXCEEDED, Code::DAILY_LOSS_EXCEEDED, Code::INPUT_QUARANTINED});
 }
 
-Quantity room_to_grow(const State& state, const SignalReceived& signal) {
+Quantity additional_quantity_allowed(const State& state, const SignalReceived& signal) {
   const Ratio stop_ratio = state.stop_loss_ratio.value_or(signal.stop_loss_ratio.value_or(Ratio::whole(1)));
   const Quantity size = size_with_capital(state, virtual_capital(state, state.price), stop_ratio);
   return in_whole_lots(state, std::max(size - abs(state.position), Quantity{}));

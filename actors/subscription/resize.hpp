@@ -26,7 +26,7 @@ bool is_busy(const State& state);
 bool is_halt(const RuleId& rule);
 
 // The whole lots by which the position is below the size of a late entry on this signal, unsigned.
-Quantity room_to_grow(const State& state, const SignalReceived& signal);
+Quantity additional_quantity_allowed(const State& state, const SignalReceived& signal);
 
 // A step of follow_up(). Returns whether it emitted anything.
 bool advance_resize(const State& state, const Moment& moment, Outlet& out);

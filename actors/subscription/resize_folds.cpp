@@ -30,7 +30,8 @@ RuleId obstacle_to_purchase(const State& state, const ResizeDue& due) {
   if (is_busy(state) || state.pending || state.stage != Subscription::Stage::none) return Code::ORDER_OPEN;
   if (direction == 0 || sign(held(state)) == -direction) return Code::SOURCE_FLAT;
   if (held(state) != Quantity{} && !unwanted(state))
-    return can_be_sized(state) && room_to_grow(state, *due.signal) == Quantity{} ? Code::ALREADY_ENTERED : RuleId{};
+    return can_be_sized(state) && additional_quantity_allowed(state, *due.signal) == Quantity{} ? Code::ALREADY_ENTERED
+                                                                                                : RuleId{};
   if (due.stopped || is_flat_by_choice(state)) return Code::ACCEPTED;
   return state.slot || equity(state, state.price) >= state.resize->minimum_unit ? RuleId{} : rules::vc_exhausted;
 }

@@ -175,7 +175,7 @@ void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraf
 }
 
 // Returns a function that rebuilds and visits the books of each recorded day that ends in (from, to].
-DailyBooks kept_days(const TreasuryState& state, Time from, Time to) {
+DailyBooks recorded_daily_books(const TreasuryState& state, Time from, Time to) {
   return [&state, from, to](const VisitDay& visit) {
     TreasuryState books = empty_books(state);
     for (const auto& [end, day] : state.facts.accrued.days) {
@@ -193,9 +193,9 @@ DailyBooks kept_days(const TreasuryState& state, Time from, Time to) {
   };
 }
 
-AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to) {
-  AccruedAmounts all;
-  kept_days(state, from, to)([&](const TreasuryState& books, Time end) {
+AccrualsByKey accrued_amounts(const TreasuryState& state, Time from, Time to) {
+  AccrualsByKey all;
+  recorded_daily_books(state, from, to)([&](const TreasuryState& books, Time end) {
     const auto keep = [&](const AccrualKey& key, const std::vector<FactHolder>& amounts) {
       for (const FactHolder& holder : amounts)
         if (holder.weight != Money{}) all[key][end].push_back(holder);
@@ -207,8 +207,8 @@ AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to) {
 }
 
 // Returns the ledger updates for backdated changes and price corrections.
-AccrualsRecorded late_days(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
-                           std::span<const Repricing> prices, Time now) {
+AccrualsRecorded accrual_ledger_corrections(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
+                                            std::span<const Repricing> prices, Time now) {
   const auto& days = state.facts.accrued.days;
   std::map<Time, AccruedDay> changed;
   for (const accounting::DatedChange& change : changes)

@@ -11,7 +11,7 @@
 namespace tally {
 
 using AccrualsByDay = std::map<Time, std::vector<FactHolder>>;  // each holder's `weight` is the accrued amount
-using AccruedAmounts = std::map<AccrualKey, AccrualsByDay>;
+using AccrualsByKey = std::map<AccrualKey, AccrualsByDay>;
 
 // Accrues a day that has ended. `books` is the state at the end of that day.
 void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraft& draft);
@@ -20,13 +20,14 @@ void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraf
 void add_open_accruals(const TreasuryState& state, const AccrualKey& key, Time at, const std::vector<FactHolder>& amounts,
                        TreasuryDraft& draft);
 
-// The books and the accruals of the recorded days that end in (from, to]. `state` must outlive the result of kept_days().
-DailyBooks kept_days(const TreasuryState& state, Time from, Time to);
-AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to = Time{INT64_MAX});
+// The books and the accruals of the recorded days that end in (from, to]. `state` must outlive the result of
+// recorded_daily_books().
+DailyBooks recorded_daily_books(const TreasuryState& state, Time from, Time to);
+AccrualsByKey accrued_amounts(const TreasuryState& state, Time from, Time to = Time{INT64_MAX});
 
 // Returns the ledger updates for backdated changes and price corrections. The result has no days if no day is affected.
-AccrualsRecorded late_days(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
-                           std::span<const Repricing> prices, Time now);
+AccrualsRecorded accrual_ledger_corrections(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
+                                            std::span<const Repricing> prices, Time now);
 
 // Accruals from before the returned time cannot be recomputed. Empty if all accruals can.
 std::optional<Time> accruals_fixed_until(const TreasuryState& state, Time now);

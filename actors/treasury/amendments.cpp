@@ -249,10 +249,11 @@ std::optional<FactRefusal> amend_books(const AmendBooks& command, TreasuryDraft&
 
 void Treasury::decide(const State& state, const AmendBooks& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  KeyStanding standing = standing_in(state.bookings.keys, command.key, amendment_digest(command));
-  if (denies_duplicate_deposits(moment.rules) && standing == KeyStanding::fresh)  // it may have been accepted as another payment
+  IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, amendment_digest(command));
+  if (denies_duplicate_deposits(moment.rules) &&
+      standing == IdempotencyStatus::fresh)  // it may have been accepted as another payment
     standing = standing_in(state.bookings.keys, another_payment_key(command.key), amendment_digest(command));
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   AmendmentPlan plan;
   if (const auto refused = state.second_approval ? plan_amendment(state, command, moment.now, plan) : amend_books(command, draft))
     return out(CommandDenied{command.key, refused->rule, refused->reason});

@@ -50,7 +50,7 @@ void note_fee_payments(TreasuryState& state, const CashAttributed& cash) {
     if (booking && !row.earned && row.cash < Money{}) booking->fees_paid[{row.investor, row.subscription}] -= row.cash;
 }
 
-void note_booking(TreasuryState& state, const FeesAssessed& assessed) {
+void update_booking_register(TreasuryState& state, const FeesAssessed& assessed) {
   if (!records_fee_bases(state.rules)) derive_fee_basis(state, assessed);
   Booking* booking = assessed_booking(state.bookings, assessed);
   if (!booking) return;

@@ -23,7 +23,7 @@
 namespace tally {
 namespace {
 
-BookedRow& record_position_change(TreasuryState& state, Booking& booking, const CashPlace& place, ProductId product,
+BookedRow& record_position_change(TreasuryState& state, Booking& booking, const CashOwnerKey& place, ProductId product,
                                   Quantity change, Time at) {
   const HeldMarket& market = state.markets[product];
   const auto found = market.holders.find(place.second);
@@ -53,8 +53,8 @@ void record_price_before_booking(TreasuryState& state, Booking& booking, Product
 }
 
 Booking* mutable_opening_balance(BookingRegister& bookings, InvestorId investor) {
-  const Booking* opening = standing_opening(bookings, investor);
-  return opening ? kept_booking(bookings, opening->id) : nullptr;
+  const Booking* opening = current_opening_balance(bookings, investor);
+  return opening ? find_mutable_booking(bookings, opening->id) : nullptr;
 }
 
 void record_imported_lots(TreasuryState& state, const PositionsConverted& event) {
@@ -97,19 +97,19 @@ void restore_traded_at(HeldMarket& market, SubscriptionId subscription, const Bo
 }  // namespace
 
 // The investor's latest opening balance. Null if it was reversed or is no longer in the register.
-const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor) {
+const Booking* current_opening_balance(const BookingRegister& bookings, InvestorId investor) {
   for (const auto& [serial, booking] : std::views::reverse(bookings.kept))
     if (booking.id.kind == BookingKind::opening && booking.rows.contains({investor, {}}))
       return booking.reversed_by ? nullptr : &booking;
   return nullptr;
 }
 
-void note_booking(TreasuryState& state, const InvestorOpened& opened) {
+void update_booking_register(TreasuryState& state, const InvestorOpened& opened) {
   if (Booking* opening = mutable_opening_balance(state.bookings, opened.investor))
     opening->high_water_mark = opened.balance.high_water_mark;
 }
 
-void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
+void update_booking_register(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   const bool is_deposit = moved.reason == LedgerReason::deposit;
   if (moved.reverses || (!is_deposit && moved.reason != LedgerReason::withdrawal)) return;
   const BookingKind deposit = state.opening.contains(moved.investor) ? BookingKind::opening : BookingKind::deposit;
@@ -139,7 +139,7 @@ void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
     state.bookings.unassessed[moved.investor] = state.bookings.count;
 }
 
-void note_booking(TreasuryState& state, const DriftDetected& found) {
+void update_booking_register(TreasuryState& state, const DriftDetected& found) {
   if (found.kind == DriftKind::target_residual) return;
   state.bookings.open_drifts[found.drift] = {found.kind,   found.product,
                                              found.amount, found.currency,
@@ -148,7 +148,7 @@ void note_booking(TreasuryState& state, const DriftDetected& found) {
 
 // If a drift (reconciliation break) is assigned to several subscriptions, the first event supersedes it and carries the command's
 // key. One event per share follows, without a key.
-void note_booking(TreasuryState& state, const DriftResolved& resolved) {
+void update_booking_register(TreasuryState& state, const DriftResolved& resolved) {
   BookingRegister& bookings = state.bookings;
   auto open = bookings.open_drifts.extract(resolved.drift);
   if (!open || resolved.reverses != 0) return;
@@ -161,7 +161,7 @@ void note_booking(TreasuryState& state, const DriftResolved& resolved) {
   }
   if (!is_assigned || !booking || !booking->drift) return;
   DriftAssignment& drift = *booking->drift;
-  const CashPlace place{*resolved.investor, resolved.subscription.value_or(SubscriptionId{})};
+  const CashOwnerKey place{*resolved.investor, resolved.subscription.value_or(SubscriptionId{})};
   if (drift.shares.empty()) drift.first_share = resolved.drift;
   drift.shares.push_back({place.first, place.second, resolved.quantity, resolved.amount});
   drift.price = resolved.price;
@@ -175,10 +175,10 @@ void note_booking(TreasuryState& state, const DriftResolved& resolved) {
 
 // Funding payments and fill fees are skipped, because they are so frequent that they would evict all other bookings. They can
 // still be reversed through the fact register.
-void note_booking(TreasuryState& state, const FactRecorded& recorded) {
+void update_booking_register(TreasuryState& state, const FactRecorded& recorded) {
   const BookingId id{BookingKind::fact, recorded.number};
   if (recorded.status == FactStatus::reversed) {
-    if (Booking* booking = kept_booking(state.bookings, id)) booking->reversed_by = recorded.key;
+    if (Booking* booking = find_mutable_booking(state.bookings, id)) booking->reversed_by = recorded.key;
     return;
   }
   const auto existing = state.facts.records.find(recorded.number);
@@ -190,21 +190,21 @@ void note_booking(TreasuryState& state, const FactRecorded& recorded) {
   add_booking(state.bookings, id, recorded.key, recorded.at).currency = cash_currency(state, *recorded.fact);
 }
 
-void note_booking(TreasuryState& state, const CashAttributed& cash) {
+void update_booking_register(TreasuryState& state, const CashAttributed& cash) {
   if (is_fee(cash.kind)) return note_fee_payments(state, cash);
   if (cash.kind == FactKind::conversion) return record_imported_cash(state.bookings, cash);
   const bool ends_day = state.day_end == cash.effective_at || state.waiting.ends.contains(cash.effective_at);
   if (cash.fact == 0 && cash.kind == FactKind::interest && cash.currency.empty() && ends_day && !state.facts.accrued.began)
     note_interest_day(state, cash.effective_at);
-  Booking* booking = kept_booking(state.bookings, {BookingKind::fact, cash.fact});
+  Booking* booking = find_mutable_booking(state.bookings, {BookingKind::fact, cash.fact});
   if (!booking || booking->reversed_by) return;
   for (const CashRow& row : cash.rows)
     booked_row(state.bookings, *booking, {row.investor, row.subscription}).amount += row.amount();
 }
 
-void note_booking(TreasuryState& state, const PositionsConverted& event) {
+void update_booking_register(TreasuryState& state, const PositionsConverted& event) {
   if (event.kind == FactKind::opening_balance) return record_imported_lots(state, event);
-  Booking* booking = event.reversal ? nullptr : kept_booking(state.bookings, {BookingKind::fact, event.fact});
+  Booking* booking = event.reversal ? nullptr : find_mutable_booking(state.bookings, {BookingKind::fact, event.fact});
   if (!booking) return;
   booking->currency = event.currency;
   record_price_before_booking(state, *booking, event.product);
@@ -220,8 +220,8 @@ void note_booking(TreasuryState& state, const PositionsConverted& event) {
   }
 }
 
-void note_booking(TreasuryState& state, const PositionsSettled& event) {
-  Booking* booking = kept_booking(state.bookings, {BookingKind::fact, event.fact});
+void update_booking_register(TreasuryState& state, const PositionsSettled& event) {
+  Booking* booking = find_mutable_booking(state.bookings, {BookingKind::fact, event.fact});
   if (!booking) return;
   booking->currency = event.currency;
   record_price_before_booking(state, *booking, event.product);
@@ -233,8 +233,8 @@ void note_booking(TreasuryState& state, const PositionsSettled& event) {
   }
 }
 
-void note_marks_after(TreasuryState& state, std::uint64_t fact) {
-  Booking* booking = kept_booking(state.bookings, {BookingKind::fact, fact});
+void record_prices_after_booking(TreasuryState& state, std::uint64_t fact) {
+  Booking* booking = find_mutable_booking(state.bookings, {BookingKind::fact, fact});
   if (!booking) return;
   for (auto& [product, mark] : booking->marks) {
     if (mark.price_after) continue;
@@ -246,7 +246,7 @@ void note_marks_after(TreasuryState& state, std::uint64_t fact) {
 void restore_market(TreasuryState& state, const PositionsConverted& reversal) {
   HeldMarket& market = state.markets.at(reversal.product);
   market.ended = false;
-  Booking* booking = kept_booking(state.bookings, {BookingKind::fact, reversal.fact});
+  Booking* booking = find_mutable_booking(state.bookings, {BookingKind::fact, reversal.fact});
   if (!booking || !booking->marks.contains(reversal.product)) return;
   const BookedMark& mark = booking->marks.at(reversal.product);
   if (market.priced_at == mark.priced_after && market.price == mark.price_after) {
@@ -275,8 +275,8 @@ void restore_holder(TreasuryState& state, const DriftResolved& reversal) {
 
 void Treasury::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
-  note_step_in_doubt(state, updated);
-  note_in_plans(state, updated);
+  update_pending_transfer(state, updated);
+  update_plan_register(state, updated);
   const BookingKind kind = transfer.is_recorded_deposit() ? BookingKind::deposit : BookingKind::withdrawal;
   if ((kind != BookingKind::deposit && transfer.kind != TransferKind::withdrawal) ||
       transfer.status < TransferStatus::collected || transfer.status > TransferStatus::confirmed)
@@ -295,8 +295,8 @@ void Treasury::evolve(State& state, const TransferUpdated& updated) {
 }
 
 void Treasury::evolve(State& state, const BookingReversed& reversed) {
-  note_in_plans(state, reversed);
-  if (Booking* booking = kept_booking(state.bookings, reversed.booking)) booking->reversed_by = reversed.key;
+  update_plan_register(state, reversed);
+  if (Booking* booking = find_mutable_booking(state.bookings, reversed.booking)) booking->reversed_by = reversed.key;
   const std::uint64_t key = fingerprint_of(reversed.key.text());
   if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, reversal_digest(reversed.booking));
 }

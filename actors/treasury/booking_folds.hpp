@@ -6,18 +6,18 @@
 namespace tally {
 
 // The treasury calls these before it applies the event to its books.
-void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved);
-void note_booking(TreasuryState& state, const DriftDetected& found);
-void note_booking(TreasuryState& state, const DriftResolved& resolved);
-void note_booking(TreasuryState& state, const FactRecorded& recorded);
-void note_booking(TreasuryState& state, const CashAttributed& cash);
-void note_booking(TreasuryState& state, const PositionsConverted& event);
-void note_booking(TreasuryState& state, const PositionsSettled& event);
-void note_booking(TreasuryState& state, const FeesAssessed& assessed);
-void note_booking(TreasuryState& state, const InvestorOpened& opened);
+void update_booking_register(TreasuryState& state, const InvestorLedgerUpdated& moved);
+void update_booking_register(TreasuryState& state, const DriftDetected& found);
+void update_booking_register(TreasuryState& state, const DriftResolved& resolved);
+void update_booking_register(TreasuryState& state, const FactRecorded& recorded);
+void update_booking_register(TreasuryState& state, const CashAttributed& cash);
+void update_booking_register(TreasuryState& state, const PositionsConverted& event);
+void update_booking_register(TreasuryState& state, const PositionsSettled& event);
+void update_booking_register(TreasuryState& state, const FeesAssessed& assessed);
+void update_booking_register(TreasuryState& state, const InvestorOpened& opened);
 
 // The treasury calls these after it has applied the event.
-void note_marks_after(TreasuryState& state, std::uint64_t fact);
+void record_prices_after_booking(TreasuryState& state, std::uint64_t fact);
 void restore_market(TreasuryState& state, const PositionsConverted& reversal);
 void restore_holder(TreasuryState& state, const DriftResolved& reversal);
 
@@ -25,10 +25,10 @@ void restore_holder(TreasuryState& state, const DriftResolved& reversal);
 const Booking* find_booking(const BookingRegister& bookings, BookingId id);
 
 // The investor's latest opening balance. Null if it was reversed or is no longer in the register.
-const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor);
+const Booking* current_opening_balance(const BookingRegister& bookings, InvestorId investor);
 
 // The booking's contribution to each investor's equity, at the latest prices.
-std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking);
+std::map<InvestorId, Money> equity_effect_of(const TreasuryState& state, const Booking& booking);
 
 // Whether the booking is an external cash flow. The first row of such a booking is the amount that entered or left the account.
 constexpr bool is_flow(BookingKind kind) {

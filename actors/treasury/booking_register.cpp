@@ -32,7 +32,7 @@ Booking* booking_with_serial(BookingRegister& bookings, std::uint64_t serial) {
   return found == bookings.kept.end() ? nullptr : &found->second;
 }
 
-Booking* kept_booking(BookingRegister& bookings, BookingId id) {
+Booking* find_mutable_booking(BookingRegister& bookings, BookingId id) {
   const Booking* found = find_booking(bookings, id);
   return found ? &bookings.kept.at(bookings.serials.at(found->id)) : nullptr;
 }
@@ -48,7 +48,7 @@ Booking& add_booking(BookingRegister& bookings, BookingId id, IdempotencyKey key
   return bookings.kept[bookings.count] = Booking{id, key, at};
 }
 
-BookedRow& booked_row(BookingRegister& bookings, Booking& booking, const CashPlace& place) {
+BookedRow& booked_row(BookingRegister& bookings, Booking& booking, const CashOwnerKey& place) {
   const auto [row, is_new] = booking.rows.try_emplace(place, BookedRow{place.first});
   if (is_new) ++bookings.rows;
   return row->second;
@@ -72,7 +72,7 @@ const Booking* find_booking(const BookingRegister& bookings, BookingId id) {
 }
 
 // The booking's contribution to each investor's equity, at the latest prices.
-std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking) {
+std::map<InvestorId, Money> equity_effect_of(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> equities;
   const auto fact =
       booking.id.kind == BookingKind::fact ? state.facts.records.find(booking.id.number) : state.facts.records.end();

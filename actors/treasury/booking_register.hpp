@@ -52,7 +52,7 @@ struct BookedFee {
 };
 BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, charged, hurdle_rate))
 
-using CashPlace = std::pair<InvestorId, SubscriptionId>;
+using CashOwnerKey = std::pair<InvestorId, SubscriptionId>;
 
 struct ImportedLot {
   ExecutionId name{};
@@ -67,10 +67,10 @@ struct Booking {
   IdempotencyKey key{};
   Time at{};
   std::string currency{};  // currency of the rows; empty for the account's currency
-  std::map<CashPlace, BookedRow> rows{};
+  std::map<CashOwnerKey, BookedRow> rows{};
   std::map<ProductId, BookedMark> marks{};  // for each product whose positions a corporate action changed
   std::map<FeeScope, BookedFee> fees{};
-  std::map<CashPlace, Money> fees_paid{};
+  std::map<CashOwnerKey, Money> fees_paid{};
   Money interest{};  // interest accrued on this deposit or withdrawal, on days that AccrualLedger does not cover
   Boxed<DriftAssignment> drift{};
   std::uint64_t transfer = 0;

@@ -20,7 +20,7 @@ void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std
                  Money payable);
 
 // Records who is entitled to a crypto reward that arrived while nobody held the coin (remainder_booking.cpp).
-void note_unheld_reward(TreasuryState& state, const Remainder& remainder);
+void record_unheld_reward(TreasuryState& state, const Remainder& remainder);
 
 // Books rows of one product. Rows and holders are both sorted by subscription, so it tries the next holder before searching.
 class HolderLedger {

@@ -58,7 +58,7 @@ Time weekdays_before(Time at, int weekdays) {
 void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& draft) {
   for (const auto& [key, accrual] : state.facts.accruals) {
     FactRecord record{{}, {key.kind, month_end, key.product, key.currency}, FactStatus::booked};
-    take_accruals(accrual, record);
+    move_accruals_to_record(accrual, record);
     record.paid = !state.awaits_postings;
     const std::uint64_t number = draft.next_fact();
     record.key = IdempotencyKey(std::string(month_accrual_prefix) + std::to_string(number));
@@ -87,7 +87,7 @@ void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft
     else
       accrue_holding_costs(state, at, draft);
     const bool is_posted = is_posted_ahead(draft.base(), at);
-    if (is_posted) book_accruals_again(at + -1, draft, at);
+    if (is_posted) rebook_accruals(at + -1, draft, at);
     if (ends_month) post_accruals(is_posted ? draft.state() : draft.present_books(), at, draft);
     if (has_fees && (is_posted || ends_month || waited || close || !accrues || fees_need_history(state, at)))
       assess_fees_at_day_end(draft.state(), at, draft, close);
@@ -248,7 +248,7 @@ void Treasury::decide(const State& state, const AccountConfigured& account, cons
 
 void Treasury::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  pass_instructions(state, product.product, out);
+  send_stop_instructions(state, product.product, out);
   if (product.borrow_rate) start_daily_accruals(state, draft);
   const HeldMarket& market = state.markets.at(product.product);
   if (!product.contract || market.ended || market.expiry_deadline == product.contract->expires_at) return;
@@ -268,7 +268,7 @@ void Treasury::decide(const State& state, const DeadlineReached& reached, const 
   else if (reached.name.starts_with(treasury_deadline::expiry) || reached.name.starts_with(treasury_deadline::warning))
     handle_contract_deadline(state, reached, draft);
   else
-    reach_payout_deadline(reached.name, draft);
+    handle_payout_deadline(reached.name, draft);
   draft.review();
 }
 

@@ -145,7 +145,7 @@ AlertTriggered missing_cash_alert(const TreasuryState& state, Time now) {
           now};
 }
 
-void note_range(TreasuryState& state, const ReconciliationCompleted& completed) {
+void record_expected_cash_range(TreasuryState& state, const ReconciliationCompleted& completed) {
   if (!state.proof.doubt) state.proof.doubt = CashDoubt{.range = {.suspense = state.cash_check.missing}, .stops_payouts = true};
   CashDoubt& doubt = *state.proof.doubt;
   const Money before = doubt.range.suspense;
@@ -165,7 +165,7 @@ void note_range(TreasuryState& state, const ReconciliationCompleted& completed) 
 // Updates the suspense amount while position drifts (reconciliation breaks) are open, and returns the missing cash. The cash
 // effect of their trades is only an estimate, so only pending deposits may explain the rest of the gap. Those deposits stay held
 // back.
-Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max) {
+Money update_suspense_during_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max) {
   CashDoubt& doubt = *state.proof.doubt;
   std::vector<PendingTransfer> deposits = doubt.range.pending;
   std::erase_if(deposits, [](const PendingTransfer& transfer) { return transfer.kind == PendingKind::payout; });
@@ -178,7 +178,7 @@ Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money pro
 }
 
 // Payouts stop only when the missing amount grows. Withdrawals and price moves alone never make a difference critical.
-void note_missing_cash(TreasuryState& state, Money missing_before) {
+void update_payout_stop(TreasuryState& state, Money missing_before) {
   if (!state.proof.doubt) return;
   CashDoubt& doubt = *state.proof.doubt;
   const Money missing = missing_cash(state);
@@ -196,7 +196,7 @@ void note_missing_cash(TreasuryState& state, Money missing_before) {
 }
 
 // Records a deposit or withdrawal during a hold, so that it does not change the investor's share of the suspense amount.
-void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved) {
+void record_cash_flow_during_hold(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   const bool is_withdrawal = moved.reason == LedgerReason::withdrawal;
   if (!state.proof.doubt) return;
   if (suspense_of(state) + missing_cash(state) == Money{} && !(is_withdrawal && has_uncovered_deposit(state))) return;
@@ -206,7 +206,7 @@ void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved
 }
 
 // An operator's action on a transfer shows on statements at once. A payout still needs a new reconciliation.
-void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated) {
+void update_pending_transfer(TreasuryState& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   if (!state.proof.doubt || transfer.kind > TransferKind::withdrawal) return;
   CashRange& range = state.proof.doubt->range;
@@ -217,7 +217,7 @@ void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated) {
   if (found == range.pending.end()) return;
   found->number = transfer.number;
   if (transfer.is_open()) return;
-  void_cash_proof(state.proof);
+  require_new_cash_check(state.proof);
   const bool lowers_high_end = (found->kind == PendingKind::payout) == (transfer.status == TransferStatus::confirmed);
   if (lowers_high_end)
     range.suspense = std::max(range.suspense - found->amount, std::min(range.suspense, state.cash_check.missing));

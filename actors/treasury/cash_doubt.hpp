@@ -32,12 +32,12 @@ void hold_back_suspense(const TreasuryState& state, Money uncovered_deposits, So
 AlertTriggered missing_cash_alert(const TreasuryState& state, Time now);
 
 // ---- event handlers ----
-void note_range(TreasuryState& state, const ReconciliationCompleted& completed);
+void record_expected_cash_range(TreasuryState& state, const ReconciliationCompleted& completed);
 // Updates the suspense while position drifts are open, and returns the missing amount. The balance is an estimated `gap_min +
 // proceeds` to `gap_max` below the upper bound of its expected range. A gap of `gap_min` is certain.
-Money note_suspense_beside_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max);
-void note_missing_cash(TreasuryState& state, Money missing_before);
-void note_flow_in_doubt(TreasuryState& state, const InvestorLedgerUpdated& moved);
-void note_step_in_doubt(TreasuryState& state, const TransferUpdated& updated);
+Money update_suspense_during_drifts(TreasuryState& state, Money gap_min, Money proceeds, Money gap_max);
+void update_payout_stop(TreasuryState& state, Money missing_before);
+void record_cash_flow_during_hold(TreasuryState& state, const InvestorLedgerUpdated& moved);
+void update_pending_transfer(TreasuryState& state, const TransferUpdated& updated);
 
 }  // namespace tally

@@ -32,8 +32,8 @@ void record_deficit_during_drifts(TreasuryState& state, Money deficit) {
     proceeds += std::max(-value - tenth, Money{});
   }
   if (state.proof.doubt)
-    deficit = note_suspense_beside_drifts(state, deficit, proceeds, deficit_max);
-  else if (deficit >= state.minimum_unit && await_deposits_beside_drifts(state, deficit + proceeds, deficit_max))
+    deficit = update_suspense_during_drifts(state, deficit, proceeds, deficit_max);
+  else if (deficit >= state.minimum_unit && attribute_deficit_to_deposits(state, deficit + proceeds, deficit_max))
     deficit = {};
   for (auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position) drift.charges = whole_units(std::max(deficit, Money{}), state.minimum_unit).whole;
@@ -78,21 +78,21 @@ void note_new_income(TreasuryState& state, InvestorId investor, const std::strin
   state.proof.new_income[investor] += currency.empty() ? amount : in_account_currency(amount, rate_of(state, currency));
 }
 
-void note_in_proof(CashProof& proof, const FactRecorded& recorded) {
+void update_cash_proof(CashProof& proof, const FactRecorded& recorded) {
   const bool is_reported =
       recorded.by == venue_as_operator || (recorded.by.empty() && recorded.key.text().starts_with("remainder:"));
   proof.reported_fact = is_reported ? recorded.number : 0;
-  if (!is_reported && !recorded.by.empty()) void_cash_proof(proof);
+  if (!is_reported && !recorded.by.empty()) require_new_cash_check(proof);
 }
 
 // While positions differ, the cash reconciliation is not exact, so it confirms no income.
-void note_in_proof(TreasuryState& state, const ReconciliationCompleted& completed) {
+void update_cash_proof(TreasuryState& state, const ReconciliationCompleted& completed) {
   CashProof& proof = state.proof;
   proof.answered = completed.request;
   proof.reported_fact = 0;
   if (completed.cash_skipped) return;
   proof.compared = completed.request;
-  if (completed.range) note_range(state, completed);
+  if (completed.range) record_expected_cash_range(state, completed);
   record_deficit_during_drifts(state, completed.cash    ? Money{}
                                       : completed.range ? completed.range->suspense
                                                         : completed.unproven);

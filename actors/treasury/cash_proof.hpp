@@ -20,17 +20,17 @@ Money missing_cash(const TreasuryState& state);
 Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift);
 Money unconfirmed_income(const CashProof& proof, InvestorId investor);
 
-inline void void_cash_proof(CashProof& proof) { proof.before_booking = proof.requested; }
-void note_in_proof(CashProof& proof, const FactRecorded& recorded);
-void note_in_proof(TreasuryState& state, const ReconciliationCompleted& completed);
+inline void require_new_cash_check(CashProof& proof) { proof.before_booking = proof.requested; }
+void update_cash_proof(CashProof& proof, const FactRecorded& recorded);
+void update_cash_proof(TreasuryState& state, const ReconciliationCompleted& completed);
 
 void note_new_income(TreasuryState& state, InvestorId investor, const std::string& currency, Money amount);
 
 template <class MoneyEvent>
-void note_income_in_proof(TreasuryState& state, const MoneyEvent& event) {
+void track_unconfirmed_income(TreasuryState& state, const MoneyEvent& event) {
   CashProof& proof = state.proof;
   if (!state.balance_reported || event.fact == 0 || event.fact == proof.reported_fact) return;
-  if (event.broker_cash > Money{}) void_cash_proof(proof);
+  if (event.broker_cash > Money{}) require_new_cash_check(proof);
   for (const auto& row : event.rows) note_new_income(state, row.investor, event.currency, row.cash + row.residual);
 }
 

@@ -210,7 +210,7 @@ void review_margins(const TreasuryState& state, const Moment& moment, Out<Treasu
   }
 }
 
-void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at) {
+void track_price_for_margin(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at) {
   InstructionRegister& margin_state = state.instructions;
   if (!margin_state.live_clock && !margin_state.in_force.close_out.enabled) return;
   if (!market.price || market.open == 0) return void(margin_state.doubts.erase(product));
@@ -232,11 +232,11 @@ void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket
     margin_state.doubts[product] = {trusted, price, at, true};
     if (is_jump) return;
     BrokerDoubt& awaited = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
-    if (awaited.request != no_request_settles) awaited.request = 0;
+    if (awaited.request != needs_operator_confirmation) awaited.request = 0;
   }
 }
 
-void note_margin_terms(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms) {
+void track_terms_for_margin(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms) {
   if (terms.active) state.instructions.closing.erase(book.subscription);
   if (terms.leverage_max != book.leverage_max && stake_of(state, book).position != Quantity{})
     state.instructions.entry_leverage.try_emplace(book.subscription, book.leverage_max);

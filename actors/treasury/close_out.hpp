@@ -40,7 +40,7 @@ MarginWatch margin_watch(const TreasuryState& state);
 void review_margins(const TreasuryState& state, const Moment& moment, Out<Treasury::Events>& out);
 
 // Event handlers. Call each before applying the change.
-void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at);
-void note_margin_terms(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms);
+void track_price_for_margin(TreasuryState& state, ProductId product, const HeldMarket& market, Price price, Time at);
+void track_terms_for_margin(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms);
 
 }  // namespace tally

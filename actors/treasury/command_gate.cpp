@@ -10,10 +10,10 @@
 
 namespace tally {
 
-KeyStanding standing_in(const KeyFingerprints& keys, const IdempotencyKey& key, std::uint64_t digest) {
+IdempotencyStatus standing_in(const KeyFingerprints& keys, const IdempotencyKey& key, std::uint64_t digest) {
   const auto content = keys.find(fingerprint_of(key.text()));
-  if (!content) return KeyStanding::fresh;
-  return *content == static_cast<std::uint32_t>(digest) ? KeyStanding::booked : KeyStanding::reused;
+  if (!content) return IdempotencyStatus::fresh;
+  return *content == static_cast<std::uint32_t>(digest) ? IdempotencyStatus::booked : IdempotencyStatus::reused;
 }
 
 // An undated fact gets a new time at each attempt, so its key identifies it instead.
@@ -25,16 +25,17 @@ std::uint64_t command_digest(const BookFact& command) {
   return digest_of(sent);
 }
 
-KeyStanding standing_of(const TreasuryState& state, const BookFact& command) {
+IdempotencyStatus standing_of(const TreasuryState& state, const BookFact& command) {
   const std::uint64_t digest = command_digest(command);
-  const KeyStanding recorded = standing_in(state.facts.keys, command.key, digest);
-  if (recorded == KeyStanding::reused) return command.from_broker ? KeyStanding::booked : recorded;
-  if (fact_of_report(state.facts, digest)) return KeyStanding::booked;
-  if (recorded == KeyStanding::booked) return KeyStanding::reversed;
-  if (command.from_broker) return KeyStanding::fresh;
-  const KeyStanding requested = standing_in(state.bookings.keys, command.key, charge_digest(*command.fact));
-  if (requested != KeyStanding::booked) return requested;
-  return std::ranges::count(state.bookings.held, command.key, &BookingHeld::key) > 0 ? KeyStanding::waiting : KeyStanding::lapsed;
+  const IdempotencyStatus recorded = standing_in(state.facts.keys, command.key, digest);
+  if (recorded == IdempotencyStatus::reused) return command.from_broker ? IdempotencyStatus::booked : recorded;
+  if (fact_of_report(state.facts, digest)) return IdempotencyStatus::booked;
+  if (recorded == IdempotencyStatus::booked) return IdempotencyStatus::reversed;
+  if (command.from_broker) return IdempotencyStatus::fresh;
+  const IdempotencyStatus requested = standing_in(state.bookings.keys, command.key, charge_digest(*command.fact));
+  if (requested != IdempotencyStatus::booked) return requested;
+  return std::ranges::count(state.bookings.held, command.key, &BookingHeld::key) > 0 ? IdempotencyStatus::waiting
+                                                                                     : IdempotencyStatus::lapsed;
 }
 
 bool must_wait_for(TreasuryCommand command, EntityKind stopped) {
@@ -69,11 +70,11 @@ std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const
   return std::nullopt;
 }
 
-bool passes_gate(TreasuryCommand command, KeyStanding key_status, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
-                 std::string_view earlier_use) {
-  if (key_status == KeyStanding::reused)
+bool passes_command_checks(TreasuryCommand command, IdempotencyStatus key_status, const IdempotencyKey& key, OperatorId by,
+                           TreasuryDraft& draft, std::string_view earlier_use) {
+  if (key_status == IdempotencyStatus::reused)
     deny(key, Code::KEY_REUSED, "this idempotency key was already used " + std::string(earlier_use), draft);
-  if (key_status != KeyStanding::fresh) return false;
+  if (key_status != IdempotencyStatus::fresh) return false;
   const auto refused =
       by.empty() ? FactRefusal{Code::OPERATOR_MISSING, "the command names no operator"} : check_stopped_entities(command, draft);
   if (refused) draft(CommandDenied{key, refused->rule, refused->reason});

@@ -7,7 +7,7 @@
 
 namespace tally {
 
-enum class KeyStanding : std::uint8_t {
+enum class IdempotencyStatus : std::uint8_t {
   fresh,
   booked,
   waiting,  // awaits a second operator's approval
@@ -17,9 +17,9 @@ enum class KeyStanding : std::uint8_t {
 };
 
 // The status of an idempotency key, for commands that cannot be resubmitted. A known key with the same content counts as booked.
-KeyStanding standing_in(const KeyFingerprints& keys, const IdempotencyKey& key, std::uint64_t digest);
+IdempotencyStatus standing_in(const KeyFingerprints& keys, const IdempotencyKey& key, std::uint64_t digest);
 
-KeyStanding standing_of(const TreasuryState& state, const BookFact& command);
+IdempotencyStatus standing_of(const TreasuryState& state, const BookFact& command);
 std::uint64_t command_digest(const BookFact& command);
 
 // The kinds of command that may proceed while some entity is stopped. All remaining commands are `other`.
@@ -33,7 +33,7 @@ std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const
 
 // Returns false if the command was denied or is a retry. A retry emits no event. `earlier_use` ends the denial message for a
 // reused key.
-bool passes_gate(TreasuryCommand command, KeyStanding key_status, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
-                 std::string_view earlier_use = "for another command");
+bool passes_command_checks(TreasuryCommand command, IdempotencyStatus key_status, const IdempotencyKey& key, OperatorId by,
+                           TreasuryDraft& draft, std::string_view earlier_use = "for another command");
 
 }  // namespace tally

@@ -120,7 +120,7 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
       if (mark->rate != Price{}) books.rates[books.markets[mark->product].terms.currency].price = mark->rate;
     }
     for (const auto& [product, newest] : marks) {
-      books.markets[product].price = split_until(state, newest, end);
+      books.markets[product].price = split_adjusted_price_at(state, newest, end);
       books.markets[product].priced_at = newest.at;
     }
     for (const MistakenPrice& mistake : mistakes)
@@ -213,7 +213,7 @@ bool is_period_cost(const AccountFact& fact) {
           (fact.kind == FactKind::account_charge || fact.kind == FactKind::interest || fact.kind == FactKind::lending_income));
 }
 
-bool takes_past_mark(const AccountFact& fact) {
+bool needs_historical_price(const AccountFact& fact) {
   return !fact.price && (fact.kind == FactKind::split || (fact.kind == FactKind::funding && fact.rate));
 }
 
@@ -328,7 +328,7 @@ std::vector<FactHolder> missed_accruals(const TreasuryState& state, const Accoun
 }
 
 // Adjusts the mark for the booked stock splits that took effect before `until`.
-Price split_until(const TreasuryState& state, const PeriodMark& mark, Time until) {
+Price split_adjusted_price_at(const TreasuryState& state, const PeriodMark& mark, Time until) {
   Price price = mark.price;
   const auto listed = state.facts.by_product.find(mark.product);
   if (listed == state.facts.by_product.end()) return price;

@@ -33,7 +33,7 @@ int side_of_posting(const AccountFact& fact, std::uint16_t rules);
 bool is_period_cost(const AccountFact& fact);
 
 // Whether the fact omits its price, so that the mark price at its effective time is needed.
-bool takes_past_mark(const AccountFact& fact);
+bool needs_historical_price(const AccountFact& fact);
 
 // The billing period of a valid fact. If the fact specifies none, the time since the previous posting is assumed, or else one
 // month.
@@ -72,6 +72,6 @@ std::vector<FactHolder> missed_accruals(const TreasuryState& state, const Accoun
                                         const VisitAccrual& visit);
 
 // The price per share after the booked splits that took effect before `until`.
-Price split_until(const TreasuryState& state, const PeriodMark& mark, Time until);
+Price split_adjusted_price_at(const TreasuryState& state, const PeriodMark& mark, Time until);
 
 }  // namespace tally

@@ -24,7 +24,7 @@ void change_delayed_position(const TreasuryState& state, const accounting::Dated
 }
 
 Repricing closing_repricing(const TreasuryState& state, const ClosingMark& closing, Time end) {
-  const Price price = split_until(state, {closing.product, closing.at, closing.price}, end);
+  const Price price = split_adjusted_price_at(state, {closing.product, closing.at, closing.price}, end);
   const auto apply_closing_mark = [closing, end, price](const FeeBasisRecorded& basis, PeriodMark& mark) {
     if (basis.occasion != FeeOccasion::day_end || basis.effective_at != end) return;
     if (closing.rate && closing.rate->at <= end && closing.at >= mark.at) mark.rate = closing.rate->price;
@@ -68,7 +68,7 @@ void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draf
     for (const DelayedPeriod& period : periods)
       for (const DelayedPosition& held : period.positions)
         holders[{period.end, held.mark.product}].push_back({investor, held.subscription, held.position, held.foreign});
-  FeeNews updates;
+  FeeReplayInputs updates;
   for (const auto& [end_and_product, held] : holders)
     for (const ClosingMark& mark : close.marks)
       if (mark.product == end_and_product.second && mark.at <= end_and_product.first)

@@ -12,8 +12,8 @@ namespace tally {
 
 inline constexpr std::size_t delayed_periods_max = 24;  // per investor; beyond this, the oldest period merges into the next
 
-// Like the account-wide valuation_doubt(), but checks only one investor's holdings. Defined in valuation.cpp.
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now);
+// Like the account-wide check_valuation(), but checks only one investor's holdings. Defined in valuation.cpp.
+std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now);
 
 std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, InvestorId investor);
 

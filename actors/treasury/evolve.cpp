@@ -32,14 +32,14 @@ constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 void update_market_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
   record_ended_days(state, at);
   if (at < market.marked_at && market.marked_at != Time{}) return;  // a backtest may begin before 1970
-  note_margin_price(state, product, market, price, at);
+  track_price_for_margin(state, product, market, price, at);
   const bool can_split = market.open > 0 && !market.terms.contract;
   if (can_split && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
     Quantity net;
     for (const auto& [subscription, holder] : market.holders) net += holder.position;
     const bool broker_is_flat = net == Quantity{} && doubts_flat_broker(state.rules);
-    jump.request = broker_is_flat || jump.request == no_request_settles ? no_request_settles : 0;
+    jump.request = broker_is_flat || jump.request == needs_operator_confirmation ? needs_operator_confirmation : 0;
     market.last_jump = PriceJump{*market.price, price, at};
   }
   market.price = price;
@@ -222,16 +222,16 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   if (!book.is_receiver) book.source = updated.source;
   if (updated.previous_product) state.waiting.note_revalued(updated.investor);
   if (updated.terms.active) state.leavers.erase(updated.investor);
-  note_margin_terms(state, book, updated.terms);
+  track_terms_for_margin(state, book, updated.terms);
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
-  note_in_plans(state, updated);
+  update_plan_register(state, updated);
 }
 
 void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   record_ended_days(state, moved.at);
-  if (moved.reason == LedgerReason::deposit || moved.reverses || moved.value_at) void_cash_proof(state.proof);
+  if (moved.reason == LedgerReason::deposit || moved.reverses || moved.value_at) require_new_cash_check(state.proof);
   if (moved.reason == LedgerReason::deposit && moved.amount > Money{}) {
     if (!only_covers_debt(state, moved)) state.leavers.erase(moved.investor);
     state.shortfalls.recoverable.erase(moved.investor);
@@ -239,9 +239,9 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   if (moved.value_at && state.cash_check.missing > Money{}) state.unverified = BrokerDoubt{moved.at, 0};
   if (moved.reverses && moved.reason == LedgerReason::withdrawal)
     state.supplements.awaited.erase(moved.investor);  // an operator is correcting the payout
-  note_flow_in_doubt(state, moved);
-  note_booking(state, moved);
-  note_in_plans(state, moved);
+  record_cash_flow_during_hold(state, moved);
+  update_booking_register(state, moved);
+  update_plan_register(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   // An uncovered reserve is shared like a shortfall, so a withdrawal must not shift its shares either.
   if (state.insolvent.empty() && uncovered_reserves(state, moved.at).empty())
@@ -290,7 +290,7 @@ void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
 
 void Treasury::evolve(State& state, const FillCorrected& corrected) {
   record_ended_days(state, corrected.at);
-  void_cash_proof(state.proof);
+  require_new_cash_check(state.proof);
   HolderLedger ledger(state, corrected.product, corrected.at, corrected.currency);
   for (const CorrectedRow& row : corrected.rows)
     ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
@@ -305,7 +305,7 @@ void Treasury::evolve(State& state, const ReportMismatched& report) {
 }
 
 void Treasury::evolve(State& state, const DriftDetected& found) {
-  note_booking(state, found);
+  update_booking_register(state, found);
   if (found.kind == DriftKind::target_residual) return;
   accounting::record_drift(state.facts.drift_dates, found);
   const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
@@ -320,11 +320,11 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     if (tracks_unknown_results(state.rules) && found.kind == DriftKind::position && !origin.cash)
       drift.amount = worst_case_drift_pnl(state, before.mapped(), drift);
   }
-  if (found.cause == unknown_result_cause) inherit_worst_case_pnl(state, drift);
+  if (found.cause == unknown_pnl_cause) inherit_worst_case_pnl(state, drift);
   const auto market = state.markets.find(found.product);
   const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();
   if (by_position && added < Money{}) drift.charges -= added;
-  const ProRataBasis basis = basis_named_by(found.cause).value_or(ProRataBasis::net_side);
+  const ProRataBasis basis = infer_pro_rata_basis(found.cause).value_or(ProRataBasis::net_side);
   if (by_position) add_drift_payables(market->second, added, basis, drift);
   if (by_position && basis == ProRataBasis::all_holders) {
     drift.shared_by_both_sides = true;
@@ -336,7 +336,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
 
 // The price that the operator specified belongs to a past trade, so it does not replace a known mark.
 void Treasury::evolve(State& state, const DriftResolved& resolved) {
-  note_booking(state, resolved);
+  update_booking_register(state, resolved);
   auto drift = state.drifts.extract(resolved.drift);
   state.replaced.clear();
   accounting::record_drift(state.facts.drift_dates, resolved);
@@ -347,7 +347,7 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   if (changes_check || (ends_position && state.balance_reported)) state.unverified = BrokerDoubt{resolved.at, 0};
   if (resolved.resolution != DriftResolution::assigned) return;
   record_ended_days(state, resolved.at);
-  void_cash_proof(state.proof);
+  require_new_cash_check(state.proof);
   const InvestorId assignee = resolved.investor.value_or(InvestorId{});
   if (!resolved.subscription) return book_cash(state, open_account(state, assignee), resolved.amount);
   const SubscriptionIndex book = open_subscription(state, *resolved.subscription, assignee);
@@ -373,16 +373,16 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
 // A reconciliation with a difference that did not become a drift is inconclusive. It clears no earlier doubt, and marks the books
 // as unverified.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
-  for (const Remainder& remainder : completed.remainders) note_unheld_reward(state, remainder);
+  for (const Remainder& remainder : completed.remainders) record_unheld_reward(state, remainder);
   const Money missing_before = missing_cash(state);
-  note_in_proof(state, completed);
+  update_cash_proof(state, completed);
   if (completed.cash) {
     state.balance_reported = true;
     state.bookings.compared = state.bookings.count;
     state.cash_check = *completed.cash;
   }
-  note_missing_cash(state, missing_before);
-  note_in_plans(state, completed);
+  update_payout_stop(state, missing_before);
+  update_plan_register(state, completed);
   std::uint64_t explained_differences = state.cash_check.missing > Money{} ? 1 : 0;
   for (const auto& [number, drift] : state.drifts) explained_differences += drift.kind == DriftKind::position ? 1 : 0;
   if (completed.differences > explained_differences) {

@@ -62,8 +62,8 @@ void Treasury::evolve(State& state, const DeadlineSet& set) {
 void Treasury::evolve(State& state, const FactRecorded& recorded) {
   // Recording a posting ends its reserve, so this is the last chance to see whether the reserve had already expired.
   if (!state.facts.records.contains(recorded.number)) drop_settled_flows(state, recorded.at);
-  note_booking(state, recorded);
-  note_in_proof(state.proof, recorded);
+  update_booking_register(state, recorded);
+  update_cash_proof(state.proof, recorded);
   record_fact(state.facts, recorded);
 }
 
@@ -76,8 +76,8 @@ void Treasury::evolve(State& state, const FactMismatched& mismatch) {
 }
 
 void Treasury::evolve(State& state, const CashAttributed& cash) {
-  note_booking(state, cash);
-  note_income_in_proof(state, cash);
+  update_booking_register(state, cash);
+  track_unconfirmed_income(state, cash);
   state.sequence = cash.sequence;
   for (const CashRow& row : cash.rows) {
     // A fee may be paid after the end of a day that still awaits its closing marks, for example when an investor leaves. The
@@ -113,8 +113,8 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
 }
 
 void Treasury::evolve(State& state, const PositionsConverted& event) {
-  note_income_in_proof(state, event);
-  note_booking(state, event);
+  track_unconfirmed_income(state, event);
+  update_booking_register(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);
   for (const ConvertedRow& row : event.rows) {
@@ -131,12 +131,12 @@ void Treasury::evolve(State& state, const PositionsConverted& event) {
   explain_jump(state, event, market);
   market.ended = market.ended || event.ended;
   price_delivery(state, event);
-  note_marks_after(state, event.fact);
+  record_prices_after_booking(state, event.fact);
 }
 
 void Treasury::evolve(State& state, const PositionsSettled& event) {
-  note_income_in_proof(state, event);
-  note_booking(state, event);
+  track_unconfirmed_income(state, event);
+  update_booking_register(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);
   for (const SettledRow& row : event.rows) ledger.book(row.subscription, row.investor, row.quantity, row.cash, row.residual);
@@ -144,13 +144,13 @@ void Treasury::evolve(State& state, const PositionsSettled& event) {
   set_price(market, event.price, event.effective_at);
   market.ended = true;
   state.jumps.erase(event.product);
-  note_marks_after(state, event.fact);
+  record_prices_after_booking(state, event.fact);
 }
 
 void Treasury::evolve(State& state, const FeeTermsSet& set) { record_fee_terms(state.fees, set); }
 
 void Treasury::evolve(State& state, const FeesAssessed& assessed) {
-  note_booking(state, assessed);
+  update_booking_register(state, assessed);
   state.sequence = assessed.sequence;
   record_assessment(state.fees, assessed);
 }

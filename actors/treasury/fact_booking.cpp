@@ -270,7 +270,7 @@ void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, Treas
               "A fee became a drift (see `tally drift list`): " + refused->reason + ".");
 }
 
-void take_accruals(const OpenAccrual& accrual, FactRecord& record) {
+void move_accruals_to_record(const OpenAccrual& accrual, FactRecord& record) {
   record.accrued = true;
   record.period.reset();  // restate_accruals adds it
   record.fact.period_from = std::min(accrual.from, record.fact.effective_at);

@@ -41,7 +41,7 @@ void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, Treas
 void book_remainder(const Remainder& remainder, TreasuryDraft& draft);
 
 // Moves the open accruals of interest or a borrow fee into the record.
-void take_accruals(const OpenAccrual& accrual, FactRecord& record);
+void move_accruals_to_record(const OpenAccrual& accrual, FactRecord& record);
 
 // Emit the events of a position conversion or settlement (position_events.cpp).
 void emit_positions(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,

@@ -91,7 +91,7 @@ std::optional<Price> past_mark(const TreasuryState& state, const FactRecord& rec
   const AccountFact& fact = record.fact;
   if (!record.period || record.period->marks.empty() || state.markets.at(fact.product).priced_at <= fact.effective_at)
     return std::nullopt;
-  return split_until(state, record.period->marks.back(), fact.effective_at);
+  return split_adjusted_price_at(state, record.period->marks.back(), fact.effective_at);
 }
 
 // A charge dated before the first deposit is allocated to the current investors.

@@ -82,7 +82,7 @@ std::string repeated_dividend(const TreasuryState& state, const AccountFact& div
 
 std::vector<std::string> plausibility_warnings_for(const TreasuryState& state, AccountFact fact,
                                                    const std::optional<MarkCaptured>& mark) {
-  if (!may_be_questioned(fact.kind) || validate_fact(state, fact) || same_fact(state.facts, fact) != 0) return {};
+  if (!has_plausibility_checks(fact.kind) || validate_fact(state, fact) || same_fact(state.facts, fact) != 0) return {};
   const HeldMarket& market = state.markets.at(fact.product);
   const MarkCaptured newest = mark && mark->at >= market.priced_at
                                   ? *mark

@@ -5,7 +5,7 @@
 
 namespace tally {
 
-constexpr bool may_be_questioned(FactKind kind) {
+constexpr bool has_plausibility_checks(FactKind kind) {
   return kind == FactKind::split || kind == FactKind::dividend || kind == FactKind::return_of_capital;
 }
 

@@ -218,7 +218,7 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   const auto accrual = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
   if (!state.facts.accrued.began && accrual != state.facts.accruals.end() && !fact.investor &&
       accrual->second.from < fact.effective_at)
-    take_accruals(accrual->second, record);
+    move_accruals_to_record(accrual->second, record);
   choose_funding_holders(state, command, record);
   const bool is_posting = record.accrued && command.period;
   auto refused = book_due_fact(state, std::move(change), draft);
@@ -298,10 +298,10 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   const std::uint64_t digest = command_digest(command);
   // Under rules version 7, only hold_large_charge() checks the key of an approval request.
   const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
-  const KeyStanding key_status =
-      !gates_treasury_commands(moment.rules) && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);
+  const IdempotencyStatus key_status =
+      !gates_treasury_commands(moment.rules) && is_unrecorded ? IdempotencyStatus::fresh : standing_of(state, command);
   const OperatorId by = command.from_broker ? venue_as_operator : command.by;
-  if (!passes_gate(TreasuryCommand::fact, key_status, command.key, by, draft, "for another fact")) return;
+  if (!passes_command_checks(TreasuryCommand::fact, key_status, command.key, by, draft, "for another fact")) return;
   if (hold_large_charge(state, command, draft)) return;
 
   std::optional<FactRefusal> refused;

@@ -25,7 +25,7 @@ struct FeeRequest {
   std::set<InvestorId> doubted{};  // investors whose valuation is in doubt; at the end of a day, all their charges stay delayed
   // With FeeOccasion::reversal, no equity is valued and only these corrections are booked.
   std::map<FeeScope, FeeCorrection> corrections{};
-  std::map<CashPlace, Money> paid{};  // where the fees were paid from; refunds go there first
+  std::map<CashOwnerKey, Money> paid{};  // where the fees were paid from; refunds go there first
   bool reverses_deposit = false;
   bool may_borrow = false;  // a leveraged subscription pays with its free margin, as for a withdrawal
 };

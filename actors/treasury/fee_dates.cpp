@@ -30,7 +30,7 @@ std::optional<FactRefusal> check_past_assessments(const TreasuryState& state, co
   for (auto kept = state.fees.history.kept.rbegin(); kept != state.fees.history.kept.rend(); ++kept) {
     const FeeBasisRecorded& basis = kept->second;
     if (basis.effective_at < from) continue;
-    if (is_thinned(basis))
+    if (has_dropped_rows(basis))
       return FactRefusal{Code::BOOKING_TOO_OLD, "the daily fees up to " + local_date_text(state, basis.effective_at) +
                                                     " are no longer kept. Give a later date"};
     for (const FeeBasis& row : basis.rows)

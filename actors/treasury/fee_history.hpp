@@ -19,7 +19,7 @@ void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed);
 std::vector<const FeeBasisRecorded*> assessments_in_order(const FeeHistory& history);
 
 // Whether the day's rows were dropped to save space.
-inline bool is_thinned(const FeeBasisRecorded& basis) { return basis.rows.empty() && !basis.backdated; }
+inline bool has_dropped_rows(const FeeBasisRecorded& basis) { return basis.rows.empty() && !basis.backdated; }
 
 // Called after the clock is set back. Drops the days that end after `now`, and moves all other future timestamps to `now`.
 void drop_future_fees(TreasuryState& state, Time now);

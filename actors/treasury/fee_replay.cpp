@@ -36,7 +36,7 @@ struct ReplayedPayer {
 
 class FeeReplay {
  public:
-  FeeReplay(const TreasuryState& state, const FeeNews& late_info) : state_(state), late_info_(late_info) {
+  FeeReplay(const TreasuryState& state, const FeeReplayInputs& late_info) : state_(state), late_info_(late_info) {
     if (!late_info.released.empty()) payers_.try_emplace(late_info.released);
     for (const InvestorId investor : late_info.revision.payers) payers_.try_emplace(investor);
     if (!late_info.reversed) return;
@@ -80,7 +80,7 @@ class FeeReplay {
     }
     for (const auto& [investor, equity] : equities) payers_.try_emplace(investor);
     for (auto& [investor, payer] : payers_) {
-      if (is_thinned(basis)) {
+      if (has_dropped_rows(basis)) {
         payer.equity_days += equities[investor].total - prior_fee_differences(payer, FactKind::management_fee);
         ++payer.days;
         payer.revised_days += basis.effective_at > late_info_.revision.from ? 1 : 0;
@@ -289,7 +289,7 @@ class FeeReplay {
   }
 
   const TreasuryState& state_;
-  const FeeNews& late_info_;
+  const FeeReplayInputs& late_info_;
   std::uint64_t reversed_serial_ = 0;
   std::map<InvestorId, ReplayedPayer> payers_;
   std::map<InvestorId, Money> earned_;  // change in earned fees by recipient, who may pay fees too
@@ -303,6 +303,8 @@ Money FeeCorrection::total_charged() const {
   return sum;
 }
 
-RestatedFees replay_fees(const TreasuryState& state, const FeeNews& late_info) { return FeeReplay(state, late_info).run(); }
+RestatedFees replay_fees(const TreasuryState& state, const FeeReplayInputs& late_info) {
+  return FeeReplay(state, late_info).run();
+}
 
 }  // namespace tally

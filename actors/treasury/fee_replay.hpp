@@ -1,4 +1,4 @@
-// Recomputes past fee assessments as if late information (FeeNews) had been known at the time.
+// Recomputes past fee assessments as if late information (FeeReplayInputs) had been known at the time.
 //
 // The replay carries only differences from one assessment to the next. Deposits, payments and everything else that happened in
 // between are already part of the recorded inputs.
@@ -29,7 +29,7 @@ struct FeeRevision {
 };
 
 // The late information that a replay takes into account.
-struct FeeNews {
+struct FeeReplayInputs {
   std::vector<accounting::DatedChange> changes{};
   Time booked_at{};  // when the changes, or the booking that they reverse, were booked
   std::vector<Repricing> prices{};
@@ -56,6 +56,6 @@ struct RestatedFees {
   std::vector<FeeBasisRecorded> bases{};  // oldest first, with the changed marks, and each changed row before and after
 };
 
-RestatedFees replay_fees(const TreasuryState& state, const FeeNews& late_info);
+RestatedFees replay_fees(const TreasuryState& state, const FeeReplayInputs& late_info);
 
 }  // namespace tally

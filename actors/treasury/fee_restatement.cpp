@@ -15,7 +15,7 @@ namespace tally {
 namespace {
 
 // A late split or spin-off adjusts the earlier prices that were still in use after its effective time.
-void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeNews& late_info) {
+void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeReplayInputs& late_info) {
   const auto record = state.facts.records.find(event.fact);
   if (event.reversal || record == state.facts.records.end() || !record->second.holders) return;
   const auto convert = [&event](const FeeBasisRecorded& basis, PeriodMark& mark) {
@@ -29,7 +29,7 @@ void add_converted_prices(const TreasuryState& state, const PositionsConverted& 
 }
 
 // Restores the prices that a reversed corporate action had set or adjusted.
-void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeNews& late_info) {
+void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeReplayInputs& late_info) {
   if (booking.marks.empty() || !state.facts.records.contains(booking.id.number)) return;
   const AccountFact& fact = state.facts.records.at(booking.id.number).fact;
   const std::uint64_t serial = state.bookings.serials.at(booking.id);
@@ -51,15 +51,15 @@ void add_restored_prices(const TreasuryState& state, const Booking& booking, Fee
 }
 
 // The payment of a receivable changes no equity. A new deposit or withdrawal has an assessment of its own.
-bool changes_fee_basis(const accounting::DatedChange& change, const FeeNews& late_info) {
+bool changes_fee_basis(const accounting::DatedChange& change, const FeeReplayInputs& late_info) {
   if (change.cause == ChangeCause::transfer) return late_info.reversed != nullptr || late_info.dated;
   return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
 }
 
 // The cash that each subscription, or the unallotted cash, has paid for the restated assessments.
-std::map<CashPlace, Money> refundable_payments(const TreasuryState& state, std::uint64_t first, const Booking* reversed) {
+std::map<CashOwnerKey, Money> refundable_payments(const TreasuryState& state, std::uint64_t first, const Booking* reversed) {
   if (reversed && reversed->assessment != 0) return reversed->fees_paid;
-  std::map<CashPlace, Money> paid;
+  std::map<CashOwnerKey, Money> paid;
   for (const auto& [serial, booking] : state.bookings.kept)
     if (booking.assessment >= first && !booking.reversed_by)
       for (const auto& [place, amount] : booking.fees_paid) paid[place] += amount;
@@ -76,7 +76,7 @@ RestatedFees fees_without_opening_balance(const TreasuryState& state, InvestorId
   return restated;
 }
 
-void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeNews& late_info) {
+void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeReplayInputs& late_info) {
   late_info.dated = booking.value_at.has_value();
   if (booking.id.kind == BookingKind::fee && dates_flows_for_fees(state.rules))
     late_info.revision = reversed_fee_revision(state, booking);
@@ -89,13 +89,13 @@ void add_reversal_revision(const TreasuryState& state, const Booking& booking, F
 
 std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<const PositionsConverted> conversions,
                                       const Booking* reversed) {
-  FeeNews late_info;
+  FeeReplayInputs late_info;
   for (const PositionsConverted& event : conversions) add_converted_prices(state, event, late_info);
   if (reversed) add_restored_prices(state, *reversed, late_info);
   return std::move(late_info.prices);
 }
 
-void restate_fees(FeeNews late_info, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft) {
+void restate_fees(FeeReplayInputs late_info, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft) {
   const Booking* reversed = late_info.reversed;
   if (draft.base().fees.balances.empty()) return;
   const TreasuryState& state = draft.state();
@@ -142,7 +142,7 @@ void book_restated_fees(RestatedFees restated, const Booking* reversed, Treasury
 }
 
 RestatedFees fees_without(const TreasuryState& state, const Booking& booking) {
-  FeeNews late_info{{}, booking.at, {}, &booking};
+  FeeReplayInputs late_info{{}, booking.at, {}, &booking};
   const bool is_fact = booking.id.kind == BookingKind::fact;
   const Time at = is_fact         ? state.facts.records.at(booking.id.number).fact.effective_at
                   : booking.drift ? booking.drift->origin.first_at

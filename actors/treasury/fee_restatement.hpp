@@ -14,7 +14,7 @@ std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<cons
                                       const Booking* reversed);
 
 // `flow` is the deposit or withdrawal among the changes, if it has a value date.
-void restate_fees(FeeNews late_info, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft);
+void restate_fees(FeeReplayInputs late_info, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft);
 
 // Emits the restated inputs, and the fees' differences as one assessment.
 void book_restated_fees(RestatedFees restated, const Booking* reversed, TreasuryDraft& draft);

@@ -218,13 +218,13 @@ FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& ope
     if (is_first && basis.occasion == FeeOccasion::flow) return;
     row.carried += std::exchange(change, {});
     if (!is_first) return;
-    row.carried = mark_from_flows(state, row.investor, basis);
+    row.carried = high_water_mark_from_flows(state, row.investor, basis);
     row.terms = FeeTermsChange::changed;
   };
   return {{opening.rows.begin()->second.investor}, revise};
 }
 
-FeeRevision set_back_revision(const TreasuryState& state, Time now) {
+FeeRevision clock_setback_revision(const TreasuryState& state, Time now) {
   FeeRevision revision{.from = now};
   for (const auto& [investor, fees] : state.fees.balances) revision.payers.insert(investor);
   revision.revise = [now](const FeeBasisRecorded& basis, FeeBasis& row) {
@@ -236,7 +236,7 @@ FeeRevision set_back_revision(const TreasuryState& state, Time now) {
   return revision;
 }
 
-Money mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis) {
+Money high_water_mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis) {
   const FlowSums sums = flows_before(unreversed_flows(state)[investor], basis);
   return sums.deposits - sums.withdrawals;
 }

@@ -26,9 +26,9 @@ FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee
 FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& opening, Money change);
 
 // Used after the clock is set back: the days after `now` accrue nothing and end no fee period.
-FeeRevision set_back_revision(const TreasuryState& state, Time now);
+FeeRevision clock_setback_revision(const TreasuryState& state, Time now);
 
 // Deposits less withdrawals before an assessment. An opening balance counts with its high-water mark.
-Money mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis);
+Money high_water_mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis);
 
 }  // namespace tally

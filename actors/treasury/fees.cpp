@@ -23,10 +23,10 @@ FactRefusal unknown_fee_payer(InvestorId investor) {
 
 // Returns a refusal if the payer's equity cannot be valued reliably now. An empty `payer` checks all investors.
 std::optional<FactRefusal> check_payer_valuation(const TreasuryState& state, InvestorId payer, Time now) {
-  if (!delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
-  if (!payer.empty()) return valuation_doubt(state, state.account_index.at(payer), now);
+  if (!delays_fees_by_investor(state.rules)) return check_valuation(state, now);
+  if (!payer.empty()) return check_valuation(state, state.account_index.at(payer), now);
   for (const auto& [investor, index] : state.account_index)
-    if (auto problem = valuation_doubt(state, index, now)) return problem;
+    if (auto problem = check_valuation(state, index, now)) return problem;
   return std::nullopt;
 }
 
@@ -101,8 +101,9 @@ std::optional<FactRefusal> check_recipients(const TreasuryState& state, const Se
 }
 
 void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool approved, TreasuryDraft& draft) {
-  const KeyStanding key_status = standing_in(state.fees.keys, command.key, fee_terms_digest(command.terms));
-  if (!passes_gate(TreasuryCommand::setting, key_status, command.key, command.by, draft, "for another fee command")) return;
+  const IdempotencyStatus key_status = standing_in(state.fees.keys, command.key, fee_terms_digest(command.terms));
+  if (!passes_command_checks(TreasuryCommand::setting, key_status, command.key, command.by, draft, "for another fee command"))
+    return;
   if (const auto refused = check_fee_command(state, command, draft.now()))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   accrue_waiting_days(draft.now(), draft);
@@ -139,7 +140,7 @@ std::map<InvestorId, FactRefusal> unreliable_valuations(const TreasuryState& val
     if (!ends_month && !valued_state.fees.delayed.contains(investor)) continue;
     if (lacks_marks && !(valued_state.accounts[index].positions.empty() && valued_state.accounts[index].foreign.empty()))
       problems[investor] = {Code::MARK_STALE, "the day's closing marks are missing"};
-    else if (auto problem = valuation_doubt(valued_state, index, day_end))
+    else if (auto problem = check_valuation(valued_state, index, day_end))
       problems[investor] = *std::move(problem);
   }
   return problems;
@@ -192,7 +193,7 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
     at_close = books_at_close(state, close ? *close : ClosingMarksRecorded{day_end, {}});
   const TreasuryState& valued_state = at_close ? *at_close : state;
   const bool by_investor = delays_fees_by_investor(draft.moment().rules);
-  std::optional<FactRefusal> problem = ends_month && !by_investor ? valuation_doubt(valued_state, day_end) : std::nullopt;
+  std::optional<FactRefusal> problem = ends_month && !by_investor ? check_valuation(valued_state, day_end) : std::nullopt;
   const auto period_ends = [&](const FeeBalance& balance) {
     const FeeTerms* terms = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source});
     const std::int64_t months = terms ? terms->period_months : 0;
@@ -232,8 +233,9 @@ void Treasury::decide(const State& state, const CommandApproved& approved, const
 
 void Treasury::decide(const State& state, const ChargeFees& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding key_status = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
-  if (!passes_gate(TreasuryCommand::other, key_status, command.key, command.by, draft, "for another fee command")) return;
+  const IdempotencyStatus key_status = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
+  if (!passes_command_checks(TreasuryCommand::other, key_status, command.key, command.by, draft, "for another fee command"))
+    return;
   if (state.fees.terms.empty())
     return deny(command.key, Code::NO_FEE_TERMS, "the account has no fees. Set them with `tally fee set`", out);
   const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);

@@ -102,8 +102,8 @@ bool hold_large_charge(const TreasuryState& state, const BookFact& command, Trea
       !is_charge(fact.kind))
     return false;
   if (fact.kind == FactKind::interest && fact.broker_amount > Money{} && !fact.investor) return false;
-  const KeyStanding standing = standing_in(state.bookings.keys, command.key, charge_digest(fact));
-  if (!passes_gate(TreasuryCommand::fact, standing, command.key, command.by, draft, "for another booking")) return true;
+  const IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, charge_digest(fact));
+  if (!passes_command_checks(TreasuryCommand::fact, standing, command.key, command.by, draft, "for another booking")) return true;
   std::optional<AccountFact> recorded = try_charge(without_second_approval(state), command, draft.moment()).recorded;
   if (!recorded) return false;
   if (recorded->kind != fact.kind) recorded->broker_amount = fact.broker_amount;  // a tax that was merged into its dividend

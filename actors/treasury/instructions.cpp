@@ -106,15 +106,15 @@ std::string apply_instructions(const TreasuryState& state, const SetInstructions
   return "";
 }
 
-void pass_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out) {
+void send_stop_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out) {
   const InstructionRegister& current = state.instructions;
   if (!current.in_force.stops.empty()) out(InstructionsApplied{current.applied + 1, current.in_force, {product}});
 }
 
 void Treasury::decide(const State& state, const SetInstructions& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
-  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
+  const IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
+  if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!accepts_instructions(moment.rules))
     return deny(command.key, Code::UPGRADE_PENDING,
                 "the account still follows an older release's rules. Upgrade every node first", out);

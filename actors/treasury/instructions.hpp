@@ -21,6 +21,6 @@ std::uint32_t instruction_digest(const SetInstructions& command);
 std::string apply_instructions(const TreasuryState& state, const SetInstructions& command, Out<Treasury::Events>& out);
 
 // Sends the protective stop instructions to a newly defined product.
-void pass_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out);
+void send_stop_instructions(const TreasuryState& state, ProductId product, Out<Treasury::Events>& out);
 
 }  // namespace tally

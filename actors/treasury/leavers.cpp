@@ -145,7 +145,7 @@ bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money sho
 
 // Pays closed investors who have received income, or whose held-back money was released. The held-back amount changes a little
 // every day, so the conditions below avoid a stream of small payouts.
-void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
+void start_supplementary_payouts(const TreasuryState& state, TreasuryDraft& draft) {
   if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
   const Money payout_min = small_balance_limit(state.minimum_unit);
   std::uint64_t count = state.supplements.count;
@@ -168,7 +168,7 @@ void start_supplements(const TreasuryState& state, TreasuryDraft& draft) {
 }
 
 // Alerts if a withdrawal still awaits the broker's confirmation, or if the reserve for a leaver's unbilled costs has expired.
-void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
+void handle_payout_deadline(std::string_view name, TreasuryDraft& draft) {
   if (!name.starts_with(payout_deadline_prefix) && !name.starts_with(reserve_deadline_prefix)) return;
   const TreasuryState& state = draft.state();
   const std::string subject(name.substr(name.find(':') + 1));
@@ -181,7 +181,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
                       "`tally reconcile`. It is then booked automatically, and you must send the money.");
     const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
     const WithdrawFunds withdrawal =
-        left_unattended({request.key, investor, request.amount, request.immediate, request.minimum_unit});
+        as_unattended_withdrawal({request.key, investor, request.amount, request.immediate, request.minimum_unit});
     draft(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, draft.now()});
     return;
   }

@@ -16,7 +16,7 @@ bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDr
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);
 
 // Alerts about a payout that still awaits the broker's cash confirmation, or about an expired reserve. Ignores other deadlines.
-void reach_payout_deadline(std::string_view name, TreasuryDraft& draft);
+void handle_payout_deadline(std::string_view name, TreasuryDraft& draft);
 inline constexpr std::string_view payout_deadline_prefix = "payout:";
 inline constexpr std::string_view reserve_deadline_prefix = "reserve:";
 
@@ -24,7 +24,7 @@ inline constexpr std::string_view reserve_deadline_prefix = "reserve:";
 bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money shortfall);
 
 // Starts the payouts of the leavers whose reserve or hold has ended, or who have received income.
-void start_supplements(const TreasuryState& state, TreasuryDraft& draft);
+void start_supplementary_payouts(const TreasuryState& state, TreasuryDraft& draft);
 
 // The cash that closing the investor again would pay.
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back);

@@ -57,7 +57,7 @@ std::vector<Money> transfer_amounts_in_transit(const TreasuryState& state) {
 }  // namespace
 
 // If some recorded deposits add up to a deficit within the bounds, marks them as not yet received and returns true.
-bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money deficit_max) {
+bool attribute_deficit_to_deposits(TreasuryState& state, Money deficit_min, Money deficit_max) {
   std::vector<DepositInTransit> deposits = state.cash_check.depositors;
   std::vector<Money> amounts;
   for (const Money transfer : transfer_amounts_in_transit(state))

@@ -18,7 +18,7 @@ inline Money awaited_deposits(const TreasuryState& state) {
 
 // If whole deposits explain a deficit between the two bounds, holds them back until the next exact reconciliation and returns
 // true.
-bool await_deposits_beside_drifts(TreasuryState& state, Money deficit_min, Money deficit_max);
+bool attribute_deficit_to_deposits(TreasuryState& state, Money deficit_min, Money deficit_max);
 
 // Returns the amount that the depositors cannot cover.
 Money hold_back_deposits(const TreasuryState& state, Solvencies& solvencies);

@@ -72,9 +72,9 @@ void carry_loss_forward(const TreasuryState& state, const OpeningBalance& openin
 void Treasury::decide(const State& state, const ImportBalances& command, const Moment& moment, Out<Events>& out) {
   const std::uint32_t digest = opening_digest(command.rows);
   TreasuryDraft draft(state, moment, out);
-  KeyStanding standing = standing_in(state.imports, command.key, digest);
-  if (standing == KeyStanding::fresh) standing = standing_in(state.bookings.keys, command.key, digest);
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, "for another table")) return;
+  IdempotencyStatus standing = standing_in(state.imports, command.key, digest);
+  if (standing == IdempotencyStatus::fresh) standing = standing_in(state.bookings.keys, command.key, digest);
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft, "for another table")) return;
   OpeningPlan plan = plan_opening(state, command.rows, moment.now);
   if (plan.refusal) return out(CommandDenied{command.key, plan.refusal->rule, plan.refusal->reason});
   if (state.second_approval) {
@@ -110,7 +110,7 @@ void Treasury::evolve(State& state, const BalancesImported& imported) {
 }
 
 void Treasury::evolve(State& state, const InvestorOpened& opened) {
-  note_booking(state, opened);
+  update_booking_register(state, opened);
   state.opening.erase(opened.investor);
 }
 

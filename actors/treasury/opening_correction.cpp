@@ -15,7 +15,7 @@ namespace {
 
 // If there is no performance fee yet, a zero-rate balance stores the high-water mark for later fee terms.
 void book_opening_high_water_mark(const BooksAmended& event, TreasuryDraft& draft) {
-  const Booking& opening = *standing_opening(draft.base().bookings, event.investor);
+  const Booking& opening = *current_opening_balance(draft.base().bookings, event.investor);
   draft(event);
   assess_fees_now(event.investor, draft);
   const TreasuryState& state = draft.state();
@@ -24,7 +24,7 @@ void book_opening_high_water_mark(const BooksAmended& event, TreasuryDraft& draf
     return book_restated_fees(replay_fees(state, {.revision = opening_mark_revision(state, opening, change)}), nullptr, draft);
   }
   const Money high_water_mark =
-      mark_from_flows(state, event.investor, {0, FeeOccasion::terms, draft.now(), state.bookings.count});
+      high_water_mark_from_flows(state, event.investor, {0, FeeOccasion::terms, draft.now(), state.bookings.count});
   const FeeBalance balance{event.investor, FactKind::performance_fee, {}, {}, {}, high_water_mark};
   draft(FeesAssessed{draft.next_sequence(), FeeOccasion::terms, {}, {}, draft.now(), false, {balance}, draft.now()});
 }
@@ -109,7 +109,7 @@ std::optional<FactRefusal> plan_opening_cost(const TreasuryState& state, const B
 
 std::optional<FactRefusal> plan_opening_correction(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {
   const std::string name(command.investor.text());
-  const Booking* opening = standing_opening(state.bookings, command.investor);
+  const Booking* opening = current_opening_balance(state.bookings, command.investor);
   if (!opening)
     return FactRefusal{Code::UNKNOWN_BOOKING, "'" + name + "' has no recent opening balance. `tally undo opening` lists them"};
   if (command.high_water_mark.has_value() == command.cost.has_value() || command.product.empty() == command.cost.has_value())

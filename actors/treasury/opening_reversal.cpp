@@ -74,7 +74,7 @@ void emit_opening_reversal(const TreasuryState& state, const Booking& opening, T
                           {{row.investor, book.subscription, {}, amount}},
                           draft.now()});
   }
-  restate_accrued_days(late_days(state, changes, {}, draft.now()), draft);
+  restate_accrued_days(accrual_ledger_corrections(state, changes, {}, draft.now()), draft);
 }
 
 }  // namespace tally

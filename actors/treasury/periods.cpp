@@ -45,8 +45,8 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
   const PeriodRegister& periods = state.periods;
   const PeriodSeal& seal = command.seal;
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(periods.keys, command.key, seal_content_digest(seal));
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  const IdempotencyStatus standing = standing_in(periods.keys, command.key, seal_content_digest(seal));
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const SealCheck check = command.check ? *command.check : SealCheck{};
   const std::string remark = seal_remark(state, check, seal.to);
   if (!is_well_formed(command))
@@ -89,8 +89,9 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
 
 void Treasury::decide(const State& state, const NameInvestor& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.periods.keys, command.key, display_name_digest(command.investor, command.name));
-  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
+  const IdempotencyStatus standing =
+      standing_in(state.periods.keys, command.key, display_name_digest(command.investor, command.name));
+  if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
     return deny(command.key, Code::UNKNOWN_INVESTOR,
                 "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);

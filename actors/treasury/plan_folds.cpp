@@ -113,7 +113,7 @@ void leave_plan(PlanRegister& plans, InvestorId investor) {
 }
 
 // Queues a follower's deposit for investment. A negative deposit is a reversal, and queues a recall of the invested money.
-void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& update) {
+void update_plan_register(TreasuryState& state, const InvestorLedgerUpdated& update) {
   PlanRegister& plans = state.plans;
   if (plans.offered.empty() || update.reason != LedgerReason::deposit || state.opening.contains(update.investor)) return;
   const bool follows = plans.followers.contains(update.investor);
@@ -128,7 +128,7 @@ void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& update) {
     plans.waiting.push_back({update.investor, update.key, InvestmentStep::deposit, update.amount, update.at});
 }
 
-void note_in_plans(TreasuryState& state, const TransferUpdated& updated) {
+void update_plan_register(TreasuryState& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   if (transfer.kind != TransferKind::deposit || transfer.is_open()) return;
   const IdempotencyKey key = transfer.is_recorded_deposit() ? transfer.key : deposit_key_of(transfer.number, false);
@@ -136,7 +136,7 @@ void note_in_plans(TreasuryState& state, const TransferUpdated& updated) {
   if (transfer.status == TransferStatus::reversed) drop_waiting_investment(state.plans, transfer.investor, key);
 }
 
-void note_in_plans(TreasuryState& state, const ReconciliationCompleted& completed) {
+void update_plan_register(TreasuryState& state, const ReconciliationCompleted& completed) {
   if (completed.range || broker_reports_no_cash(state)) state.plans.unposted.clear();
   if (!completed.range || state.plans.offered.empty()) return;
   for (const PendingTransfer& pending : completed.range->pending)
@@ -144,7 +144,7 @@ void note_in_plans(TreasuryState& state, const ReconciliationCompleted& complete
 }
 
 // A deposit that is only moved to another date is not invested a second time.
-void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
+void update_plan_register(TreasuryState& state, const BookingReversed& reversed) {
   if (state.plans.offered.empty() || reversed.booking.kind != BookingKind::deposit) return;
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
   state.plans.unposted.erase({reversed.investor, key});
@@ -154,7 +154,7 @@ void note_in_plans(TreasuryState& state, const BookingReversed& reversed) {
 }
 
 // After a contract roll, a plan switches to the new contract once all its followers, or all investors, have left the old one.
-void note_in_plans(TreasuryState& state, const SubscriptionUpdated& update) {
+void update_plan_register(TreasuryState& state, const SubscriptionUpdated& update) {
   if (!update.previous_product || !is_contract_roll(state, *update.previous_product, update.product)) return;
   for (auto& [name, plan] : state.plans.offered) {
     InvestmentPlan rolled = plan;

@@ -62,8 +62,8 @@ std::uint32_t content_digest(Command command) {
 // Returns false if the command is a retry or was denied.
 template <class Command>
 bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft) {
-  const KeyStanding key_status = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
-  if (!passes_gate(kind, key_status, command.key, command.by, draft)) return false;
+  const IdempotencyStatus key_status = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
+  if (!passes_command_checks(kind, key_status, command.key, command.by, draft)) return false;
   if (offers_plans(draft.moment().rules)) return true;
   draft(CommandDenied{command.key, Code::UPGRADE_PENDING,
                       "the account still follows an older release's rules. Upgrade every node first"});
@@ -137,7 +137,7 @@ std::optional<FactRefusal> select_investors_to_rebalance(const TreasuryState& st
                 [&](InvestorId investor) { return state.payouts.contains(investor) || is_being_closed(state, investor); });
   if (investors.empty()) return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS, "a withdrawal is under way. Retry when it is booked"};
   for (const InvestorId investor : investors)
-    if (auto doubt = valuation_doubt(state, state.account_index.at(investor), now)) return doubt;
+    if (auto doubt = check_valuation(state, state.account_index.at(investor), now)) return doubt;
   return std::nullopt;
 }
 

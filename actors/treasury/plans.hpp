@@ -35,11 +35,11 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
 void make_due_investments(TreasuryDraft& draft);
 
 // ---- event handlers ----
-void note_in_plans(TreasuryState& state, const InvestorLedgerUpdated& moved);
-void note_in_plans(TreasuryState& state, const TransferUpdated& updated);
-void note_in_plans(TreasuryState& state, const ReconciliationCompleted& completed);
-void note_in_plans(TreasuryState& state, const BookingReversed& reversed);
-void note_in_plans(TreasuryState& state, const SubscriptionUpdated& moved);
+void update_plan_register(TreasuryState& state, const InvestorLedgerUpdated& moved);
+void update_plan_register(TreasuryState& state, const TransferUpdated& updated);
+void update_plan_register(TreasuryState& state, const ReconciliationCompleted& completed);
+void update_plan_register(TreasuryState& state, const BookingReversed& reversed);
+void update_plan_register(TreasuryState& state, const SubscriptionUpdated& moved);
 void leave_plan(PlanRegister& plans, InvestorId investor);
 
 }  // namespace tally

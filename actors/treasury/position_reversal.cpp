@@ -54,7 +54,7 @@ std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state,
                                                  " since " + booking_name(booking.id) +
                                                  ", so its position cannot be restored. Assign any "
                                                  "difference to the broker as a drift (see `tally drift list`)"};
-    // Later rules versions check this in passes_gate().
+    // Later rules versions check this in passes_command_checks().
     if (!gates_treasury_commands(state.rules) && must_wait(state, TreasuryCommand::payout))
       return FactRefusal{Code::ENTITY_STOPPED, "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
   }

@@ -58,7 +58,7 @@ class AccrualMatcher {
     const int side = side_of_posting(record.fact, state_.rules);
     const bool awaits_days = !state_.facts.accrued.has_day_after(span.from);
     record.holders = awaits_days ? holders_of_days(record.fact, side, [&](const VisitDay& visit) { visit(state_, span.to); })
-                                 : holders_of_days(record.fact, side, kept_days(state_, span.from, span.to));
+                                 : holders_of_days(record.fact, side, recorded_daily_books(state_, span.from, span.to));
   }
 
   // The accruals that belong to no posting, keyed by the end of their month.
@@ -204,16 +204,16 @@ std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, Tre
   matcher.allocate(span, record);
   if (auto refused = book_posting_or_estimate(state, change, draft)) return refused;
   draft(AccrualsRecorded{draft.now(), {}, {span}});
-  book_accruals_again(since, draft);
+  rebook_accruals(since, draft);
   return std::nullopt;
 }
 
 // Matches all days after `since` again, and books the differences. No estimate is booked for the month ending at `open_until`.
-void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> open_until) {
+void rebook_accruals(Time since, TreasuryDraft& draft, std::optional<Time> open_until) {
   const TreasuryState& state = draft.state();
   const AccrualLedger& ledger = state.facts.accrued;
   since = start_of_recomputation(state, std::min(since, ledger.days.empty() ? since : ledger.days.rbegin()->first));
-  AccruedAmounts accruals = accrued_amounts(state, since);
+  AccrualsByKey accruals = accrued_amounts(state, since);
   for (const auto& [key, open] : state.facts.accruals) accruals.try_emplace(key);
   for (const auto& [number, span] : ledger.spans) accruals.try_emplace({span.kind, span.product, span.currency});
   for (auto& [key, days] : accruals) {
@@ -260,7 +260,7 @@ void restate_accrued_days(AccrualsRecorded change, TreasuryDraft& draft) {
   draft(std::move(change));
   add_days(false);
   for (const auto& [day, amounts] : differences) redate_accruals(day.first, day.second, amounts, draft);
-  book_accruals_again(since, draft);
+  rebook_accruals(since, draft);
 }
 
 }  // namespace tally

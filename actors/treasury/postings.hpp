@@ -29,7 +29,7 @@ bool is_posted_ahead(const TreasuryState& state, Time day_end);
 std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, TreasuryDraft& draft);
 
 // Books the differences for the days after `since`. The month that ends at `open_until` has no estimate yet.
-void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> open_until = {});
+void rebook_accruals(Time since, TreasuryDraft& draft, std::optional<Time> open_until = {});
 
 // Records a change to the accrual ledger, frees the days of reversed postings, and books the differences. TreasuryDraft::redated
 // dates the differences on the days on which they accrued.

@@ -8,7 +8,7 @@ namespace tally {
 
 // A sentinel for BrokerDoubt::request, which normally names the reconciliation that can rule out a split. It is used if longs and
 // shorts netted to zero during the jump, because the broker's position is then zero with or without a split.
-inline constexpr std::uint64_t no_request_settles = UINT64_MAX;
+inline constexpr std::uint64_t needs_operator_confirmation = UINT64_MAX;
 
 // Whether the product's price recently jumped as in a split, and neither a booked split nor an operator has explained it. A clean
 // reconciliation is no proof, because a venue that only sums its trades does not know about splits. Defined in valuation.cpp.

@@ -84,7 +84,7 @@ FactRecord record_of_remainder(const TreasuryState& state, const Remainder& rema
 }  // namespace
 
 // Records which previous holders are owed a reward that arrived while nobody held the coin.
-void note_unheld_reward(TreasuryState& state, const Remainder& remainder) {
+void record_unheld_reward(TreasuryState& state, const Remainder& remainder) {
   if (remainder.product.empty()) return;
   HeldMarket& market = state.markets[remainder.product];
   if (std::exchange(market.rewards_booked, remainder.quantity != Quantity{})) market.rewards.clear();

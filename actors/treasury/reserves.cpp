@@ -231,8 +231,8 @@ void drop_settled_flows(TreasuryState& state, Time now) {
 
 void Treasury::decide(const State& state, const ReleaseReserve& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.confirmed, command.key, release_digest(command.investor));
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  const IdempotencyStatus standing = standing_in(state.confirmed, command.key, release_digest(command.investor));
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const Money reserve = reserves_of(state, moment.now)[command.investor];
   if (reserve == Money{})
     return deny(command.key, Code::NO_RESERVE,
@@ -241,7 +241,7 @@ void Treasury::decide(const State& state, const ReleaseReserve& command, const M
                 out);
 
   draft(ReserveReleased{command.key, command.by, command.investor, reserve, moment.now});
-  start_supplements(draft.state(), draft);
+  start_supplementary_payouts(draft.state(), draft);
 }
 
 void Treasury::evolve(State& state, const ReserveReleased& released) {

@@ -202,7 +202,7 @@ void restate_facts(DatedChanges& late_changes, std::vector<PositionsConverted>& 
 
 // Restates facts, then accruals, then fees. Each step's differences are late changes for the next step.
 void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draft) {
-  FeeNews fee_inputs{{}, reversed ? reversed->at : draft.now(), {}, reversed};
+  FeeReplayInputs fee_inputs{{}, reversed ? reversed->at : draft.now(), {}, reversed};
   std::optional<InvestorLedgerUpdated> backdated_transfer;
   for (const Message& event : draft.late_events)
     if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event); moved && moved->value_at && !moved->reverses)
@@ -217,7 +217,7 @@ void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draf
   for (const accounting::DatedChange& change : late_changes)
     if (may_change_accruals(draft.base(), change.cause, change.at) && !is_accrual_booking(draft.state(), change))
       balance_changes.push_back(change);
-  AccrualsRecorded days = late_days(draft.state(), balance_changes, fee_inputs.prices, draft.now());
+  AccrualsRecorded days = accrual_ledger_corrections(draft.state(), balance_changes, fee_inputs.prices, draft.now());
   days.drops_future_days = clock_set_back && draft.base().facts.accrued.began;
   restate_accrued_days(std::move(days), draft);
   collect_late_changes(draft, late_changes, conversions);  // adds no conversion, so the references in news.prices stay valid
@@ -230,7 +230,7 @@ void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draf
         is_accrual_booking(draft.base(), change) || is_accrual_booking(draft.state(), change))
       change.at = change.at + -1;
   std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late_changes));
-  if (clock_set_back) fee_inputs.revision = set_back_revision(draft.state(), draft.now());
+  if (clock_set_back) fee_inputs.revision = clock_setback_revision(draft.state(), draft.now());
   restate_fees(std::move(fee_inputs), backdated_transfer, draft);
 }
 
@@ -259,7 +259,7 @@ void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
 }
 
 // Reverses the interest and fees of days that ended while the clock was wrongly ahead, if the history reaches back far enough.
-void take_back_future_days(TreasuryDraft& draft) {
+void reverse_future_accruals(TreasuryDraft& draft) {
   const TreasuryState& state = draft.base();
   const Time now = draft.now(), today_end = end_of_day(state, now);
   const bool clock_was_ahead = state.day_end > today_end;

@@ -19,7 +19,7 @@ void restate_dependents(TreasuryDraft& draft, const Booking* reversed = nullptr)
 
 // Reverses the interest and fees of days that ended while the clock was wrongly ahead, and reschedules the end of the current
 // day.
-void take_back_future_days(TreasuryDraft& draft);
+void reverse_future_accruals(TreasuryDraft& draft);
 
 // Corrects a posting for changes that were booked after its days had accrued. Only for days accrued under rules version 7 or
 // earlier.

@@ -34,7 +34,7 @@ void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) 
   const auto& days = state.facts.accrued.days;
   if (days.empty()) return add_open_accruals(state, {}, draft.now(), correction, draft);
   draft(AccrualsRecorded{draft.now(), {{.end = days.rbegin()->first, .carried = correction}}});
-  book_accruals_again(days.rbegin()->first + -1, draft);
+  rebook_accruals(days.rbegin()->first + -1, draft);
 }
 
 // The interest on a reversed deposit was counted as a gain, so the fees are restated without it. It is spread evenly over its
@@ -68,11 +68,11 @@ std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryD
 bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command, TreasuryDraft& draft) {
   const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
   const BookingId id = booking ? booking->id : BookingId{command.kind, command.number};
-  KeyStanding standing = standing_in(state.bookings.keys, command.key, reversal_digest(id));
-  const bool of_fact = standing == KeyStanding::fresh && command.kind == BookingKind::fact;
+  IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, reversal_digest(id));
+  const bool of_fact = standing == IdempotencyStatus::fresh && command.kind == BookingKind::fact;
   if (of_fact) standing = standing_in(state.facts.keys, command.key, fact_reversal_digest(command.number));
   const char* earlier_use = of_fact ? "for another fact" : "for another booking";
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, earlier_use)) return false;
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft, earlier_use)) return false;
   if (command.reason.empty()) deny(command.key, Code::REASON_MISSING, "a reversal needs a reason", draft);
   return !command.reason.empty();
 }

@@ -59,7 +59,7 @@ std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Bo
 
 // Refuses if an affected investor is withdrawing, or has already withdrawn money that the reversal would take back.
 std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booking& booking) {
-  std::map<InvestorId, Money> equities = equity_from(state, booking), cash;
+  std::map<InvestorId, Money> equities = equity_effect_of(state, booking), cash;
   for (const auto& [holder_key, row] : booking.rows) {
     if (booking.currency.empty()) cash[row.investor] += row.amount;
     const auto payout = state.payouts.find(row.investor);
@@ -203,7 +203,7 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
     return check_payouts(state, *booking);
   }
   if (const auto& drift = booking->drift;
-      drift && drift->kind == DriftKind::cash && has_unknown_result(drift->origin, drift->currency, state.rules))
+      drift && drift->kind == DriftKind::cash && is_unknown_pnl_drift(drift->origin, drift->currency, state.rules))
     return FactRefusal{Code::AMENDMENT_INVALID,
                        booking_name(id) +
                            " ended the hold on an unknown P&L, which cannot be restored. Correct the amounts with `tally fact "

@@ -176,12 +176,13 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
   if (auto hold = hold_for_fee_valuation(state, investor, now)) return hold;
   for (const auto& [product, jump] : state.jumps)
     if (has_held_since(state, investor, product, jump.at))
-      return PayoutHold{payout_rule::price_jump,
-                        "the price of " + std::string(product.text()) + " jumped as it would in a stock split. " +
-                            (jump.request == no_request_settles ? "An operator must first book the split, or confirm "
-                                                                : "The broker must confirm the position first, or an operator ") +
-                            "the price (see `tally price confirm`)",
-                        jump};
+      return PayoutHold{
+          payout_rule::price_jump,
+          "the price of " + std::string(product.text()) + " jumped as it would in a stock split. " +
+              (jump.request == needs_operator_confirmation ? "An operator must first book the split, or confirm "
+                                                           : "The broker must confirm the position first, or an operator ") +
+              "the price (see `tally price confirm`)",
+          jump};
   if (const auto currency = stale_currency(state, investor, now))
     return PayoutHold{payout_rule::rate_stale,
                       "the exchange rate of " + *currency + " is missing or stale, so the investor's equity is not known"};

@@ -173,7 +173,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     pooled = pooled || pool_fractions(state, investor, out);
     authorize_payout(state, payout, solvency[index], lacks_cash, out);
   }
-  if (scope != ReviewScope::debtors) start_supplements(state, out);
+  if (scope != ReviewScope::debtors) start_supplementary_payouts(state, out);
 }
 
 void review_after_input(const TreasuryState& state, ReviewScope scope, const Moment& moment, Out<Treasury::Events>& out) {
@@ -208,7 +208,7 @@ void TreasuryDraft::review() {
   if (may_cause_shortfall || !base_.insolvent.empty() || !base_.payouts.empty())
     review_account(state(), ReviewScope::everybody, moment_, *this);
   else if (pays_leavers(moment_.rules) && !base_.supplements.awaited.empty())
-    start_supplements(state(), *this);
+    start_supplementary_payouts(state(), *this);
 }
 
 // Returns the state for display, without its histories and key fingerprints.
@@ -249,7 +249,7 @@ void Treasury::watches(const State& state, PriceWatch& out) {
 void Treasury::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
   if (started.set_back_ns > 0 && state.day_end) {
     TreasuryDraft draft(state, moment, out);
-    take_back_future_days(draft);
+    reverse_future_accruals(draft);
     return review_account(draft.state(), draft.may_cause_shortfall ? ReviewScope::everybody : ReviewScope::debtors, moment,
                           draft);
   }
@@ -341,8 +341,9 @@ void Treasury::decide(const State& state, const PayoutRequested&, const Moment& 
 
 void Treasury::decide(const State& state, const ConfirmPrice& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.confirmed, command.key, fingerprint_of(command.product.text()));
-  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft, "to confirm another product's price"))
+  const IdempotencyStatus standing = standing_in(state.confirmed, command.key, fingerprint_of(command.product.text()));
+  if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft,
+                             "to confirm another product's price"))
     return;
   const bool needs_values = !state.fees.terms.empty() || offers_plans(moment.rules);  // for a fee or a rebalance
   const bool delays_valuation =

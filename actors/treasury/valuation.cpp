@@ -182,11 +182,11 @@ bool may_have_split(const TreasuryState& state, ProductId product, Time now) {
          !is_older_than(market->second.last_jump->at, state.mark_age_ms_max, now);
 }
 
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) {
+std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now) {
   return find_valuation_problem(state, std::nullopt, now);
 }
 
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now) {
+std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now) {
   return find_valuation_problem(state, investor, now);
 }
 

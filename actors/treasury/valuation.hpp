@@ -44,7 +44,7 @@ bool is_mark_stale(const TreasuryState& state, ProductId product, Time now);
 
 // Why unrealized P&L is not reliable enough to charge a fee: a stale price or rate, a recent price jump that is unconfirmed,
 // or an open position drift.
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now);
+std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now);
 
 // The products whose prices a host records with the treasury's deadlines and commands, ascending.
 std::vector<ProductId> products_to_mark(const TreasuryState& state);

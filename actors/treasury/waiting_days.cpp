@@ -33,11 +33,11 @@ void set_closing_price(TreasuryState& books, const ClosingMark& mark, Time day_e
     if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_nearer_day_end(rate.at, mark.rate->at)) rate = *mark.rate;
   if (is_nearer_day_end(market.priced_at, mark.at)) return;
   const PeriodMark unadjusted{mark.product, mark.at, mark.price};
-  const Price split_adjusted = split_until(books, unadjusted, Time{INT64_MAX});
+  const Price split_adjusted = split_adjusted_price_at(books, unadjusted, Time{INT64_MAX});
   const bool can_split = market.price && !market.terms.contract && market.confirmed_at < mark.at;
   if (can_split && is_price_jump(*market.price, split_adjusted, books.price_jump_factor))
     market.last_jump = PriceJump{*market.price, split_adjusted, mark.at};
-  market.price = split_until(books, unadjusted, day_end);
+  market.price = split_adjusted_price_at(books, unadjusted, day_end);
   market.priced_at = mark.at;
 }
 

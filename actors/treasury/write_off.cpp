@@ -58,7 +58,7 @@ std::optional<FactRefusal> plan_write_off(const TreasuryState& state, const Writ
   if (std::ranges::any_of(state.accounts[index->second].positions, is_tradable))
     return FactRefusal{Code::POSITIONS_OPEN,
                        name + " still has positions, so the loss is not final. Run `tally investor close " + name + "` first"};
-  return valuation_doubt(state, index->second, now);
+  return check_valuation(state, index->second, now);
 }
 
 // The loss dates from the start of the shortfall, so the fees of the investors who bear it are restated from then.
@@ -95,8 +95,9 @@ std::optional<FactRefusal> book_approved_write_off(const BookingHeld& held, Trea
 
 void Treasury::decide(const State& state, const WriteOffShortfall& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const KeyStanding standing = standing_in(state.bookings.keys, command.key, write_off_digest(command.investor, command.undo));
-  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  const IdempotencyStatus standing =
+      standing_in(state.bookings.keys, command.key, write_off_digest(command.investor, command.undo));
+  if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   WriteOff plan;
   if (const auto refused = plan_write_off(state, command, moment.now, plan))
     return out(CommandDenied{command.key, refused->rule, refused->reason});

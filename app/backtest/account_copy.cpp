@@ -96,7 +96,7 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
   for (const ProductDefined& product : profile.products) {
     const auto& bounds = reading.state<NettingBook>(product.product.symbol()).bounds;
     if (!bounds) continue;
-    broker.of(product.product).take_bounds(*bounds);
+    broker.of(product.product).set_order_size_limits(*bounds);
     // The account has connected to the broker, so the journal's flags supersede those in the saved file.
     broker.allow_short = broker.allow_credit = true;
   }

@@ -45,7 +45,7 @@ struct BarMeter {
     highest = std::max(highest, abs(price));
     prices.see(price.units());
   }
-  [[gnu::always_inline]] void see_bar(Time opened_at, Quantity volume) {
+  [[gnu::always_inline]] void record_bar_volume_and_day(Time opened_at, Quantity volume) {
     volumes.see(volume.units());
     const auto day = static_cast<std::int32_t>(opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0));
     if (days.empty() || days.back() < day)

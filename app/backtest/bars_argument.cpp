@@ -65,7 +65,7 @@ void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t an
   for (const BarObserved& bar : read.bars) {
     if (has_trades || read.quotes.empty())
       for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.see_price(price);
-    meter.see_bar(bar.opened_at, bar.volume);
+    meter.record_bar_volume_and_day(bar.opened_at, bar.volume);
   }
   for (const BarQuoted& quotes : read.quotes)
     for (const QuoteBar& side : {quotes.bid, quotes.ask})

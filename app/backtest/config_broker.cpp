@@ -9,7 +9,7 @@
 
 namespace tally::backtest {
 
-void ProductAtBroker::take_bounds(const InstrumentReported& reported) {
+void ProductAtBroker::set_order_size_limits(const InstrumentReported& reported) {
   std::tie(quantity_min, quantity_max, notional_min, notional_max) =
       std::tie(reported.quantity_min, reported.quantity_max, reported.notional_min, reported.notional_max);
 }

@@ -19,7 +19,7 @@ struct ProductAtBroker {
   std::optional<Ratio> fee_rate{};  // unset if the broker does not report it
   bool sessions = false;            // the market has trading hours
 
-  void take_bounds(const InstrumentReported& reported);
+  void set_order_size_limits(const InstrumentReported& reported);
 };
 BOOST_DESCRIBE_STRUCT(ProductAtBroker, (), (product, quantity_min, quantity_max, notional_min, notional_max, fee_rate, sessions))
 

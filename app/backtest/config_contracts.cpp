@@ -184,7 +184,7 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   const instruments::Holidays holidays = chosen.rule->holidays();
   if (is_universe(chain_files)) file.universe = UniverseSessions::of_file(file.path, holidays);
   if (binding.is_option() && is_universe(binding.files))
-    chosen.rule = selecting_between_sessions(chosen.rule, name, UniverseSessions::of_file(binding.files.chain, holidays));
+    chosen.rule = with_last_session_fallback(chosen.rule, name, UniverseSessions::of_file(binding.files.chain, holidays));
 
   const auto series = std::ranges::find(config.bars, underlying, &BarSource::product);
   if (series == config.bars.end() && binding.reads_underlying)

@@ -61,7 +61,7 @@ std::string python_keys_text(const DefaultSettings& settings) {
   std::string values;
   for (const auto& [name, value] : settings.parameters)
     values += (values.empty() ? "" : ", ") + quoted(name) + ": " + quoted(value);
-  return "    lookback: " + std::to_string(whole_option("--lookback", settings.lookback, default_lookback, 100'000)) +
+  return "    lookback: " + std::to_string(parse_integer_option("--lookback", settings.lookback, default_lookback, 100'000)) +
          "\n    parameters: {" + values + "}\n";
 }
 
@@ -135,7 +135,7 @@ std::string terms_text(const SubscriptionTerms& defaults, const std::string& ris
 std::string subscriptions_text(const std::vector<Assignment>& instances, const std::string& terms,
                                const DefaultSettings& settings) {
   const std::string& slots = settings.slots;
-  const std::int64_t capital = whole_option("--capital", settings.capital, default_deposit, 1'000'000'000);
+  const std::int64_t capital = parse_integer_option("--capital", settings.capital, default_deposit, 1'000'000'000);
   if (settings.same_open && slots.empty()) refuse("--same-open applies to a group. Add --slots.");
   std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(capital) + "}\n";
   if (!slots.empty())

@@ -38,7 +38,7 @@ std::string number_option(const char* option, const std::string& text) try {
   throw CommandFailed(exit_usage, std::string(option) + ": " + error.what());
 }
 
-std::int64_t whole_option(const char* option, const std::string& text, std::int64_t default_value, std::int64_t largest) {
+std::int64_t parse_integer_option(const char* option, const std::string& text, std::int64_t default_value, std::int64_t largest) {
   if (text.empty()) return default_value;
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);

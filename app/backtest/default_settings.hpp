@@ -31,7 +31,7 @@ struct DefaultSettings {
 
 // These return an option's value, or throw CommandFailed. The error names the option instead of a line of the configuration.
 std::string number_option(const char* option, const std::string& text);
-std::int64_t whole_option(const char* option, const std::string& text, std::int64_t default_value, std::int64_t largest);
+std::int64_t parse_integer_option(const char* option, const std::string& text, std::int64_t default_value, std::int64_t largest);
 std::string risk_option(const std::string& text);
 std::string slippage_option(const std::string& text);
 

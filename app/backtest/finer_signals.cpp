@@ -59,7 +59,7 @@ bool have_many_times_of_day(std::span<const SignalFileRow> rows) {
 
 FinerSignals::FinerSignals(std::span<const SignalFileRow> rows, std::int64_t signal_interval_ns, std::string_view stamp,
                            const StampedBars& bars) {
-  if (bars.rows().size() < 3 || (!rows.front().day && bars.have_stamps_of(rows))) return;
+  if (bars.rows().size() < 3 || (!rows.front().day && bars.contain_timestamps_of(rows))) return;
   bars_ = bars.rows();
   bars_are_dates_ = bars.are_dates();
   bar_interval_ns_ = typical_bar_interval(bars_);

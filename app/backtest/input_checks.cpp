@@ -54,16 +54,16 @@ void InputChecks::take(const MarketChunk& chunk) {
 }
 
 void InputChecks::check_prices(const MarketChunk& chunk) {
-  for (std::size_t series = usual_prices_.size(); series < config_.bars.size(); ++series) {
+  for (std::size_t series = unremarkable_price_ranges_.size(); series < config_.bars.size(); ++series) {
     const ProductId product = config_.bars[series].product;
     const std::int64_t spread = std::min(default_spread_of(config_, product).units(), INT64_MAX / spreads_per_price_min);
-    usual_prices_.emplace_back(Price::from_units(spread * spreads_per_price_min),
-                               price_of_large_lot(config_, *config_.product(product)));
+    unremarkable_price_ranges_.emplace_back(Price::from_units(spread * spreads_per_price_min),
+                                            price_of_large_lot(config_, *config_.product(product)));
   }
   for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
     const BarObserved& bar = chunk.bars[i];
     prefetch_after(&bar);
-    const auto [lowest, highest] = usual_prices_[chunk.series[i]];
+    const auto [lowest, highest] = unremarkable_price_ranges_[chunk.series[i]];
     if (abs(bar.close) < lowest && !wide_spread_ && !chunk.quotes_of(i)) warn_of_spread(bar);
     if (bar.close > highest && !large_lot_) warn_of_lot(bar);
   }
@@ -83,7 +83,7 @@ void InputChecks::warn_of_lot(const BarObserved& bar) {
                "stays idle. Raise --capital, or pass a smaller --lot if your broker trades fractions.";
 }
 
-bool InputChecks::has_assumed_signal(Time at) const {
+bool InputChecks::has_ambiguous_signal_time(Time at) const {
   return std::ranges::any_of(std::ranges::equal_range(config_.signals, at, {}, &ScheduledSignal::at),
                              &ScheduledSignal::stamp_is_assumed);
 }
@@ -91,8 +91,8 @@ bool InputChecks::has_assumed_signal(Time at) const {
 void InputChecks::check_stamps(const MarketChunk& chunk) {
   for (const BarObserved& bar : chunk.bars) {
     if (!last_close_ || *last_close_ < bar.opened_at) {
-      if (has_assumed_signal(bar.opened_at)) signals_at_session_open_ = true;
-      if (last_close_ && has_assumed_signal(*last_close_)) signals_at_session_close_ = true;
+      if (has_ambiguous_signal_time(bar.opened_at)) signals_at_session_open_ = true;
+      if (last_close_ && has_ambiguous_signal_time(*last_close_)) signals_at_session_close_ = true;
     }
     last_close_ = bar.closed_at;
   }

@@ -18,11 +18,11 @@ class InputChecks {
   void warn_of_spread(const BarObserved& bar);
   void warn_of_lot(const BarObserved& bar);
   void check_stamps(const MarketChunk& chunk);
-  bool has_assumed_signal(Time at) const;
+  bool has_ambiguous_signal_time(Time at) const;
 
   const Config& config_;
   // By series: the prices below which the default spread is wide, and above which the lot is large.
-  std::vector<std::pair<Price, Price>> usual_prices_;
+  std::vector<std::pair<Price, Price>> unremarkable_price_ranges_;
   std::optional<std::string> wide_spread_, large_lot_;
 
   // Within a session, a bar's open time equals the previous close time. So only signals at a session's open or close reveal which

@@ -43,7 +43,8 @@ class PriceRowMeter {
       measure_plain_prices(meter_, *row.plain);
     else
       measure_parsed_prices(row);
-    meter_.see_bar({span_of(row, false, calendar_ns_).start}, row.plain ? row.plain->volume : volume_of(row.volume));
+    meter_.record_bar_volume_and_day({span_of(row, false, calendar_ns_).start},
+                                     row.plain ? row.plain->volume : volume_of(row.volume));
   }
 
   PriceFile result() const {

@@ -254,12 +254,12 @@ void warn_of_ambiguous_times(Config& config, const SignalFileSource& source, Sig
           : std::max({bar_ns, regular_signal_interval_ns(rows), sparse_signal_interval_ns(rows, bar_ns)});
   const auto is_midnight = [](const SignalFileRow& row) { return row.midnight_of || row.at.ns % ns_per_day == 0; };
   const bool may_label_days = bar_ns < ns_per_day && std::ranges::all_of(rows, is_midnight);
-  if (period_ns == bar_ns && !may_label_days && !bars.have_stamps_of(rows)) return;
+  if (period_ns == bar_ns && !may_label_days && !bars.contain_timestamps_of(rows)) return;
   const std::string remedy =
       "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
       "Python. If the signals were known at those times, confirm that with 'end'";
   const bool looks_ahead =
-      bars.show_look_ahead_in(rows, period_ns) || (period_ns > bar_ns && bars.show_look_ahead_in(rows, bar_ns));
+      bars.detect_look_ahead(rows, period_ns) || (period_ns > bar_ns && bars.detect_look_ahead(rows, bar_ns));
   const char* finding = looks_ahead
                             ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
                               "follow from the price move after their times. "

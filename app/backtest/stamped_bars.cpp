@@ -39,7 +39,7 @@ int StampedBars::sign_of_move(std::size_t first, std::size_t end) const {
   return rows_[end - 1].close > rows_[first].open ? 1 : -1;
 }
 
-bool StampedBars::have_stamps_of(std::span<const SignalFileRow> signals) const {
+bool StampedBars::contain_timestamps_of(std::span<const SignalFileRow> signals) const {
   bool any = false;
   for (const SignalFileRow& signal : signals) {
     if (rows_.empty() || signal.at.ns < rows_.front().stamp_ns || signal.at.ns > rows_.back().span.end) continue;
@@ -57,7 +57,7 @@ bool StampedBars::match_one_to_one(std::span<const SignalFileRow> signals) const
 }
 
 // Whether the signals predict the next price move too well for chance (five standard deviations) or for trend following.
-bool StampedBars::show_look_ahead_in(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
+bool StampedBars::detect_look_ahead(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
   // A direction change scores +1 if it agrees with the price move, and -1 if it disagrees.
   double changes = 0, future_agreement = 0, past_agreement = 0;
   for (std::size_t i = 1; i < signals.size(); ++i) {

@@ -23,12 +23,12 @@ class StampedBars {
   bool are_dates() const { return are_dates_; }
 
   // Whether there are signals within the bars' range, and each has the timestamp of a bar.
-  bool have_stamps_of(std::span<const SignalFileRow> signals) const;
+  bool contain_timestamps_of(std::span<const SignalFileRow> signals) const;
   // Whether the signals match consecutive bars one to one, by timestamp or date.
   bool match_one_to_one(std::span<const SignalFileRow> signals) const;
   // Tests for look-ahead bias. True if at least four in five direction changes agree with the price move in the following period
   // (or four in five oppose it), and neither chance nor a trend explains that. It needs at least 25 changes.
-  bool show_look_ahead_in(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
+  bool detect_look_ahead(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
 
  private:
   std::size_t count_before(std::int64_t stamp_ns) const;

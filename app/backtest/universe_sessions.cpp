@@ -69,7 +69,7 @@ std::optional<UniverseSessions::Day> UniverseSessions::file_date_on(Day today) c
   return next != file_dates_.end() && session_of(*next) < today ? std::optional(*next) : std::nullopt;
 }
 
-std::shared_ptr<const instruments::ContractRule> selecting_between_sessions(std::shared_ptr<const instruments::ContractRule> rule,
+std::shared_ptr<const instruments::ContractRule> with_last_session_fallback(std::shared_ptr<const instruments::ContractRule> rule,
                                                                             std::string underlying, UniverseSessions sessions) {
   return std::make_shared<RuleBetweenSessions>(std::move(rule), std::move(underlying), std::move(sessions));
 }

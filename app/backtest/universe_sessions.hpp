@@ -33,7 +33,7 @@ class UniverseSessions {
 };
 
 // Wraps `rule` so that, while the market is closed, it selects from the option chain of the last session.
-std::shared_ptr<const instruments::ContractRule> selecting_between_sessions(std::shared_ptr<const instruments::ContractRule> rule,
+std::shared_ptr<const instruments::ContractRule> with_last_session_fallback(std::shared_ptr<const instruments::ContractRule> rule,
                                                                             std::string underlying, UniverseSessions sessions);
 
 }  // namespace tally::backtest

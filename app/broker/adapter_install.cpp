@@ -72,7 +72,7 @@ std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) 
   return "the " + name + " adapter is from another release. Run `tally broker install " + name + "`, and restart the account";
 }
 
-void provide_adapter(const std::string& name) {
+void ensure_adapter_installed(const std::string& name) {
   if (!is_adapter_installed(name)) {
     std::cerr << "Installing the " << name << " adapter.\n";
     install_adapter(name);
@@ -88,7 +88,7 @@ void provide_adapter(const std::string& name) {
   }
 }
 
-bool can_provide_adapter(const std::string& name) {
+bool can_install_adapter(const std::string& name) {
   if (is_adapter_installed(name)) return true;
   ChildProcess script({"/bin/sh", adapter_install_script().string(), name, "--check"}, ChildOptions{});
   script.wait();

@@ -24,10 +24,10 @@ std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config);
 
 // Installs the adapter if it is missing or outdated. A failed update only prints a warning, because the earlier installation
 // still works.
-void provide_adapter(const std::string& name);
+void ensure_adapter_installed(const std::string& name);
 
 // Whether the adapter is installed, or this machine has the Node.js and npm to install it. If not, the cause and the remedy are
 // printed on standard error.
-bool can_provide_adapter(const std::string& name);
+bool can_install_adapter(const std::string& name);
 
 }  // namespace tally

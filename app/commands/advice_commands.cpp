@@ -44,7 +44,7 @@ void print_models(const CommandLine& line, const json::object& response) {
   if (line.json) return;
   for (const json::value& model : response.at("models").as_array()) {
     std::cout << '\n' << text_at(model.as_object(), "model") << '\n';
-    for (const std::string& sentence : sentences_of(model.as_object())) std::cout << "  " << sentence << '\n';
+    for (const std::string& sentence : model_status_sentences(model.as_object())) std::cout << "  " << sentence << '\n';
   }
   if (const std::string problem(response.at("trouble").as_string()); !problem.empty())
     std::cerr << "note: bars are not being evaluated: " << problem << '\n';

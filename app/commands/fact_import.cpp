@@ -100,12 +100,12 @@ bool is_new_fact(const PreviewedFact& row) {
 
 // Derives an idempotency key from the fact's content, so that a second import is a retry. A numbered suffix gives a new key if an
 // earlier approval request expired, or if a reversed fact is to be booked again.
-IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed) {
+IdempotencyKey fact_import_key(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed) {
   const std::string first = "import:" + std::to_string(digest_of(fact)) + ':' + std::to_string(occurrence);
   for (int attempt = 1;; ++attempt) {
     const IdempotencyKey key(attempt == 1 ? first : first + ':' + std::to_string(attempt));
-    const KeyStanding key_status = standing_of(treasury, BookFact{key, {}, fact});
-    if (key_status != KeyStanding::lapsed && (key_status != KeyStanding::reversed || !rebooks_reversed)) return key;
+    const IdempotencyStatus key_status = standing_of(treasury, BookFact{key, {}, fact});
+    if (key_status != IdempotencyStatus::lapsed && (key_status != IdempotencyStatus::reversed || !rebooks_reversed)) return key;
   }
 }
 
@@ -120,16 +120,16 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
     const OpenedJournal opened = open_journal(line.where);
     return ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account);
   }();
-  AccountTrial trial(line.where);
+  AccountDryRun trial(line.where);
   std::vector<PreviewedFact> previewed;
   std::map<std::uint64_t, int> repeats;
   for (const FactRow& row : rows) {
-    const IdempotencyKey key = import_key_of(treasury, row.fact, ++repeats[digest_of(row.fact)], answers != nullptr);
+    const IdempotencyKey key = fact_import_key(treasury, row.fact, ++repeats[digest_of(row.fact)], answers != nullptr);
     CommandAnswer answer = trial.run(BookFact{key, parsed<OperatorId>(line.by, "--by"), row.fact});
     read_fact_outcome(answer, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
-    const KeyStanding key_status = standing_of(treasury, BookFact{key, {}, row.fact});
-    if (key_status == KeyStanding::waiting) previewed.back().outcome = FactOutcome::waiting;
-    if (key_status == KeyStanding::reversed) previewed.back().outcome = FactOutcome::reversed;
+    const IdempotencyStatus key_status = standing_of(treasury, BookFact{key, {}, row.fact});
+    if (key_status == IdempotencyStatus::waiting) previewed.back().outcome = FactOutcome::waiting;
+    if (key_status == IdempotencyStatus::reversed) previewed.back().outcome = FactOutcome::reversed;
     if (answers) answers->push_back(std::move(answer));
     progress.reached(previewed.size());
   }
@@ -184,7 +184,7 @@ std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::str
   const auto [product, file] = split_product_and_file(argument);
   options.product = product;
   const OpenedJournal opened = open_journal(line.where);
-  const Zone zone = zone_of_dates(opened, "");
+  const Zone zone = time_zone_for_dates(opened, "");
   std::vector<FactRow> rows = read_fact_file(file, options, [&](ProductId) { return zone; });
   const auto needs_product = [](const FactRow& row) { return lacks_product(row.fact); };
   if (!rows.empty() && std::ranges::all_of(rows, needs_product))
@@ -195,7 +195,7 @@ std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::str
   throw CommandFailed(exit_usage, mismatch.what());
 }
 
-Zone zone_of_dates(const OpenedJournal& opened, const std::string& named) {
+Zone time_zone_for_dates(const OpenedJournal& opened, const std::string& named) {
   const std::string name =
       named.empty() ? ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).time_zone : named;
   try {

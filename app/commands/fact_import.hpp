@@ -30,7 +30,7 @@ struct TreasuryState;
 
 // Returns the idempotency key of the `occurrence`-th row with this content. The row gets a new key if its approval request has
 // lapsed, or if it was reversed and `rebooks_reversed` is set.
-IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed);
+IdempotencyKey fact_import_key(const TreasuryState& treasury, const AccountFact& fact, int occurrence, bool rebooks_reversed);
 
 // Runs the facts in order on an in-memory copy of the account. Nothing is recorded. If `answers` is given, it receives the
 // journal entries that each fact would cause.
@@ -47,6 +47,6 @@ std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::str
 void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool book);
 
 // Returns the time zone `named`, or the account's time zone if `named` is empty.
-Zone zone_of_dates(const OpenedJournal& opened, const std::string& named);
+Zone time_zone_for_dates(const OpenedJournal& opened, const std::string& named);
 
 }  // namespace tally

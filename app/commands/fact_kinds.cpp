@@ -333,7 +333,7 @@ void set_fact_field(AccountFact& fact, const FactArgument& argument, const std::
 
 AccountFact fact_of_options(const CommandLine& line, const FactCommand& command, const FactOptions& options) {
   const OpenedJournal opened = open_journal(line.where);
-  const Zone zone = zone_of_dates(opened, options.zone);
+  const Zone zone = time_zone_for_dates(opened, options.zone);
   AccountFact fact{command.kind, {}};
   for (const FactArgument& argument : command.arguments)
     if (const std::string& text = options.values.at(argument.field); !text.empty()) set_fact_field(fact, argument, text, zone);
@@ -364,7 +364,7 @@ void print_fact_dry_run(const CommandLine& line, const AccountFact& fact) {
 void confirm_fact(const CommandLine& line, const BookFact& command) {
   const FactKind kind = command.fact->kind;
   const bool changes_positions = !is_cash_fact(kind) && kind != FactKind::ticker_change;
-  if (!changes_positions && !may_be_questioned(kind)) return;
+  if (!changes_positions && !has_plausibility_checks(kind)) return;
   const BookingPreview preview = preview_booking(line.where, command);
   if (changes_positions || !preview.questions.empty()) confirm_booking(preview);
 }

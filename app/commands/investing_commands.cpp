@@ -1,5 +1,5 @@
 // `tally investor add`, `plan`, `keep-cash` and `rebalance`. They invest by a plan (a model portfolio). Previews run on an
-// AccountTrial, which is an in-memory copy of the account.
+// AccountDryRun, which is an in-memory copy of the account.
 #include <boost/algorithm/string/trim.hpp>
 
 #include "actors/investor/first_deposit.hpp"
@@ -48,7 +48,7 @@ void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasur
 }
 
 // Prints the preview, and returns it as JSON. If a confirmation prompt follows, the user must see the preview even with --json.
-boost::json::value show_plan_preview(const CommandLine& line, AccountTrial& trial, const Message& command, bool will_prompt) {
+boost::json::value show_plan_preview(const CommandLine& line, AccountDryRun& trial, const Message& command, bool will_prompt) {
   const PlanPreview preview = preview_plan_command(trial, line.where, command);
   if (!line.json || will_prompt)
     print_plan_preview(preview, trial.reading().state<Treasury>(trial.account()), line.json ? std::cerr : std::cout);
@@ -68,7 +68,7 @@ PlanId only_plan(const TreasuryState& treasury) {
   return plans.empty() ? PlanId{} : plans.begin()->first;
 }
 
-bool is_plan_retry(AccountTrial& trial, const IdempotencyKey& key) {
+bool is_plan_retry(AccountDryRun& trial, const IdempotencyKey& key) {
   return trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text())).has_value();
 }
 
@@ -86,7 +86,7 @@ void run_investor_add(const CommandLine& line, const InvestingOptions& options) 
                      name == id ? "" : name};
   boost::json::value preview;
   {
-    AccountTrial trial = current_trial(line);
+    AccountDryRun trial = up_to_date_account_copy(line);
     const TreasuryState& treasury = trial.reading().state<Treasury>(trial.account());
     if (command.plan.empty() && !options.no_plan) command.plan = only_plan(treasury);
     if (!is_plan_retry(trial, command.key)) {
@@ -106,7 +106,7 @@ void run_rebalance(const CommandLine& line, const InvestingOptions& options) {
                                    parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{})};
   const bool will_prompt = !options.yes && !options.dry_run;
   boost::json::value preview;
-  if (AccountTrial trial = current_trial(line); !is_plan_retry(trial, command.key))
+  if (AccountDryRun trial = up_to_date_account_copy(line); !is_plan_retry(trial, command.key))
     preview = show_plan_preview(line, trial, command, will_prompt);
   if (will_prompt && !preview.is_null()) require_typed_yes("rebalance");
   submit_previewed(line, command, preview, options.dry_run);

@@ -49,7 +49,7 @@ void list_mismatches(const CommandLine& line) {
 std::vector<SubscriptionId> missed_subscriptions(NodeAccess& node, const LateEntryOptions& options) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
-  StatusFold fold;
+  StatusProjection fold;
   fold.advance(*journal, node.account());
   std::vector<SubscriptionId> names;
   for (const PositionGap& gap : position_gaps(reading, node.account(), position_mismatches(reading), fold.facts().attempts))

@@ -49,7 +49,7 @@ std::string share_text(double share) {
   return text;
 }
 
-std::vector<std::string> sentences_of(const json::object& model) {
+std::vector<std::string> model_status_sentences(const json::object& model) {
   std::vector<std::string> all;
   const std::string name = text_at(model, "model");
   if (const std::string error = text_at(model, "trouble"); !error.empty())

@@ -12,6 +12,6 @@ std::string share_text(double share);
 
 // Returns the notes printed below the table of models: the entries that the model blocked, the gain or loss from blocking them,
 // and any reason why it makes no predictions.
-std::vector<std::string> sentences_of(const boost::json::object& model);
+std::vector<std::string> model_status_sentences(const boost::json::object& model);
 
 }  // namespace tally

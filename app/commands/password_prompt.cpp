@@ -46,7 +46,7 @@ void remove_character(std::string& text) {
 
 }  // namespace
 
-std::string typed_secret(const std::string& question) {
+std::string prompt_for_secret(const std::string& question) {
   const SilentTerminal silent;
   std::cerr << question << ": " << std::flush;
   std::string text;
@@ -64,8 +64,8 @@ std::string typed_secret(const std::string& question) {
 
 std::string prompt_for_password(const std::string& user, const std::optional<std::filesystem::path>& file) {
   if (!file) {
-    std::string password = typed_secret("Password for " + user);
-    if (typed_secret("Repeat the password") != password)
+    std::string password = prompt_for_secret("Password for " + user);
+    if (prompt_for_secret("Repeat the password") != password)
       throw CommandFailed(exit_usage, "the passwords do not match. Nothing was changed.");
     return password;
   }

@@ -8,7 +8,7 @@
 namespace tally {
 
 // Reads one line from the terminal without showing it. Throws CommandFailed.
-std::string typed_secret(const std::string& question);
+std::string prompt_for_secret(const std::string& question);
 
 // Returns the first line of `file`, if given. Otherwise it prompts twice on the terminal, without echo. Throws CommandFailed.
 std::string prompt_for_password(const std::string& user, const std::optional<std::filesystem::path>& file);

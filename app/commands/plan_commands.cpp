@@ -46,7 +46,7 @@ void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction
   plan.waits_for_signal = plan.waits_for_signal || options.waits;
   SetPlan command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), std::move(plan), action};
   if (!options.like.empty()) {
-    AccountTrial trial = current_trial(line);
+    AccountDryRun trial = up_to_date_account_copy(line);
     command.plan = copied_plan(trial, command, parsed<InvestorId>(options.like, "--like"),
                                options.waits ? std::optional(true) : std::nullopt);
     if (!line.json) print_plan_parts(command.plan);
@@ -85,9 +85,9 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
 
 }  // namespace
 
-AccountTrial current_trial(const CommandLine& line) {
+AccountDryRun up_to_date_account_copy(const CommandLine& line) {
   await_current(ControlClient::connect(data_directory(line.where).socket()).has_value(), line.where);
-  return AccountTrial(line.where);
+  return AccountDryRun(line.where);
 }
 
 void add_plan_commands(Command app, CommandLine& line) {

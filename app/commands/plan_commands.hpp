@@ -11,7 +11,7 @@ void add_investing_commands(Command investor_group, CommandLine& line);
 
 // Returns an in-memory copy of the account for previews. In a cluster, it first waits until this node has caught up with the
 // leader.
-AccountTrial current_trial(const CommandLine& line);
+AccountDryRun up_to_date_account_copy(const CommandLine& line);
 
 // The help and implementation of --keep-cash. Call the function before the deposit is booked or posted. `deposit` is the
 // deposit's idempotency key in the ledger.

@@ -75,7 +75,7 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
   if (options.out) command.emplace_back("--keep");
   std::ifstream invocation("/proc/self/cmdline");  // lets the script print the command that reproduces a seed
   for (std::string word; std::getline(invocation, word, '\0');) command.push_back("--invocation=" + word);
-  drill::become_python(std::move(command));
+  drill::exec_python(std::move(command));
 }
 
 }  // namespace

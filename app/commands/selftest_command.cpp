@@ -36,7 +36,7 @@ struct SelftestOptions {
   const int file = ::memfd_create("selftest", 0);
   if (file < 0 || ::pwrite(file, text.data(), text.size(), 0) != std::ssize(text))
     throw std::system_error(errno, std::generic_category(), "cannot pass the settings to the self-test");
-  drill::become_python({drill::required_python("the self-test").string(), "-Bm", "tallystick.selftest", std::to_string(file)});
+  drill::exec_python({drill::required_python("the self-test").string(), "-Bm", "tallystick.selftest", std::to_string(file)});
 }
 
 std::string selftest_symbol(const BrokerConfig& config, const std::string& name) {

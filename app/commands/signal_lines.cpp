@@ -114,7 +114,7 @@ ParsedSignal parse_signal_line(const std::string& line, const std::string& sourc
 void send_one_signal(const CommandLine& line, const SignalOptions& options) {
   const ParsedSignal input = parse_signal_options(options);
   if (input.ratio_error.empty()) return submit_and_print(line, input.signal);
-  send_despite(input.ratio_error, [&] { submit_and_print(line, *open_account(line.where), input.signal); });
+  send_despite_ratio_error(input.ratio_error, [&] { submit_and_print(line, *open_account(line.where), input.signal); });
 }
 
 void send_signal_lines(const CommandLine& line, const std::string& file, const std::string& source) {
@@ -138,7 +138,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
     try {
       const ParsedSignal input = parse_signal_line(text, source);
       response["key"] = input.signal.key.text();
-      const json::object answer = send_despite(input.ratio_error, [&] {
+      const json::object answer = send_despite_ratio_error(input.ratio_error, [&] {
         return node.ask([&](NodeAccess& account) { return submit_signal_line(account, line.producer(), input.signal); });
       });
       for (const auto& field : answer) response[field.key()] = field.value();

@@ -119,7 +119,7 @@ StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, 
       commands.emplace_back(ReverseFact{key_or_fresh({}), by, row.number, "reversed in the broker's statement"});
     else
       for (const AccountFact& part : row.parts.empty() ? std::vector{row.fact} : row.parts)
-        commands.emplace_back(BookFact{import_key_of(treasury, part, 1, true), by, part});
+        commands.emplace_back(BookFact{fact_import_key(treasury, part, 1, true), by, part});
     for (const Message& command : commands)
       if (std::string why = submit_statement_row(line, node, command); !why.empty()) booking.denied[row.line] = std::move(why);
     if (!booking.denied.contains(row.line)) ++booking.booked;
@@ -217,7 +217,7 @@ void reconcile_statement(const CommandLine& line, const StatementReconciliationO
   bool refused = !has_valid_rows && !options.ignore_mismatches;
   const auto compare_first = [&](const Journal& journal, Symbol account) {
     comparison = compare_with_journal(statement, journal, account, options);
-    refused = refused || (!comparison.unproven_cash.empty() && !options.ignore_mismatches);
+    refused = refused || (!comparison.unexplained_cash_balances.empty() && !options.ignore_mismatches);
   };
   if (options.book && !refused) {
     const auto node = open_account(line.where);
@@ -230,7 +230,7 @@ void reconcile_statement(const CommandLine& line, const StatementReconciliationO
     const OpenedJournal opened = open_journal(line.where);
     compare_first(*opened.journal, opened.account);
   }
-  std::ranges::copy(comparison.unproven_cash, std::back_inserter(statement.mismatches));
+  std::ranges::copy(comparison.unexplained_cash_balances, std::back_inserter(statement.mismatches));
   for (ComparedFact& row : comparison.facts)
     if (const auto denied = booking.denied.find(row.line); denied != booking.denied.end()) row.note = denied->second;
   const std::size_t differences = comparison.differences() + statement.unread.size() + statement.mismatches.size();

@@ -144,7 +144,7 @@ void print_user(const CommandLine& line, Users& users, const std::string& name) 
   if (line.json)
     print_json(user_json(user));
   else
-    std::cout << "User " << name << " has the role " << scope_in_words(user.role, user.of, user.account)
+    std::cout << "User " << name << " has the role " << describe_user_scope(user.role, user.of, user.account)
               << (user.password ? " and logs in with a password.\n"
                                 : " and needs an API token (see `tally user token --help`).\n");
 }
@@ -163,7 +163,7 @@ void make_token(const CommandLine& line, Users& users, const UserOptions& option
   if (!options.role.empty()) token_request.role = role_of(options.role);
   const bool follows_user = is_account_bound(user_named(users, options.name).role);
   token_request.account = follows_user ? line.where.account.value_or("") : account_for_role(line, options);
-  const Users::MadeToken made = users.make_token(options.name, token_request, line.by);
+  const Users::CreatedToken made = users.make_token(options.name, token_request, line.by);
   replicate_user_change(line);
   if (line.json) {
     json::object row = token_json(made.token);
@@ -172,7 +172,7 @@ void make_token(const CommandLine& line, Users& users, const UserOptions& option
   }
   std::cout << made.secret << '\n' << std::flush;
   std::cerr << "tally: store this token now, because it is not shown again. It grants the role "
-            << role_in_words(made.token.role, made.token.of) << " until " << iso_date(made.token.expires)
+            << describe_user_role(made.token.role, made.token.of) << " until " << iso_date(made.token.expires)
             << ". To revoke it, run: tally user token " << options.name << " --revoke " << made.token.id << '\n';
 }
 

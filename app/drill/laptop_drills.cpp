@@ -24,7 +24,7 @@ void run_laptop_drill(const std::string& name, std::uint64_t seed, const LaptopD
     command.push_back("--directory=" + directory->string());
   }
   if (json) command.emplace_back("--json");
-  become_python(std::move(command));
+  exec_python(std::move(command));
 }
 
 }  // namespace tally::drill

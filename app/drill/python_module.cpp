@@ -18,7 +18,7 @@ std::filesystem::path required_python(const std::string& purpose) {
   return python;
 }
 
-void become_python(std::vector<std::string> command) {
+void exec_python(std::vector<std::string> command) {
   std::vector<char*> arguments;
   for (std::string& word : command) arguments.push_back(word.data());
   arguments.push_back(nullptr);

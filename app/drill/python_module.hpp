@@ -11,6 +11,6 @@ namespace tally::drill {
 std::filesystem::path required_python(const std::string& purpose);
 
 // Replaces this process with the interpreter, which is the first word of `command`. Throws std::system_error.
-[[noreturn]] void become_python(std::vector<std::string> command);
+[[noreturn]] void exec_python(std::vector<std::string> command);
 
 }  // namespace tally::drill

@@ -6,7 +6,8 @@
 
 namespace tally::drill {
 
-std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& config, const std::vector<Time>& closes) {
+std::vector<std::pair<Time, Message>> scripted_investor_commands(const backtest::Config& config,
+                                                                 const std::vector<Time>& closes) {
   if (closes.empty() || (config.subscriptions.empty() && config.groups.empty()))
     throw CommandFailed(exit_usage,
                         "--life needs a subscription, and two bars in a row without a trade. Choose a longer period.");

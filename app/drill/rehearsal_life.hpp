@@ -10,6 +10,6 @@ namespace tally::drill {
 
 // The guest copies the subscriptions of one investor. The commands are spread over `closes`, which are bar close times in
 // ascending order. Throws CommandFailed.
-std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& config, const std::vector<Time>& closes);
+std::vector<std::pair<Time, Message>> scripted_investor_commands(const backtest::Config& config, const std::vector<Time>& closes);
 
 }  // namespace tally::drill

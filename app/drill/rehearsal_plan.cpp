@@ -210,7 +210,7 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
   std::vector<std::pair<Time, Message>> investor_commands;
   if (with_scripted_investor)
     investor_commands =
-        life_commands(config, closes_without_nearby_trades(bars, *config.from, directory / "plain" / "trades.csv"));
+        scripted_investor_commands(config, closes_without_nearby_trades(bars, *config.from, directory / "plain" / "trades.csv"));
   boost::json::array& scheduled = plan["life"].emplace_array();
   for (const auto& [at, command] : investor_commands) scheduled.push_back(boost::json::array{at.ns, to_json(command)});
 

@@ -141,7 +141,7 @@ std::optional<AlertTriggered> AlertReader::for_investor(InvestorId investor, Ale
   if (owner != owners_.end() ? owner->second != investor : alert.subject != investor.text()) return std::nullopt;
   Principal reader;
   reader.role = Role::investor;
-  alert.text = reason_for_reader(reader, alert.rule, alert.text);
+  alert.text = redacted_reason(reader, alert.rule, alert.text);
   return alert;
 }
 

@@ -70,7 +70,7 @@ std::string refusal_in_response(std::string_view output, bool is_switch) {
 }
 
 DeliveryFailure send_body(const NotifyDestination& destination, const std::string& body, std::int64_t timeout_seconds) try {
-  if (std::string obstacle = delivery_obstacle(destination); !obstacle.empty()) return {std::move(obstacle)};
+  if (std::string obstacle = destination_setup_error(destination); !obstacle.empty()) return {std::move(obstacle)};
   const bool webhook = destination.command.empty();
   constexpr std::size_t response_bytes_max = std::size_t{16} << 20;
   const std::vector<std::string> curl{"curl",         "--disable", "--silent", "--show-error", "--globoff", "--write-out",
@@ -92,7 +92,7 @@ DeliveryFailure send_body(const NotifyDestination& destination, const std::strin
 
 }  // namespace
 
-std::string delivery_obstacle(const NotifyDestination& destination) {
+std::string destination_setup_error(const NotifyDestination& destination) {
   if (const std::string problem = problem_of(destination); !problem.empty()) return "it " + problem;
   const std::string file = secret_file_of(destination);
   std::error_code missing;

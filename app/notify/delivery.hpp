@@ -13,7 +13,7 @@ struct DeliveryFailure {
 };
 
 // The reason why every delivery from this machine would fail, or an empty string if none is known. Sends nothing.
-std::string delivery_obstacle(const NotifyDestination& destination);
+std::string destination_setup_error(const NotifyDestination& destination);
 
 // Sends the notification. A webhook URL may be a secret, so it never appears in a process list or log.
 DeliveryFailure deliver(const NotifyDestination& destination, const Notification& notification, const std::string& account,

@@ -1,5 +1,6 @@
 // Two decisions that the alert notifier derives from the node's health report:
-// - exit_obstacle() returns the code of a problem that could block exit orders. The dead man's switch is pinged only if there is
+// - exit_blocking_problem() returns the code of a problem that could block exit orders. The dead man's switch is pinged only if
+// there is
 //   none.
 // - must_take_over_delivery() decides whether this standby node must deliver alerts because the leader cannot.
 #include "app/notify/duties.hpp"
@@ -20,7 +21,7 @@ bool is_off_hours_disconnect(std::string_view code, const AccountHealth* status)
 
 }  // namespace
 
-std::string exit_obstacle(const NodeHealth& health, const std::string& account) {
+std::string exit_blocking_problem(const NodeHealth& health, const std::string& account) {
   if (std::string why = why_not_ready(health, account); !why.empty() && !is_off_hours_disconnect(why, health.find(account)))
     return why;
   const AccountHealth& status = *health.find(account);

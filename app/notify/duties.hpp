@@ -7,7 +7,7 @@ namespace tally {
 
 // A code that explains why exit orders might fail, or why this node cannot verify that they would work. If it is empty, the
 // notifier may ping the dead man's switch.
-std::string exit_obstacle(const NodeHealth& health, const std::string& account);
+std::string exit_blocking_problem(const NodeHealth& health, const std::string& account);
 
 // Whether this standby must take over delivery to a destination. It must if delivery fails on the leader and on every standby
 // whose node name sorts earlier.

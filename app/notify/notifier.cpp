@@ -153,7 +153,7 @@ class Notifier {
     const std::scoped_lock lock(mutex_);
     for (const Channels* channels : {&channels_, &dead_mans_switch_})
       for (const auto& channel : *channels) {
-        channel->obstacle = delivery_obstacle(channel->destination);
+        channel->obstacle = destination_setup_error(channel->destination);
         std::error_code missing;  // a corrected secret must not wait for the back-off
         const auto written = std::filesystem::last_write_time(secret_file_of(channel->destination), missing);
         if (std::exchange(channel->secret_modified_at, written) != written) channel->outbox.retry_now();
@@ -168,8 +168,8 @@ class Notifier {
     if (channel.due || steady_time() < next_switch_check_) return;
     lock.unlock();
     const NodeHealth health = leadership == NodeLeadership::leader ? reader.health() : NodeHealth{};
-    std::string obstacle =
-        leadership == NodeLeadership::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
+    std::string obstacle = leadership == NodeLeadership::leader ? exit_blocking_problem(health, reader.account())
+                                                                : std::string(text_of(Code::NOT_LEADER));
     const Time now = steady_time();
     if (obstacle.empty()) {
       const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;

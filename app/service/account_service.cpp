@@ -97,7 +97,7 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
   if (report.unready.empty()) report.unready = standby_result->keys.empty() ? standby_result->programs : standby_result->keys;
   report.lacks_only_programs =
       !report.unready.empty() && broker.unready.empty() && standby_result->keys.empty() && !broker.is_pinned_elsewhere;
-  if (standby_result->reaches_broker_unlike_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
+  if (standby_result->reaches_broker_while_leader_cannot) report.broker_reach = ServiceHooks::BrokerReach::proven;
   if (broker.may_affect_all_nodes) report.broker_reach = ServiceHooks::BrokerReach::lost;
   if (runs_broker_) report_broker(broker, report);
   for (const auto& [name, process] : feeds_and_notifier_) report.add(account_.text(), name, process.status());

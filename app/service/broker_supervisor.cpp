@@ -66,7 +66,7 @@ void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format)
   journal_format_ = std::move(format);
   reconcile_process(*journal_);
   lock.unlock();
-  process_.await_replacement();
+  process_.wait_for_old_process_exit();
 }
 
 void BrokerSupervisor::attach(AccountNode* node) {
@@ -198,14 +198,14 @@ void BrokerSupervisor::check_connection() {
   }
 }
 
-void BrokerSupervisor::renew_record() {
+void BrokerSupervisor::rotate_broker_journal() {
   const std::lock_guard one_request(request_mutex_);
   std::unique_lock lock(mutex_);
   if (!journal_ || setup_.is_pinned_session || !setup_.missing.empty()) return;
   broker_journal_is_stale_ = true;
   process_.plan(std::nullopt);
   lock.unlock();
-  process_.await_replacement();
+  process_.wait_for_old_process_exit();
   lock.lock();
   if (journal_) reconcile_process(*journal_);
 }
@@ -251,7 +251,7 @@ void BrokerSupervisor::commit_and_apply(Message message, std::unique_lock<std::m
   lock.lock();
   if (journal_) reconcile_process(*journal_);
   lock.unlock();
-  process_.await_replacement();
+  process_.wait_for_old_process_exit();
 }
 
 bool BrokerSupervisor::set_live(bool live, OperatorId by, const std::string& reason) {
@@ -297,7 +297,7 @@ void BrokerSupervisor::amend(const std::function<void(const BrokerConfig&, Broke
     amending_ = false;
     wake_workers("processes");
   });
-  process_.await_replacement();
+  process_.wait_for_old_process_exit();
   at_desk(directory_.broker(), config, *adapter, [&](BrokerDesk& desk) { change(config, *adapter, desk); });
 }
 

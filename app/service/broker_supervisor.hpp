@@ -47,7 +47,7 @@ class BrokerSupervisor {
   // Makes a cluster node unready if its process stays disconnected, because another node may have valid keys or a network.
   void check_connection();
   // Restarts the process with an empty broker journal, as after a failover. A pinned FIX session keeps its journal.
-  void renew_record();
+  void rotate_broker_journal();
   KeyMarks keys_in_use() const;
 
   // Operator requests, which need an attached node. They throw Failure. A result of false means that nothing had to change.

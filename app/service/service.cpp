@@ -69,7 +69,7 @@ class Service::Workers {
     for (Worker* worker : all) worker->stop();
     service_.stop_standby_checks();
     service_.console_.plan(std::nullopt);
-    service_.console_.await_replacement();
+    service_.console_.wait_for_old_process_exit();
   }
   Workers(const Workers&) = delete;
   Workers& operator=(const Workers&) = delete;
@@ -155,7 +155,7 @@ std::string Service::complete_products(const std::string& profile, const std::st
 
 void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) {
   BrokerSupervisor& broker = service_of(profile.account.account.symbol()).broker();
-  service_of(profile.account.account.symbol()).standby().release_keys();
+  service_of(profile.account.account.symbol()).standby().cancel_key_test();
   broker.configure(profile);
   broker.lead(*journal, format);
   locate_service(profile, data_);
@@ -256,7 +256,8 @@ void Service::archive_bars(const Host& host, Symbol account) {
   BarArchiver& archiver = archivers_.try_emplace(account, data_, account).first->second;
   try {
     if (broker->pid != 0) {
-      if (archiver.copy_from_broker(static_cast<int>(broker->pid), *host.journal)) service_of(account).broker().renew_record();
+      if (archiver.copy_from_broker(static_cast<int>(broker->pid), *host.journal))
+        service_of(account).broker().rotate_broker_journal();
     } else if (!host.leads(account)) {
       archiver.copy_from_leader(host.operations.at("archived_bars"), *host.journal);
     }

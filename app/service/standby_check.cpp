@@ -52,11 +52,11 @@ void StandbyCheck::start(std::function<bool()> leads, ControlServer::Operation b
 
 void StandbyCheck::stop() {
   worker_.request_stop();
-  release_keys();
+  cancel_key_test();
   worker_.stop();
 }
 
-void StandbyCheck::release_keys() { std::stop_source(*key_test_stop_.get()).request_stop(); }
+void StandbyCheck::cancel_key_test() { std::stop_source(*key_test_stop_.get()).request_stop(); }
 
 // Returns false until the node has received a configuration.
 bool StandbyCheck::reload_profile() {
@@ -146,7 +146,7 @@ void StandbyCheck::test_keys(const std::function<bool()>& leads, const ControlSe
 }
 
 void StandbyCheck::publish() {
-  Verdict next{.reaches_broker_unlike_leader = reaches_broker_while_leader_cannot_};
+  Verdict next{.reaches_broker_while_leader_cannot = reaches_broker_while_leader_cannot_};
   for (const Program& program : programs_)
     if (next.programs.empty()) next.programs = program.test.failure;
   // A single failure may be only a lost packet.

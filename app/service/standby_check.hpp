@@ -18,9 +18,9 @@ namespace tally {
 class StandbyCheck {
  public:
   struct Verdict {
-    std::string programs{};                     // why a strategy program does not start; empty if all do
-    std::string keys{};                         // why the key test fails; empty if it does not
-    bool reaches_broker_unlike_leader = false;  // this node reached the broker while the leader could not
+    std::string programs{};                           // why a strategy program does not start; empty if all do
+    std::string keys{};                               // why the key test fails; empty if it does not
+    bool reaches_broker_while_leader_cannot = false;  // this node reached the broker while the leader could not
   };
 
   StandbyCheck(DataDirectory data, Symbol account) : data_(std::move(data)), account_(account) {}
@@ -29,7 +29,7 @@ class StandbyCheck {
   void start(std::function<bool()> leads, ControlServer::Operation broker_status);
   void stop();
   // Ends a running test of the keys, because this node's broker process is about to use them.
-  void release_keys();
+  void cancel_key_test();
   std::shared_ptr<const Verdict> verdict() const { return verdict_.get(); }
 
  private:

@@ -111,7 +111,7 @@ void SupervisedProcess::mark_as_hung() {
   silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(5);
 }
 
-void SupervisedProcess::await_replacement() {
+void SupervisedProcess::wait_for_old_process_exit() {
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return !plan_changed_; });
 }
@@ -151,7 +151,7 @@ std::string SupervisedProcess::run(const ProcessPlan& plan) {
     command.insert(command.end(), plan.arguments.begin(), plan.arguments.end());
     ProcessLog output(log_);
     const bool has_log = !log_.empty();
-    ChildOptions options{.death_signal = has_log && !plan.reports_orphaning ? SIGKILL : SIGTERM,
+    ChildOptions options{.death_signal = has_log && !plan.gets_sigterm_if_orphaned ? SIGKILL : SIGTERM,
                          .own_process_group = has_log,
                          .close_other_files = true};
     HeartbeatReceiver heartbeat;

@@ -18,10 +18,10 @@
 namespace tally {
 
 struct ProcessPlan {
-  std::vector<std::string> arguments{};  // command-line arguments for `tally`
-  std::string inputs{};                  // a digest of the files that it reads at its start
-  std::filesystem::path directory{};     // the working directory; empty to inherit tallyd's
-  bool reports_orphaning = false;        // it gets SIGTERM instead of SIGKILL if tallyd dies
+  std::vector<std::string> arguments{};   // command-line arguments for `tally`
+  std::string inputs{};                   // a digest of the files that it reads at its start
+  std::filesystem::path directory{};      // the working directory; empty to inherit tallyd's
+  bool gets_sigterm_if_orphaned = false;  // it gets SIGTERM instead of SIGKILL if tallyd dies
   bool operator==(const ProcessPlan&) const = default;
 };
 
@@ -51,7 +51,7 @@ class SupervisedProcess {
   Status status() const;
 
   // Returns when no process of an earlier plan is running.
-  void await_replacement();
+  void wait_for_old_process_exit();
 
  private:
   void supervise();

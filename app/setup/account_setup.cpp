@@ -137,13 +137,13 @@ class AccountSetup {
 
   void require_node_js() const {
     const std::string adapter = plan_.broker ? plan_.broker->adapter() : "";
-    if (std::ranges::count(bundled_adapters, adapter) > 0 && !can_provide_adapter(adapter))
+    if (std::ranges::count(bundled_adapters, adapter) > 0 && !can_install_adapter(adapter))
       throw Failure("this broker needs Node.js and npm. Install them as described above, or choose binance-builtin or none");
   }
 
   void ask_for_broker() {
     const bool is_typed = interactive_ && answers_.broker.empty();
-    if (is_typed && !std::ranges::all_of(bundled_adapters, can_provide_adapter))
+    if (is_typed && !std::ranges::all_of(bundled_adapters, can_install_adapter))
       std::cerr << "Without Node.js, you can choose binance-builtin, a broker file or none.\n";
     ask({"--broker", std::string("Broker (") + broker_choices + ", a broker file, or none for synthetic prices)", "none"},
         answers_.broker, [&](const std::string& name) {
@@ -226,7 +226,7 @@ class AccountSetup {
     const std::int64_t products = std::ssize(strategy.bind);
     if (answers_.slots.empty()) {
       if (!interactive_ || !strategy.ranks) return;
-      if (std::int64_t slots = 0; yaml_text::read_number(strategy.own_slots, slots) && slots > 0) {
+      if (std::int64_t slots = 0; yaml_text::read_number(strategy.slots_parameter, slots) && slots > 0) {
         strategy.slots = std::min(slots, products);
         return;
       }

@@ -81,7 +81,7 @@ std::optional<NotifyDestination> provide_secret(const SecretQuestion& question, 
   if (const auto secret = read_if_there(secret_file_of(question.destination(""))))
     if (NotifyDestination stored = question.destination(*secret); passes_delivery_test(stored)) return stored;
   for (int attempt = 0; interactive && attempt < typed_attempts_max; ++attempt) {
-    const std::string url = boost::trim_copy(typed_secret(question.text + ", not shown as you type) [none]"));
+    const std::string url = boost::trim_copy(prompt_for_secret(question.text + ", not shown as you type) [none]"));
     if (url.empty() || url == "none" || url == "no" || url == "n") break;
     if (NotifyDestination typed = question.destination(url); store_if_it_works(typed, url)) return typed;
   }

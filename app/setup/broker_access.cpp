@@ -58,7 +58,7 @@ std::string key_file_content(const BrokerConfig& config, const std::string& name
   }
   std::cerr << "Use keys that may trade, but not withdraw. They stay on this machine, and are not shown as you type.\n";
   for (const std::string& key : names)
-    content.append(key).append(": ").append(boost::json::serialize(boost::json::value(typed_secret(key)))).append("\n");
+    content.append(key).append(": ").append(boost::json::serialize(boost::json::value(prompt_for_secret(key)))).append("\n");
   return content;
 }
 
@@ -78,7 +78,7 @@ void require_directory_owner(const std::filesystem::path& directory) {
 
 void prepare_broker_access(const BrokerConfig& config, const std::optional<std::filesystem::path>& keys) {
   const std::string adapter = setting_or_empty(config.settings, "adapter");
-  if (std::ranges::count(bundled_adapters, adapter) > 0) provide_adapter(adapter);
+  if (std::ranges::count(bundled_adapters, adapter) > 0) ensure_adapter_installed(adapter);
   const std::set<std::string> names = key_file_names(config.settings);
   if (keys && names.empty())
     std::cerr << "tally: warning: --keys is not used, because the broker's file names no key file. If the adapter needs keys, "

@@ -20,7 +20,7 @@ void survey_instruments(AdapterLink& link, SymbolTable& symbols, backtest::Broke
     const SymbolTable::Row* configured = symbols.find(instrument.symbol);
     if (!configured) continue;
     backtest::ProductAtBroker& terms = broker.of(configured->product);
-    terms.take_bounds(instrument.rules);
+    terms.set_order_size_limits(instrument.rules);
     terms.sessions = instrument.next_change.has_value();
     if (row.has("fee_rate")) terms.fee_rate = std::max(row.decimal<Ratio>("fee_rate"), Ratio{});
   }
@@ -32,7 +32,7 @@ void survey_instruments(AdapterLink& link, SymbolTable& symbols, backtest::Broke
   }
 }
 
-bool quotes_an_ask(AdapterLink& link, const std::string& symbol) try {
+bool has_ask_quote(AdapterLink& link, const std::string& symbol) try {
   const auto quote = link.call("quote", {{"symbol", symbol}});
   return adapter_wire::WireObject(quote).has("ask");
 } catch (const AdapterError&) {
@@ -77,7 +77,7 @@ BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
   SymbolTable symbols(config.products, settings.currency);
   survey_instruments(link, symbols, survey.terms);
   survey_holdings(link, symbols, capabilities.quotes, survey);
-  survey.terms.asks = capabilities.quotes && quotes_an_ask(link, config.products.front().symbol);
+  survey.terms.asks = capabilities.quotes && has_ask_quote(link, config.products.front().symbol);
   return survey;
 } catch (const AdapterError& error) {
   if (error.code == AdapterError::Code::rate_limited)

@@ -95,7 +95,7 @@ BrokerSurvey survey_builtin_binance(const BrokerConfig& config) {
     const std::string& symbol = product.symbol;
     const auto listed = binance_result(settings, binance_spot::http(binance_spot::instrument(symbol), {}, {}), symbol);
     const auto instrument = binance_spot::read_instrument(listed, symbol);
-    survey.terms.of(product.defined.product).take_bounds(binance_spot::report_of(instrument, {}, {}, {}));
+    survey.terms.of(product.defined.product).set_order_size_limits(binance_spot::report_of(instrument, {}, {}, {}));
     survey.terms.of(product.defined.product).fee_rate = binance_spot::read_fee_rate(account);
     const auto held = balances.extract(instrument.base);
     if (!held) continue;

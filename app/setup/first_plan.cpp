@@ -29,7 +29,7 @@ std::string record_first_plan(const CommandLine& line, InvestorId investor, bool
   const auto node = open_node(line.where);
   const auto journal = node->journal();
   ShardReading reading(*journal, node->account());
-  const InvestmentPlan plan{PlanId("main"), parts_like(reading, node->account(), investor, {})};
+  const InvestmentPlan plan{PlanId("main"), plan_parts_from_portfolio(reading, node->account(), investor, {})};
   if (check_plan(reading.state<Treasury>(node->account()), plan)) return "";
   const auto book = [&](const Message& command) { require_booked(node->submit(command, line.producer()), command); };
   const OperatorId by = first_plan_author(line.by);

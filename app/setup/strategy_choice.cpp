@@ -55,7 +55,7 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
   chosen.anchor = program->definition.anchor;
   chosen.ranks = std::ranges::any_of(program->roles, [](const auto& role) { return role.reads_rank; });
   for (const auto& parameter : program->definition.parameters)
-    if (parameter.name == "slots") chosen.own_slots = parameter.value.text();
+    if (parameter.name == "slots") chosen.slots_parameter = parameter.value.text();
   chosen.files[chosen.file] = text;
   for (const std::string& input : inputs) {
     const auto relative = std::filesystem::path(input).lexically_relative(program->directory).lexically_normal();

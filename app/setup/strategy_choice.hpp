@@ -17,8 +17,8 @@ struct ChosenStrategy {
   std::int64_t bar_ns = 0;
   std::string anchor{};  // the base timeframe, such as "1h"
   EntryStops stops{};
-  bool ranks = false;       // it chooses among its products, so they should share their capital
-  std::string own_slots{};  // the value of its parameter `slots`, if it has one
+  bool ranks = false;             // it chooses among its products, so they should share their capital
+  std::string slots_parameter{};  // the value of its parameter `slots`, if it has one
   // The number of positions that share its capital; if unset, each product has its own subscription.
   std::optional<std::int64_t> slots{};
   std::optional<Ratio> risk{};  // the risk fraction; if unset, the default sizing applies

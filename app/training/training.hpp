@@ -20,7 +20,7 @@ struct TrainingSettings {
   std::uint64_t seed = 1;
   std::uint64_t attempts = 1;  // training attempts on these bars, including this one
   std::size_t folds = 5;
-  TreeTerms trees;
+  BoostingParameters trees;
 };
 
 // A serialized model and its metadata.

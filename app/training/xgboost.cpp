@@ -89,7 +89,7 @@ std::string XgBoost::version() const {
 }
 
 std::string XgBoost::train(const Matrix& rows, const std::vector<float>& labels, const std::vector<float>& weights,
-                           const TreeTerms& terms) const {
+                           const BoostingParameters& terms) const {
   Functions::ScopedHandle matrix(api_->free_matrix), booster(api_->free_booster);
   api_->fill(matrix, rows);
   api_->check(api_->matrix_floats(matrix.handle, "label", labels.data(), labels.size()));

@@ -17,7 +17,7 @@ struct TrainerError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-struct TreeTerms {
+struct BoostingParameters {
   int trees = 100;
   int depth = 3;
   double rate = 0.05;       // the learning rate
@@ -36,7 +36,7 @@ class XgBoost {
 
   // Trains a model and returns it in XGBoost's JSON format (xgboost_model.hpp). `labels` and `weights` have one entry per row.
   std::string train(const Matrix& rows, const std::vector<float>& labels, const std::vector<float>& weights,
-                    const TreeTerms& terms) const;
+                    const BoostingParameters& terms) const;
   // The raw margins that XGBoost itself predicts for `rows`, for comparison with our own tree evaluation.
   std::vector<float> margins(const std::string& model, const Matrix& rows) const;
 

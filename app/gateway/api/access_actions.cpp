@@ -102,14 +102,14 @@ HttpAnswer assign_login_account(RequestContext& context) {
 }
 
 HttpAnswer login_policy(RequestContext& context) {
-  const std::string account(account_in(context).text());
+  const std::string account(account_from_path(context).text());
   return json_response(LoginPolicy{context.users.directory()->second_factor_accounts().contains(account)});
 }
 
 HttpAnswer set_login_policy(RequestContext& context) {
   const AccessChangeKind kind = parse_body<LoginPolicy>(context).second_factor_required ? AccessChangeKind::require_second_factor
                                                                                         : AccessChangeKind::waive_second_factor;
-  return submit_access_change(context, {.kind = kind, .account = std::string(account_in(context).text())});
+  return submit_access_change(context, {.kind = kind, .account = std::string(account_from_path(context).text())});
 }
 
 HttpAnswer list_user_requests(RequestContext& context) {

@@ -47,7 +47,7 @@ HttpAnswer run_action(const Action& action, const RequestContext& context) {
     std::string key = boost::json::serialize(row.as_object().begin()->value());
     rows.push_back({std::move(key), std::move(row)});
   }
-  const std::string next = keep_page(rows, named, 0);
+  const std::string next = trim_to_page(rows, named, 0);
   listed.clear();
   for (KeyedRow& row : rows) listed.push_back(std::move(row.row));
   if (!next.empty()) body.as_object()["next"] = next;
@@ -59,7 +59,7 @@ HttpAnswer json_answer(const boost::json::value& value, int status) {
   return {status, "application/json", boost::json::serialize(value), {{"Cache-Control", "no-store"}}};
 }
 
-Symbol account_in(const RequestContext& context) {
+Symbol account_from_path(const RequestContext& context) {
   return accessible_account(context.mirrors, context.who, context.named.text("account"));
 }
 

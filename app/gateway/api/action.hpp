@@ -87,6 +87,6 @@ Request parse_body(const RequestContext& context) {
 }
 
 // The account named in the path. Throws as Mirrors::account_named does.
-Symbol account_in(const RequestContext& context);
+Symbol account_from_path(const RequestContext& context);
 
 }  // namespace tally

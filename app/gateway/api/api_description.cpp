@@ -67,7 +67,7 @@ const char* roles_of_read(const Read& read) {
       return "operator, auditor, investor (own data)";
     case Visibility::by_providers:
       return "operator, auditor, provider (own data)";
-    case Visibility::by_both:
+    case Visibility::by_investors_and_providers:
       return "operator, auditor, investor or provider (own data)";
     default:
       return "operator, auditor";

@@ -164,7 +164,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
 
 // DNS rebinding protection: only the configured host names are served.
 void ApiRouter::refuse_unknown_host(const HttpRequest& request) const {
-  if (request.on_second_address) return;
+  if (request.via_proxy_listener) return;
   const std::string host = without_port(request.host);
   const std::string& origin = settings_.proxy.own_origin();
   if (!origin.empty() && host == without_port(origin.substr(origin.find("//") + 2))) return;
@@ -189,7 +189,7 @@ void ApiRouter::refuse_foreign_origin(const HttpRequest& request) const {
 std::optional<Principal> ApiRouter::authenticate(const HttpRequest& request) const {
   if (request.authorization.starts_with(bearer))
     return users_.by_token(std::string_view(request.authorization).substr(bearer.size()));
-  const std::string secret = secret_in(request.cookie);
+  const std::string secret = session_secret_from_cookies(request.cookie);
   return secret.empty() ? std::nullopt : users_.by_session(secret);
 }
 
@@ -251,7 +251,7 @@ HttpAnswer ApiRouter::dispatch_action(const Action& action, const HttpRequest& r
   static const Principal anonymous;
   RequestContext context{request, body, named, who ? *who : anonymous, mirrors_, users_, data_, runs_};
   // Throws if the caller may not access this account, so that no handler has to check.
-  if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);
+  if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_from_path(context);
   try {
     return run_action(action, context);
   } catch (const Failure& error) {

@@ -61,7 +61,7 @@ std::optional<Time> chart_time(const RequestContext& context, const std::string&
 }
 
 HttpAnswer equity_chart_response(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const ChartScope scope = chart_scope(context, account);
   EquityQuery query{scope.investor, chart_time(context, "from"), chart_time(context, "to")};
   if (query.from && query.to && *query.from > *query.to) throw BadRequest("the parameter 'from' must not be later than 'to'");
@@ -73,7 +73,7 @@ HttpAnswer equity_chart_response(RequestContext& context) {
 }
 
 HttpAnswer candle_chart_response(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const ChartScope scope = chart_scope(context, account);
   const CandleQuery query{scope.product(context.named.text("product")), context.named.text("timeframe"),
                           context.named.text("strategy"), chart_time(context, "to"),

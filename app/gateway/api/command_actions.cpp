@@ -98,7 +98,7 @@ CommandTold release_and_withdraw(const RequestContext& context, Symbol account, 
   std::string maximum;
   if (!withdrawal.immediate && context.mirrors.require_loaded(account) == Freshness::current)
     context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-      releases = releases_before(mirror.states(), mirror.statement(), withdrawal);
+      releases = releases_for_withdrawal(mirror.states(), mirror.statement(), withdrawal);
       for (const InvestorStatement& one : mirror.statement().investors) {
         if (one.investor != withdrawal.investor) continue;
         const Money withdrawable_max = one.withdrawable_without_sales;
@@ -147,8 +147,8 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
 
 // A signal is submitted even if its stop ratio is unreadable, because it may be an exit.
 HttpAnswer submit_body(const RequestContext& context, json::value body) {
-  const Symbol account = account_in(context);
-  const auto read = [&] { return command_in(body, context.who.name, context.request.idempotency_key); };
+  const Symbol account = account_from_path(context);
+  const auto read = [&] { return parse_api_command(body, context.who.name, context.request.idempotency_key); };
   std::string ratio_error;
   Message command;
   try {
@@ -159,7 +159,7 @@ HttpAnswer submit_body(const RequestContext& context, json::value body) {
     body.as_object()["stop_loss_ratio"] = unreadable_stop_ratio.text();
     command = read();
   }
-  return send_despite(ratio_error, [&] { return submit(context, account, command); });
+  return send_despite_ratio_error(ratio_error, [&] { return submit(context, account, command); });
 }
 
 HttpAnswer command(RequestContext& context) { return submit_body(context, context.body); }
@@ -187,8 +187,8 @@ HttpAnswer submit_signal_request(RequestContext& context) {
 HttpAnswer withdraw_with_idle_cash(RequestContext& context) {
   json::object body = context.body.is_object() ? context.body.get_object() : json::object();
   body["message"] = "WithdrawFunds";
-  const Symbol account = account_in(context);
-  return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key), true);
+  const Symbol account = account_from_path(context);
+  return submit(context, account, parse_api_command(std::move(body), context.who.name, context.request.idempotency_key), true);
 }
 
 Time time_of_fact_date(const std::string& text, const char* field, FactKind kind, const std::string& zone) {
@@ -202,12 +202,12 @@ Time time_of_fact_date(const std::string& text, const char* field, FactKind kind
 Message parse_fact_request(const RequestContext& context, const std::string& key) {
   auto input = parse_body<FactToBook>(context);
   if (!input.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   context.mirrors.require_loaded(account);
   const std::string zone = input.zone.value_or(context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Treasury>(account).time_zone; }));
   input.fact.get_object()["effective_at"] = 0;
-  Message booking = command_in(json::object{{"message", "BookFact"}, {"fact", input.fact}}, context.who.name, key);
+  Message booking = parse_api_command(json::object{{"message", "BookFact"}, {"fact", input.fact}}, context.who.name, key);
   AccountFact& fact = *std::get<BookFact>(booking).fact;
   fact.effective_at = time_of_fact_date(input.date, "date", fact.kind, zone);
   if (input.pay_date) fact.pay_at = time_of_fact_date(*input.pay_date, "pay_date", FactKind::dividend, zone);
@@ -221,24 +221,24 @@ Message parse_reversal_request(const RequestContext& context, const std::string&
   if (input.to || input.date) body["message"] = "AmendBooks";
   if (input.to) body["investor"] = *input.to;
   if (input.date) body["date"] = *input.date;
-  return command_in(std::move(body), context.who.name, key);
+  return parse_api_command(std::move(body), context.who.name, key);
 }
 
 Message parse_drift_assignment(const RequestContext& context, const std::string& key) {
   json::object body = context.body.is_object() ? context.body.get_object() : json::object();
   body["message"] = "ResolveDrift";
-  return command_in(body, context.who.name, key);
+  return parse_api_command(body, context.who.name, key);
 }
 
 template <auto Read>
 HttpAnswer submit_booking(RequestContext& context) {
   const Message booking = Read(context, context.request.idempotency_key);
-  return submit(context, account_in(context), booking);
+  return submit(context, account_from_path(context), booking);
 }
 
 HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
   const auto preview_lock = acquire_preview_lock();
-  BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_in(context).text())}, booking);
+  BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_from_path(context).text())}, booking);
   std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
   return json_response(preview);
 }
@@ -250,7 +250,7 @@ HttpAnswer preview_booking_request(RequestContext& context) {
 
 // Ignores the idempotency key, because a retry must run a new reconciliation.
 HttpAnswer reconciliation_response(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   context.mirrors.require_loaded(account);
   const auto node = access_running_node(context.data, std::string(account.text()));
   const auto completed = reconcile_and_wait(*node, {fresh_key(), "operator"}, "console:" + context.who.name);
@@ -266,7 +266,7 @@ HttpAnswer announce_deposit(RequestContext& context) {
         "only an investor can announce a deposit. As an operator, record it with `tally investor deposit` or the DepositFunds "
         "command");
   const auto announced = parse_body<DepositAnnounced>(context);
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   try {
     if (Money::parse(announced.amount) <= Money{}) throw BadRequest("$.amount: the deposit must be greater than 0");
   } catch (const DecimalError& error) {
@@ -278,7 +278,7 @@ HttpAnswer announce_deposit(RequestContext& context) {
                           {"reference", announced.reference.value_or("")}};
   const std::string& by = tracks_transfers(context.mirrors, account) ? context.who.name : context.who.of;
   try {
-    return submit(context, account, command_in(body, by, context.request.idempotency_key));
+    return submit(context, account, parse_api_command(body, by, context.request.idempotency_key));
   } catch (const Denied& denial) {  // fall back to an alert, until every node is upgraded
     if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
   }

@@ -26,7 +26,7 @@ constexpr auto denials_visible_to_providers = std::to_array<Code>(
 // Like require_booked, but rewrites the reason so that it reveals only what this user may see.
 void require_booked_for(const Principal& caller, const CommandAnswer& answer, const Message& command) {
   if (const auto denied = denial_in(answer.cascade, key_of(command)))
-    throw Denied("denied " + std::string(denied->rule.text()) + ": " + reason_for_reader(caller, denied->rule, denied->reason));
+    throw Denied("denied " + std::string(denied->rule.text()) + ": " + redacted_reason(caller, denied->rule, denied->reason));
   try {
     require_booked(answer, command);
   } catch (const Failure&) {
@@ -43,7 +43,7 @@ CommandAnswer filter_for_investor(const Principal& caller, ShardReading& states,
     std::erase_if(entry->events, [&](const Event& event) {
       return !may_see_event(caller, states, event) || std::holds_alternative<EntityStopped>(event.body);
     });
-    for (Event& event : entry->events) event.body = for_reader(caller, std::move(event.body));
+    for (Event& event : entry->events) event.body = redacted_for(caller, std::move(event.body));
     visible.cascade.push_back(entry);
   }
   return visible;

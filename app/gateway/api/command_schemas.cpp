@@ -40,7 +40,7 @@ void remove_property(json::object& schema, std::string_view name) {
   schema.at("properties").as_object().erase(name);
 }
 
-// The server sets `by`, and takes a missing `key` from the Idempotency-Key header or generates it (see command_in).
+// The server sets `by`, and takes a missing `key` from the Idempotency-Key header or generates it (see parse_api_command).
 json::object command_schema(std::string_view name, json::object& schemas) {
   json::value message = json_schema(name);
   if (json::value* definitions = message.as_object().if_contains("$defs"))

@@ -9,7 +9,7 @@
 
 namespace tally {
 
-Message command_in(const boost::json::value& body, const std::string& by, const std::string& key) {
+Message parse_api_command(const boost::json::value& body, const std::string& by, const std::string& key) {
   if (!body.is_object()) throw BadRequest("$: expected a JSON object as the request body");
   boost::json::object command = body.get_object();
   const boost::json::value* name = command.if_contains("message");

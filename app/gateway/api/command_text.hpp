@@ -10,6 +10,6 @@ namespace tally {
 
 // `key` is the Idempotency-Key header. If it is empty, the body's key is used, or else a new one is generated.
 // Throws BadRequest or JsonError with the JSON path of the error.
-Message command_in(const boost::json::value& body, const std::string& by, const std::string& key);
+Message parse_api_command(const boost::json::value& body, const std::string& by, const std::string& key);
 
 }  // namespace tally

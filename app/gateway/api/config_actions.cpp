@@ -32,7 +32,7 @@ BOOST_DESCRIBE_STRUCT(ConfigChangeRequest, (), (base, files, rollback, reason, d
 
 template <class View>
 HttpAnswer config_answer(RequestContext& context, const json::object& request) {
-  return json_response(config_view<View>(context.mirrors.journal().ask(request, std::string(account_in(context).text()))));
+  return json_response(config_view<View>(context.mirrors.journal().ask(request, std::string(account_from_path(context).text()))));
 }
 
 std::uint64_t config_version_in(const RequestContext& context) { return context.named.number("version", 0, INT32_MAX); }

@@ -31,11 +31,11 @@ BOOST_DESCRIBE_STRUCT(InvestorToClose, (), (investor))
 
 template <class M>
 M lifecycle_command(const RequestContext& context, boost::json::object fields) {
-  return std::get<M>(command_in(std::move(fields), context.who.name, context.request.idempotency_key));
+  return std::get<M>(parse_api_command(std::move(fields), context.who.name, context.request.idempotency_key));
 }
 
 OpeningFile uploaded_opening_file(const RequestContext& context, const std::string& csv) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   context.mirrors.require_loaded(account);
   const OpeningAccount terms =
       context.mirrors.with(account, {}, [](AccountMirror& mirror) { return opening_account_of(mirror.books()); });
@@ -56,7 +56,7 @@ HttpAnswer opening_balances_response(RequestContext& context) {
   const OpeningFile file = table.csv ? uploaded_opening_file(context, *table.csv) : OpeningFile{command.rows};
   command.rows = file.rows;
   command.allow_difference = table.allow_difference.value_or(false);
-  const auto node = access_running_node(context.data, std::string(account_in(context).text()));
+  const auto node = access_running_node(context.data, std::string(account_from_path(context).text()));
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, context.data, command, producer);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
@@ -70,7 +70,7 @@ HttpAnswer opening_balances_response(RequestContext& context) {
 HttpAnswer investor_closing_response(RequestContext& context) {
   const auto body = parse_body<InvestorToClose>(context);
   const auto command = lifecycle_command<CloseInvestor>(context, {{"message", "CloseInvestor"}, {"investor", body.investor}});
-  const auto node = access_running_node(context.data, std::string(account_in(context).text()));
+  const auto node = access_running_node(context.data, std::string(account_from_path(context).text()));
   return json_response(close_investor(*node, command, "console:" + context.who.name, investor_closing_wait));
 }
 

@@ -30,15 +30,15 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
   const boost::json::object fields{{"message", "DepositFunds"},
                                    {"investor", request.investor.value_or(derived_investor_id(request.name))},
                                    {"amount", request.amount}};
-  auto deposit = std::get<DepositFunds>(command_in(fields, context.who.name, context.request.idempotency_key));
+  auto deposit = std::get<DepositFunds>(parse_api_command(fields, context.who.name, context.request.idempotency_key));
   deposit.key = first_deposit_key(deposit.key);
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("the account's leader is unreachable, so the name cannot be checked. Try again in a moment");
   boost::json::object plan_fields{{"message", "FollowPlan"}, {"investor", deposit.investor.text()}, {"deposit", request.amount}};
   if (!request.plan.value_or("").empty()) plan_fields["plan"] = *request.plan;
   if (request.name != deposit.investor.text()) plan_fields["name"] = request.name;
-  auto follow_plan = std::get<FollowPlan>(command_in(plan_fields, context.who.name, std::string(deposit.key.text())));
+  auto follow_plan = std::get<FollowPlan>(parse_api_command(plan_fields, context.who.name, std::string(deposit.key.text())));
   const auto existing = context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     const auto conflict = conflicting_investor(mirror.states().state<Treasury>(account), mirror.books(), deposit.investor,
                                                request.investor ? "" : request.name);
@@ -64,7 +64,7 @@ HttpAnswer add_new_investor(RequestContext& context) {
   static std::mutex adding;  // the investor entity guards its own id, but cannot see a similar id or name
   const std::scoped_lock lock(adding);
   const auto [deposit, name, follow_plan] = checked_first_deposit(context);
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   if (!follow_plan.plan.empty()) return json_response(submit_command(context, account, follow_plan));
   const CommandTold response = submit_command(context, account, deposit);
   if (name == deposit.investor.text()) return json_response(response);

@@ -78,7 +78,7 @@ HttpAnswer clock_response(RequestContext& context, Symbol account) {
                                     clock.at("offset_ns").to_number<std::int64_t>()});
 }
 
-HttpAnswer clock_of_named_account(RequestContext& context) { return clock_response(context, account_in(context)); }
+HttpAnswer clock_of_named_account(RequestContext& context) { return clock_response(context, account_from_path(context)); }
 
 HttpAnswer clock_of_first_account(RequestContext& context) {
   const auto all = accessible_accounts(context.mirrors, context.who);
@@ -119,7 +119,7 @@ HttpAnswer leadership_transfer_response(RequestContext& context) {
 
 HttpAnswer switch_strategy(RequestContext& context) {
   const auto body = parse_body<SwitchAsked>(context);
-  const std::string account(account_in(context).text());
+  const std::string account(account_from_path(context).text());
   return json_answer(context.mirrors.journal().ask({{"op", "strategy_switch"},
                                                     {"strategy", context.named.text("strategy")},
                                                     {"to", body.running ? "on" : "off"},
@@ -136,16 +136,16 @@ HttpAnswer switch_model(RequestContext& context) {
                        {"key", fresh_key().text()},
                        {"by", context.who.name},
                        {"reason", body.reason.value_or("")}};
-  return json_answer(context.mirrors.journal().ask(request, std::string(account_in(context).text())));
+  return json_answer(context.mirrors.journal().ask(request, std::string(account_from_path(context).text())));
 }
 
 HttpAnswer reload_strategies(RequestContext& context) {
-  return json_answer(context.mirrors.journal().ask({{"op", "strategy_reload"}}, std::string(account_in(context).text())));
+  return json_answer(context.mirrors.journal().ask({{"op", "strategy_reload"}}, std::string(account_from_path(context).text())));
 }
 
 HttpAnswer change_broker(RequestContext& context, json::object request) {
   request["by"] = context.who.name;
-  return json_answer(context.mirrors.journal().ask(request, std::string(account_in(context).text())));
+  return json_answer(context.mirrors.journal().ask(request, std::string(account_from_path(context).text())));
 }
 
 HttpAnswer set_broker_mode(RequestContext& context) {

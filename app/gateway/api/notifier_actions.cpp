@@ -24,7 +24,7 @@ struct NotifierTest {
 BOOST_DESCRIBE_STRUCT(NotifierTest, (), (rows))
 
 HttpAnswer test_notifier(RequestContext& context) {
-  const std::string file = profile_in_force(context.data, account_in(context)).service.notifier_file;
+  const std::string file = profile_in_force(context.data, account_from_path(context)).service.notifier_file;
   if (file.empty())
     throw Denied("this account has no notifier, so its alerts reach nobody. Run `tally notify setup` on the node");
   static std::mutex running;

@@ -102,7 +102,8 @@ std::string full_path(const Read& read) { return "/v1/accounts/{account}" + (rea
 
 json::object operation_of(const Read& read) {
   json::array parameters = path_parameters(full_path(read));
-  if (!read.now_only) parameters.push_back(query_parameter("at", "Return the state as of this journal offset or ISO 8601 time"));
+  if (!read.has_no_history)
+    parameters.push_back(query_parameter("at", "Return the state as of this journal offset or ISO 8601 time"));
   if (read.list) add_paging_parameters(parameters, read.pages_itself || read.default_limit > 0);
   for (const Parameter& parameter : read.parameters) parameters.push_back(query_parameter(parameter.name, parameter.what));
   json::object body{{"offset", {{"type", "string"}}}, {"at", {{"type", "string"}, {"format", "date-time"}}}};

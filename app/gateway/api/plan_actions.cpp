@@ -24,22 +24,22 @@ struct RebalanceScope {
 BOOST_DESCRIBE_STRUCT(RebalanceScope, (), (investor, plan))
 
 Where requested_account(const RequestContext& context) {
-  return {context.data.path, {}, std::string(account_in(context).text())};
+  return {context.data.path, {}, std::string(account_from_path(context).text())};
 }
 
 HttpAnswer set_plan_like(RequestContext& context) {
   const auto request = parse_body<PlanLike>(context);
   const boost::json::object fields{{"message", "SetPlan"}, {"plan", {{"name", request.name}, {"parts", boost::json::array()}}}};
-  auto command = std::get<SetPlan>(command_in(fields, context.who.name, context.request.idempotency_key));
+  auto command = std::get<SetPlan>(parse_api_command(fields, context.who.name, context.request.idempotency_key));
   command.action = request.change.value_or(false) ? PlanAction::change : PlanAction::create;
   try {
     const auto preview_lock = acquire_preview_lock();
-    AccountTrial trial(requested_account(context));
+    AccountDryRun trial(requested_account(context));
     command.plan = copied_plan(trial, command, InvestorId(request.like), request.waits_for_signal);
   } catch (const NameError& error) {
     throw BadRequest(std::string("$.like: ") + error.what());
   }
-  return json_response(submit_command(context, account_in(context), command));
+  return json_response(submit_command(context, account_from_path(context), command));
 }
 
 HttpAnswer preview_rebalance(RequestContext& context) {
@@ -47,7 +47,7 @@ HttpAnswer preview_rebalance(RequestContext& context) {
   boost::json::object fields{{"message", "RebalanceInvestors"}};
   if (scope.investor) fields["investor"] = *scope.investor;
   if (scope.plan) fields["plan"] = *scope.plan;
-  return json_response(requested_plan_preview(context, command_in(fields, context.who.name, "")));
+  return json_response(requested_plan_preview(context, parse_api_command(fields, context.who.name, "")));
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ HttpAnswer preview_rebalance(RequestContext& context) {
 PlanPreview requested_plan_preview(const RequestContext& context, const Message& command) {
   const auto preview_lock = acquire_preview_lock();
   const Where where = requested_account(context);
-  AccountTrial trial(where);
+  AccountDryRun trial(where);
   return preview_plan_command(trial, where, command);
 }
 

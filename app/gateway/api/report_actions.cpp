@@ -35,7 +35,7 @@ BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated, warning))
 Where current_journal_of(const RequestContext& context) {
   if (query_parameters(context.request.query).given("at"))
     throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("this node cannot confirm that its journal is current, so it prepares no report. Use another node's console");
   return {context.data.path, {}, std::string(account.text())};
@@ -73,7 +73,7 @@ class RunningReport {
 std::optional<InvestorId> reported_investor(const RequestContext& context) {
   const auto name = context.named.given("investor");
   if (!name) return std::nullopt;
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   std::optional<InvestorId> found;
   if (may_see(context.who, {Role::investor, *name})) {
     context.mirrors.require_loaded(account);

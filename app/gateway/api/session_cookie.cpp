@@ -15,7 +15,7 @@ std::string session_cookie(const std::string& secret, bool secure) {
          (secret.empty() ? "; Max-Age=0" : "");
 }
 
-std::string secret_in(std::string_view cookies) {
+std::string session_secret_from_cookies(std::string_view cookies) {
   std::string session_secret;
   while (!cookies.empty()) {
     std::string_view cookie = cookies.substr(0, cookies.find(';'));

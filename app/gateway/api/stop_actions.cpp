@@ -155,7 +155,7 @@ IdempotencyKey request_key_or_fresh(const RequestContext& context) {
 }
 
 HttpAnswer stop(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const auto input = parse_body<StopAsked>(context);
   const HaltTrading halt{request_key_or_fresh(context), requesting_operator(context), input.reason.value_or("no reason given"),
                          parse_trading_scope(input.scope)};
@@ -213,7 +213,7 @@ FlattenTold close_positions(RequestContext& context, Symbol account, const Flatt
 }
 
 HttpAnswer flatten(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const auto input = parse_body<FlattenAsked>(context);
   if (!input.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
   const FlattenPositions command{request_key_or_fresh(context), requesting_operator(context), input.reason.value_or("flatten"),
@@ -233,7 +233,7 @@ SubscriptionId authorized_subscription(RequestContext& context, Symbol account) 
 }
 
 HttpAnswer close_one_position(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const SubscriptionId subscription = authorized_subscription(context, account);
   const auto input = parse_body<ClosePositionRequest>(context);
   if (!input.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
@@ -248,7 +248,7 @@ HttpAnswer close_one_position(RequestContext& context) {
 
 // Requests and confirms the resume in one call, because the console has already shown the halt and asked for a reason.
 HttpAnswer rearm(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const auto input = parse_body<RearmAsked>(context);
   if (input.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
   const RequestRearm request{request_key_or_fresh(context), requesting_operator(context), input.reason,

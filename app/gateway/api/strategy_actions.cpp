@@ -106,8 +106,8 @@ Number positive_draft_number(const std::string& field, const std::string& text) 
   throw BadRequest("$." + field + ": must be greater than zero");
 }
 
-BacktestStake requested_stake(const DraftBacktestRequest& body, const StrategyDefinition& definition) {
-  BacktestStake allocation{{}, positive_draft_number<Money>("capital", body.capital.value_or("100000"))};
+BacktestAllocation requested_allocation(const DraftBacktestRequest& body, const StrategyDefinition& definition) {
+  BacktestAllocation allocation{{}, positive_draft_number<Money>("capital", body.capital.value_or("100000"))};
   allocation.slots = body.slots.value_or(0);
   allocation.terms = strategy::default_sizing(strategy::rules_have_stops(definition).value_or(false), allocation.slots > 0);
   if (body.risk_fraction) allocation.terms.risk_fraction = positive_draft_number<Ratio>("risk_fraction", *body.risk_fraction);
@@ -120,8 +120,8 @@ BacktestScope requested_scope(const RequestContext& context, const DraftBacktest
   if (body.from) scope.from = time_of_iso(*body.from);
   if (body.until) scope.until = time_of_iso(*body.until);
   if (scope.from && scope.until && *scope.from >= *scope.until) throw BadRequest("the period must end after it begins");
-  context.mirrors.require_loaded(account_in(context));
-  context.mirrors.with(account_in(context), {}, [&](AccountMirror& mirror) {
+  context.mirrors.require_loaded(account_from_path(context));
+  context.mirrors.with(account_from_path(context), {}, [&](AccountMirror& mirror) {
     scope.allows_short = account_allows_short(mirror);
     scope.stops = account_stops(mirror);
     if (body.recorded.value_or(false)) scope.recorded = recorded_market(mirror.books());
@@ -136,7 +136,7 @@ HttpAnswer backtest_draft(RequestContext& context) {
   BacktestScope scope = requested_scope(context, body);
   const auto start = [&](const CompiledDraft& version, const std::string& label) {
     scope.title = version.name + ", " + label;
-    scope.allocations = stakes_for(version, requested_stake(body, version.program->definition));
+    scope.allocations = allocations_for_draft(version, requested_allocation(body, version.program->definition));
     return context.runs
         .start_prepared(prepare_backtest(config, version, scope), context.who.name, prepared_run_key(context, label))
         .id;

@@ -224,7 +224,7 @@ HttpAnswer make_token(RequestContext& context) {
   }
   if (owner.name != context.who.name)
     refuse_second_identity(context, token_request.role.value_or(owner.role), "Ask the user to create the token");
-  const Users::MadeToken made = context.users.make_token(context.named.text("name"), token_request, requester_of(context));
+  const Users::CreatedToken made = context.users.make_token(context.named.text("name"), token_request, requester_of(context));
   return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
 

@@ -86,7 +86,7 @@ void refuse_lockout(const RequestContext& context, const TransferPolicy& policy)
 
 void refuse_lockout_by_config(const RequestContext& context, const boost::json::object& config_apply) {
   const auto stored_profile = [&](const boost::json::value& version) {
-    const std::string account(account_in(context).text());
+    const std::string account(account_from_path(context).text());
     return config_view<ConfigListing>(context.mirrors.journal().ask({{"op", "config_read"}, {"version", version}}, account))
         .profile;
   };

@@ -125,11 +125,11 @@ CommandTold send_transition(const RequestContext& context, Symbol account, const
   for (int corrections = 0; corrections < corrections_max; ++corrections) {
     const SourceHistory refreshed = source_history(context, account, alert);
     const AlertHistory alerts = with_duplicates(refreshed);
-    if (const auto correction = correction_of_burst(alerts)) {
+    if (const auto correction = correcting_signal_for_burst(alerts)) {
       submit_command(context, account, command_of(*correction));
       continue;
     }
-    if (is_burst_in_doubt(alerts)) {
+    if (is_burst_ambiguous(alerts)) {
       response.remarks.emplace_back(
           "the alerts of its bar allow more than one position, because one was repeated or is late. Compare the followers' "
           "position with the chart");
@@ -163,7 +163,7 @@ void refuse_if_leaderless(const Mirrors& mirrors, Symbol account) {
 }
 
 HttpAnswer list_deliveries(RequestContext& context) {
-  const Symbol account = account_in(context);
+  const Symbol account = account_from_path(context);
   const bool all = sees_everything(context.who);
   std::optional<std::string> source = context.named.text("source");
   if (source->empty()) source = all ? std::nullopt : std::optional(context.who.of);
@@ -186,7 +186,7 @@ HttpAnswer receive_alert(RequestContext& context) {
   const WebhookAlert alert = parse_alert(context.body);
   const RequestContext as_provider{context.request, context.body,  context.named, *who,
                                    context.mirrors, context.users, context.data,  context.runs};
-  const Symbol account = account_in(as_provider);
+  const Symbol account = account_from_path(as_provider);
   if (alert.previous == alert.direction) {
     const std::string remark =
         "it is no signal, because the position keeps its direction. Partial exits and additions are not copied";
@@ -194,7 +194,7 @@ HttpAnswer receive_alert(RequestContext& context) {
     return json_response(CommandTold{alert.key, 0, false, {}, {remark}, {}});
   }
   if (context.request.relayed_at_ms != 0) refuse_if_leaderless(context.mirrors, account);
-  CommandTold response = send_despite(alert.ratio_error, [&] { return send_alert(as_provider, account, alert); });
+  CommandTold response = send_despite_ratio_error(alert.ratio_error, [&] { return send_alert(as_provider, account, alert); });
   response.remarks.insert(response.remarks.end(), alert.remarks.begin(), alert.remarks.end());
   return json_response(response);
 }

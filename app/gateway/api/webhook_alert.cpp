@@ -207,11 +207,11 @@ IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_
   if (history.empty() || is_recorded(relayed_key)) return relayed_key;
   if (IdempotencyKey direct_key = key_for_alert(alert, history, Time{at_ms * ns_per_ms}); is_current && is_recorded(direct_key))
     return direct_key;
-  deny_if_overtaken(at_ms, history.front());
+  deny_if_superseded(at_ms, history.front());
   return relayed_key;
 }
 
-std::optional<Transition> transition_in(const IdempotencyKey& key) {
+std::optional<Transition> decode_transition_key(const IdempotencyKey& key) {
   const std::string_view text = key.text();
   const std::size_t key_prefix = text.rfind('~') + 1;
   if (key_prefix == 0 || key_prefix > alert_key_prefix_max + 1 || text.size() != key_prefix + 2 + relay_time_digits)
@@ -225,15 +225,15 @@ std::optional<Transition> transition_in(const IdempotencyKey& key) {
   return Transition{std::string(text.substr(0, key_prefix)), direction(from), direction(to), to >= 3, at_ms};
 }
 
-void deny_as_overtaken() {
+void deny_as_superseded() {
   throw Denied("denied OVERTAKEN: a later signal for this product arrived first, and stays in force. Check the position");
 }
 
-// If the newest signal is ahead by more than overtaking_ms_max, the proxy's clock was set back, and the alert is accepted.
-void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest) {
-  const auto transition = transition_in(newest.key);
+// If the newest signal is ahead by more than reordering_window_ms, the proxy's clock was set back, and the alert is accepted.
+void deny_if_superseded(std::int64_t at_ms, const SignalRow& newest) {
+  const auto transition = decode_transition_key(newest.key);
   const std::int64_t newest_ahead_ms = (transition ? transition->at_ms : relay_time_from_key(newest.key.text())) - at_ms;
-  if (newest_ahead_ms > 0 && newest_ahead_ms <= overtaking_ms_max) deny_as_overtaken();
+  if (newest_ahead_ms > 0 && newest_ahead_ms <= reordering_window_ms) deny_as_superseded();
 }
 
 }  // namespace tally

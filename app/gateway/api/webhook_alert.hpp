@@ -37,7 +37,7 @@ struct Transition {
 };
 
 // The longest delay by which alerts can arrive out of order. It exceeds the proxy's retry period.
-inline constexpr std::int64_t overtaking_ms_max = 120'000;
+inline constexpr std::int64_t reordering_window_ms = 120'000;
 
 // Both ignore letter case and unknown fields, and accept numbers in place of strings. They throw BadRequest.
 std::string token_in_alert(const boost::json::value& body);
@@ -58,10 +58,10 @@ IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
                                      bool is_current);
 // Decodes the transition in a signal's key. Returns nullopt if the key has none.
-std::optional<Transition> transition_in(const IdempotencyKey& key);
+std::optional<Transition> decode_transition_key(const IdempotencyKey& key);
 
-[[noreturn]] void deny_as_overtaken();
+[[noreturn]] void deny_as_superseded();
 // Throws Denied if the proxy received the newest signal after `at_ms`.
-void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest);
+void deny_if_superseded(std::int64_t at_ms, const SignalRow& newest);
 
 }  // namespace tally

@@ -84,10 +84,11 @@ class AlertBurst {
  public:
   explicit AlertBurst(const AlertHistory& history) {
     for (const IdempotencyKey& key : std::set(history.duplicates.begin(), history.duplicates.end()))
-      if (const auto duplicate = transition_in(key); duplicate && std::ranges::count(history.signals, key, &SignalRow::key) == 0)
+      if (const auto duplicate = decode_transition_key(key);
+          duplicate && std::ranges::count(history.signals, key, &SignalRow::key) == 0)
         duplicates_.push_back(*duplicate);
     for (auto row = history.signals.rbegin(); row != history.signals.rend(); ++row)
-      if (const auto transition = transition_in(row->key))
+      if (const auto transition = decode_transition_key(row->key))
         add({*transition, row->stop_loss_ratio, &*row});
       else if (!owns_key(row->key))
         plain_signal_direction_ = row->direction;
@@ -97,7 +98,7 @@ class AlertBurst {
   // Whether `key` has this burst's prefix, and identifies a transition or a correcting signal.
   bool owns_key(const IdempotencyKey& key) const {
     if (!last_alert()) return false;
-    const auto transition = transition_in(key);
+    const auto transition = decode_transition_key(key);
     return transition ? transition->key_prefix == last_alert()->key_prefix
                       : key.text().starts_with(last_alert()->key_prefix + burst_correction_mark);
   }
@@ -105,7 +106,7 @@ class AlertBurst {
   // arrival time separates two bars.
   bool is_within_window(const Transition& alert) const {
     return last_alert() && std::abs(alert.at_ms - last_alert()->at_ms) <=
-                               (alert.key_prefix == "hook~" ? burst_arrival_window_ms : overtaking_ms_max);
+                               (alert.key_prefix == "hook~" ? burst_arrival_window_ms : reordering_window_ms);
   }
 
   // Returns the earlier alert that `alert` duplicates, or null.
@@ -200,7 +201,7 @@ class AlertBurst {
 TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at_ms, bool is_relayed,
                                       const AlertHistory& history) {
   const IdempotencyKey key = relayed_key_for_alert(alert, at_ms);
-  const std::optional<Transition> parsed = transition_in(key);
+  const std::optional<Transition> parsed = decode_transition_key(key);
   TALLY_ASSERT(parsed && parsed->from != parsed->to);
   const ReceivedTransition incoming{*parsed, parsed->has_bad_ratio ? std::nullopt : alert.stop_loss_ratio};
   if (const auto retried = std::ranges::find(history.signals, key, &SignalRow::key); retried != history.signals.end())
@@ -214,15 +215,15 @@ TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at
     bool is_superseded = burst.is_within_window(incoming) && is_bar_time(incoming.key_prefix) &&
                          is_bar_time(burst.last_alert()->key_prefix) && incoming.key_prefix < burst.last_alert()->key_prefix;
     for (const SignalRow& row : history.signals) {
-      const auto earlier = transition_in(row.key);
+      const auto earlier = decode_transition_key(row.key);
       if (!earlier || earlier->key_prefix != incoming.key_prefix || alert.key.empty()) continue;
       if (is_same_move(incoming, *earlier)) return {.key = row.key, .repeats = &row};
-      is_superseded = is_superseded || std::abs(at_ms - earlier->at_ms) <= overtaking_ms_max;
+      is_superseded = is_superseded || std::abs(at_ms - earlier->at_ms) <= reordering_window_ms;
     }
-    if (is_superseded) deny_as_overtaken();
+    if (is_superseded) deny_as_superseded();
   }
   if (is_relayed && !history.signals.empty() && !history.signals.front().key.text().starts_with(incoming.key_prefix))
-    deny_if_overtaken(at_ms, history.signals.front());
+    deny_if_superseded(at_ms, history.signals.front());
 
   burst.add(incoming);
   TransitionSignal signal = burst.signal(key);
@@ -230,7 +231,7 @@ TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at
   return signal;
 }
 
-std::optional<TransitionSignal> correction_of_burst(const AlertHistory& history) {
+std::optional<TransitionSignal> correcting_signal_for_burst(const AlertHistory& history) {
   const AlertBurst burst(history);
   if (history.signals.empty() || !burst.owns_key(history.signals.front().key)) return std::nullopt;
   const std::string key = burst.last_alert()->key_prefix + burst_correction_mark + std::to_string(history.signals.front().offset);
@@ -238,7 +239,7 @@ std::optional<TransitionSignal> correction_of_burst(const AlertHistory& history)
   return signal.direction == history.signals.front().direction ? std::nullopt : std::optional(signal);
 }
 
-bool is_burst_in_doubt(const AlertHistory& history) {
+bool is_burst_ambiguous(const AlertHistory& history) {
   const AlertBurst burst(history);
   return !history.signals.empty() && burst.owns_key(history.signals.front().key) && burst.is_ambiguous();
 }

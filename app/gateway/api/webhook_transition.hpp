@@ -2,7 +2,7 @@
 // are pure. Each signal's key encodes its alert, so every console derives the same result from the journal.
 //
 // A chart posts all alerts of one bar at once, and they arrive in any order. Alerts with the same key that arrive within
-// `overtaking_ms_max` of each other therefore form a burst. The burst's final position is
+// `reordering_window_ms` of each other therefore form a burst. The burst's final position is
 // - the position that its alerts enter more often than they leave, or
 // - the position before the burst, if the alerts lead back to it, or else
 // - flat, because an alert is still missing.
@@ -36,9 +36,9 @@ TransitionSignal signal_of_transition(const WebhookAlert& alert, std::int64_t at
 
 // Returns a correcting signal if the newest signal was derived from an incomplete burst. It may have missed a duplicate, or an
 // alert that another console received.
-std::optional<TransitionSignal> correction_of_burst(const AlertHistory& history);
+std::optional<TransitionSignal> correcting_signal_for_burst(const AlertHistory& history);
 
 // Whether the newest burst is ambiguous, so that the followers' position may differ from the chart's.
-bool is_burst_in_doubt(const AlertHistory& history);
+bool is_burst_ambiguous(const AlertHistory& history);
 
 }  // namespace tally

@@ -16,7 +16,7 @@ constexpr const char* chart_is_loading = "the chart is still being computed from
 }  // namespace
 
 // Starts or joins an update, waits briefly, and then calls `read` or throws TryAgain. Polling callers clear `may_wait`.
-void BackgroundFold::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
+void BackgroundUpdater::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
   const Clock::time_point start = Clock::now(), deadline = may_wait ? start + chart_update_timeout : start + chart_poll_timeout;
   const std::unique_lock lock(mutex_, deadline);
   if (!lock) throw TryAgain(chart_is_loading);
@@ -47,7 +47,7 @@ void BackgroundFold::with(Update update, const std::function<void(bool stale)>& 
 }
 
 // Returns false if the node or the venue was unreachable.
-bool BackgroundFold::await_update(Clock::time_point deadline) {
+bool BackgroundUpdater::await_update(Clock::time_point deadline) {
   if (job_.wait_until(deadline) != std::future_status::ready) throw TryAgain(chart_is_loading);
   try {
     job_.get();

@@ -10,12 +10,12 @@
 
 namespace tally {
 
-class BackgroundFold {
+class BackgroundUpdater {
  public:
   using Update = std::function<void(const std::atomic<bool>& cancelled)>;
 
   // Waits for the running update, so declare it after the state that it guards.
-  ~BackgroundFold() { cancelled_ = true; }
+  ~BackgroundUpdater() { cancelled_ = true; }
 
   // Runs `update` and then `read`, excluding all other updates and reads. `update` must own its captures. If it fails after an
   // earlier success, `read` is called with `stale` set. Thread-safe.

@@ -40,7 +40,7 @@ struct ChartSource {
 
 struct AccountEquity {
   std::unique_ptr<EquityHistory> history = std::make_unique<EquityHistory>();
-  BackgroundFold updater;
+  BackgroundUpdater updater;
 };
 
 // The inputs of a candle series.
@@ -64,7 +64,7 @@ struct CachedCandles {
   CandleSeries series;
   std::optional<ChartWarmUp> warm_up;
   std::optional<Time> loaded_until;
-  BackgroundFold updater;
+  BackgroundUpdater updater;
 };
 
 void add_chart_strategy(CandleRecipe& recipe, const EquityHistory& history, const std::string& name) {

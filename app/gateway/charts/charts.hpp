@@ -23,7 +23,7 @@ class Charts {
 
   // All throw TryAgain while they are loading, and Unreachable if they have never reached the node.
   EquityChart equity(Symbol account, const EquityQuery& query);
-  // `may_wait` is as in BackgroundFold.
+  // `may_wait` is as in BackgroundUpdater.
   void read_history(Symbol account, bool may_wait, const std::function<void(const EquityHistory&)>& read);
   // Also throws BadRequest for an invalid timeframe, and NotFound for an unknown strategy.
   CandleChart candles(Symbol account, const CandleQuery& query);

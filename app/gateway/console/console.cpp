@@ -33,7 +33,7 @@ std::vector<std::string> accepted_host_names(const ConsoleSettings& settings) {
 }
 
 std::optional<TlsFiles> tls_of(const DataDirectory& data, const ConsoleSettings& settings) {
-  if (!settings.certificate.empty()) return own_certificate(settings.certificate, settings.key, wall_clock());
+  if (!settings.certificate.empty()) return user_supplied_certificate(settings.certificate, settings.key, wall_clock());
   if (is_loopback(settings.listen)) return std::nullopt;
   std::vector<std::string> names = machine_names();
   names.insert(names.end(), settings.names.begin(), settings.names.end());

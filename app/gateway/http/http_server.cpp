@@ -57,9 +57,9 @@ std::string single_http_header(const Message& message, std::string_view name) {
   return std::distance(first, last) == 1 ? std::string(first->value()) : std::string();
 }
 
-HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, bool on_second_address) {
+HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, bool via_proxy_listener) {
   HttpRequest request;
-  request.on_second_address = on_second_address;
+  request.via_proxy_listener = via_proxy_listener;
   request.method = message.method_string();
   const std::string target(message.target());
   const std::size_t mark = target.find('?');
@@ -227,10 +227,10 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, HttpServerContext& server_context)
+  HttpSession(ServerStream stream, tcp::endpoint peer, bool via_proxy_listener, HttpServerContext& server_context)
       : stream_(std::move(stream)),
         peer_(std::move(peer)),
-        via_proxy_listener_(on_second_address),
+        via_proxy_listener_(via_proxy_listener),
         context_(server_context),
         slot_(std::make_shared<HttpConnectionSlot>(server_context)) {}
 
@@ -431,7 +431,7 @@ class HttpServer::Sockets {
 
   tcp::endpoint local() const { return main_listener_->local(); }
 
-  void listen_also(const std::string& address, const std::string& pem) {
+  void open_proxy_listener(const std::string& address, const std::string& pem) {
     const auto replace = std::make_shared<std::packaged_task<void()>>([&] {
       if (proxy_listener_) std::exchange(proxy_listener_, nullptr)->close();
       if (address.empty()) return;
@@ -469,8 +469,8 @@ HttpServer::HttpServer(const std::string& address, const std::optional<TlsFiles>
       address, [&] { sockets_ = std::make_unique<Sockets>(address, tls, bounds, std::move(answer), std::move(upgrade)); });
 }
 
-void HttpServer::listen_also(const std::string& address, const std::string& pem) {
-  explain_listen_failure(address, [&] { sockets_->listen_also(address, pem); });
+void HttpServer::open_proxy_listener(const std::string& address, const std::string& pem) {
+  explain_listen_failure(address, [&] { sockets_->open_proxy_listener(address, pem); });
 }
 
 HttpServer::~HttpServer() = default;

@@ -28,10 +28,10 @@ struct HttpRequest {
 
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
-  std::string forwarded_for;       // the last address in X-Forwarded-For, which the nearest proxy added; not validated
-  std::string proxy_secret{};      // the Tally-Proxy header
-  bool is_forwarded = false;       // the request has a header that proxies add
-  bool on_second_address = false;  // the request arrived at the listener of listen_also()
+  std::string forwarded_for;        // the last address in X-Forwarded-For, which the nearest proxy added; not validated
+  std::string proxy_secret{};       // the Tally-Proxy header
+  bool is_forwarded = false;        // the request has a header that proxies add
+  bool via_proxy_listener = false;  // the request arrived at the listener of open_proxy_listener()
 
   // The API's router sets these.
   std::string public_origin{};
@@ -92,7 +92,7 @@ class HttpServer {
 
   // Opens a second listener on `address` for the reverse proxy, replacing any earlier one. `pem` holds a certificate and its key.
   // An empty address only closes the earlier listener. Must not be called on the server's thread. Throws std::runtime_error.
-  void listen_also(const std::string& address, const std::string& pem);
+  void open_proxy_listener(const std::string& address, const std::string& pem);
 
  private:
   class Sockets;

@@ -131,7 +131,7 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point polled_at, bool w
   GuardedMirror& guarded = guarded_mirror(account);
   const Offset before = guarded.mirror.offset(), committed = journal_.committed(account);
   auto lock = lock_before_readers(guarded, Clock::time_point::max());
-  const bool complete = guarded.mirror.follow(committed, entries_at_once);
+  const bool complete = guarded.mirror.follow(committed, entries_per_batch);
   lock.unlock();
 
   const NodeStatus node = node_.latest();

@@ -42,11 +42,11 @@ struct MirrorStatus {
 class Mirrors {
  public:
   static constexpr int node_timeout_seconds = 20;  // the timeout of requests to the node
-  static constexpr std::size_t entries_at_once = 4'096;
+  static constexpr std::size_t entries_per_batch = 4'096;
 
   explicit Mirrors(const std::filesystem::path& control_socket);
 
-  // Applies newly committed entries, about `entries_at_once` per account at most. Returns the accounts whose state or prices
+  // Applies newly committed entries, about `entries_per_batch` per account at most. Returns the accounts whose state or prices
   // changed. Throws Failure if the node does not respond.
   std::vector<Symbol> follow();
   bool connected() const { return connected_; }

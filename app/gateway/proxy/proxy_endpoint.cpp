@@ -48,7 +48,7 @@ std::string ProxyEndpoint::origin() const {
 }
 
 bool ProxyEndpoint::admit(HttpRequest& request) {
-  if (request.on_second_address) {
+  if (request.via_proxy_listener) {
     const auto settings = settings_.get();
     if (settings->secret.empty() || hash_of_secret(request.proxy_secret) != hash_of_secret(settings->secret)) return false;
     updates_without_contact_ = 0;
@@ -56,7 +56,7 @@ bool ProxyEndpoint::admit(HttpRequest& request) {
     restore_relayed_webhook(request);
   }
   // Failed logins are throttled by address, so use the client's address instead of the proxy's.
-  const bool is_trusted = request.on_second_address || (!own_origin_.empty() && request.from_loopback);
+  const bool is_trusted = request.via_proxy_listener || (!own_origin_.empty() && request.from_loopback);
   if (is_trusted && is_ip_address(request.forwarded_for)) request.peer = request.forwarded_for;
   if (!request.secure && request.origin.starts_with("https://")) request.is_forwarded = true;  // a proxy has terminated TLS
   request.public_origin = origin();
@@ -68,7 +68,7 @@ std::string ProxyEndpoint::listen(const ProxySettings& settings, HttpServer& ser
   const ProxiedNode* node = settings.find(cluster ? cluster->name : "");
   if (!node && cluster && cluster->converted) node = settings.find("");
   try {
-    server.listen_also(node ? proxy_listen_address(*node, cluster) : "", settings.certificate + settings.key);
+    server.open_proxy_listener(node ? proxy_listen_address(*node, cluster) : "", settings.certificate + settings.key);
   } catch (const std::runtime_error& error) {
     return std::string("The console ") + error.what() + " with the --node option of `tally proxy`.";
   }

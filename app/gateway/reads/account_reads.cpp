@@ -262,7 +262,8 @@ std::vector<Read> account_reads() {
           .with_default_limit(),
       read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::operators_and_auditors,
                         true, drifts),
-      read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),
+      read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_investors_and_providers,
+                       false, span),
   };
 }
 

@@ -168,7 +168,7 @@ Keyed<TransferRow> listed_transfers(QueryContext& query) {
   const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
   for (const Transfer& transfer : std::views::reverse(transfers)) {
     if (!may_see_transfer(query.who, transfer)) continue;
-    TransferRow row = transfer_row_of(for_reader(query.who, transfer));
+    TransferRow row = transfer_row_of(redacted_for(query.who, transfer));
     row.supplement_period = supplement_period(query.account.books(), state, transfer);
     rows.emplace_back(std::to_string(transfer.number), std::move(row));
   }

@@ -51,7 +51,7 @@ std::vector<TimelineRow> emitted_events(const HistoryRequest& request, std::size
     for (const IndexedEvent& row : page.rows)
       if (const Event event = row.event(); may_see_own_event(who, event))
         rows.push_back({row.offset, row.number, row.at, row.entity, std::string(row_of(event.body).name),
-                        std::string(topic_of(event.body)), to_json(for_reader(who, event.body)), row.cursor});
+                        std::string(topic_of(event.body)), to_json(redacted_for(who, event.body)), row.cursor});
     filter.cursor = page.next;
   } while (rows.size() < count && !filter.cursor.empty());
   return rows;
@@ -124,7 +124,7 @@ std::vector<HistoryRow> all_messages(const HistoryRequest& request, const Entity
         const Event& event = entry->events[number];
         if (event.stream != entity && event.stream.kind == entity.kind) continue;
         rows.push_back({offset, number, entry->at, event.stream == entity, std::string(row_of(event.body).name),
-                        std::string(topic_of(event.body)), to_json(for_reader(request.context.who, event.body)),
+                        std::string(topic_of(event.body)), to_json(redacted_for(request.context.who, event.body)),
                         RowPosition{offset, number}.cursor()});
         if (rows.size() == count) return rows;
       }

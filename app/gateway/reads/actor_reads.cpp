@@ -84,7 +84,7 @@ Keyed<ActorState> state(QueryContext& query) {
   const std::vector<Offset>* waiting = entries_queued_for(query, entity);
   std::vector<RestartRow> restarts;
   for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)
-    restarts.push_back(for_reader(query.who, restart));
+    restarts.push_back(redacted_for(query.who, restart));
   return {{"",
            {entity, query.account.states().state_json_of(entity), waiting != nullptr, waiting ? *waiting : std::vector<Offset>{},
             std::move(restarts)}}};

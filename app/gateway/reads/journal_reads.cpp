@@ -51,7 +51,7 @@ EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) 
                {},
                std::string(tally::row_of(event.body).name),
                std::string(topic_of(event.body)),
-               to_json(for_reader(who, event.body)),
+               to_json(redacted_for(who, event.body)),
                RowPosition{entry.offset, number}.cursor()};
   if (event.stream.kind != EntityKind::none) row.stream = event.stream;
   return row;

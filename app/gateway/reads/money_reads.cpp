@@ -148,7 +148,7 @@ Keyed<StatementRow> statement(QueryContext& query) {
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
   StatementRow row{*one, all.currency};
   if (!row.withdrawal_hold.empty())
-    row.withdrawal_hold_reason = reason_for_reader(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
+    row.withdrawal_hold_reason = redacted_reason(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
   return {{"", std::move(row)}};
 }
 
@@ -194,7 +194,8 @@ Keyed<HoldingRow> subscriptions(QueryContext& query) {
   });
   const auto& intents = query.account.happenings().last_intents();
   for (auto& [key, row] : rows)
-    if (const auto last = intents.find(row.subscription); last != intents.end()) row.intent = for_reader(query.who, last->second);
+    if (const auto last = intents.find(row.subscription); last != intents.end())
+      row.intent = redacted_for(query.who, last->second);
   const auto& stopped = query.account.states().core().stopped;
   for (auto& [key, row] : rows)
     row.actor_state = stopped.contains({EntityKind::subscription, row.subscription.symbol()}) ? "stopped" : "running";
@@ -241,7 +242,8 @@ std::vector<Read> money_reads() {
       read_of<PositionRow>("positions", "Positions by product: of the subscriptions, in the books and at the broker",
                            Visibility::operators_and_auditors, true, positions)
           .with_prices(),
-      read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_both, true, prices).with_prices(),
+      read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_investors_and_providers, true, prices)
+          .with_prices(),
   };
 }
 

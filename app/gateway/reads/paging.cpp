@@ -24,7 +24,7 @@ std::size_t position_after(const Rows& rows, const std::string& cursor) {
 
 }  // namespace
 
-std::string keep_page(Rows& rows, const RequestParameters& parameters, std::size_t default_limit) {
+std::string trim_to_page(Rows& rows, const RequestParameters& parameters, std::size_t default_limit) {
   const std::size_t limit = parameters.number("limit", default_limit == 0 ? rows.size() : default_limit, page_rows_max);
   const auto cursor = parameters.given("cursor");
   const std::size_t first = cursor ? position_after(rows, *cursor) : 0, end = std::min(first + limit, rows.size());

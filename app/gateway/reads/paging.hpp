@@ -12,6 +12,6 @@ namespace tally {
 
 // Reduces a complete list to the requested page, and returns the cursor of the next page, or an empty string after the last.
 // Without the parameter `limit`, a page has `default_limit` rows, where 0 means all. Throws BadRequest.
-std::string keep_page(Rows& rows, const RequestParameters& parameters, std::size_t default_limit);
+std::string trim_to_page(Rows& rows, const RequestParameters& parameters, std::size_t default_limit);
 
 }  // namespace tally

@@ -71,7 +71,7 @@ Keyed<EquityChartPoint> listed_source_equity(QueryContext& query) {
 
 Read performance_read(std::string path, std::string summary, Visibility visibility) {
   return read_of<PerformanceReport>(std::move(path), std::move(summary), visibility, false, shown_performance)
-      .polled_each(performance_poll_ms);
+      .polled_every(performance_poll_ms);
 }
 
 }  // namespace
@@ -82,18 +82,19 @@ std::vector<Read> performance_reads() {
                        Visibility::operators_and_auditors),
       performance_read("investors/{investor}/performance", "An investor's return and P&L: in total, today and by month",
                        Visibility::by_investors),
-      performance_read("sources/{source}/performance", "The track record of a strategy or signal provider", Visibility::by_both),
+      performance_read("sources/{source}/performance", "The track record of a strategy or signal provider",
+                       Visibility::by_investors_and_providers),
       read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::operators_and_auditors,
                               true, listed_investor_returns)
-          .polled_each(performance_poll_ms),
+          .polled_every(performance_poll_ms),
       read_of<SourceReturn>("performance/sources",
                             "Return, maximum drawdown and a short curve of each strategy and signal provider",
                             Visibility::operators_and_auditors, true, listed_source_returns)
-          .polled_each(performance_poll_ms),
+          .polled_every(performance_poll_ms),
       read_of<EquityChartPoint>("sources/{source}/equity", "Equity and return of the capital that follows a source, oldest first",
                                 Visibility::operators_and_auditors, true, listed_source_equity,
                                 {{"from", "Start of the range, and the base of the returns"}, {"to", "End of the range"}})
-          .polled_each(performance_poll_ms),
+          .polled_every(performance_poll_ms),
   };
 }
 

@@ -75,7 +75,12 @@ struct Parameter {
 };
 
 // The roles that may use a read in addition to operators and auditors, who see everything.
-enum class Visibility : std::uint8_t { operators_and_auditors = 0, by_investors = 1, by_providers = 2, by_both = 3 };
+enum class Visibility : std::uint8_t {
+  operators_and_auditors = 0,
+  by_investors = 1,
+  by_providers = 2,
+  by_investors_and_providers = 3
+};
 
 struct Read {
   std::string path;  // relative to an account: "investors/{investor}/statement"
@@ -86,7 +91,7 @@ struct Read {
   std::vector<Parameter> parameters{};
   std::function<Rows(QueryContext&)> rows;
   bool by_prices = false;         // also changes with prices, not only with journal entries
-  bool now_only = false;          // comes from the running node and has no history
+  bool has_no_history = false;    // comes from the running node and has no history
   int pause_ms = 60;              // minimum interval between refreshes of a watch
   bool pages_itself = false;      // applies `limit` and `cursor`; other lists return all rows, and paging.hpp selects the page
   std::size_t default_limit = 0;  // the page size of a list that does not page itself. 0 means all rows.
@@ -105,7 +110,7 @@ struct Read {
     pause_ms = milliseconds;
     return std::move(*this);
   }
-  Read polled_each(int milliseconds) && {
+  Read polled_every(int milliseconds) && {
     polled = true;
     return std::move(*this).refreshed_every(milliseconds);
   }
@@ -114,7 +119,7 @@ struct Read {
     return std::move(*this);
   }
   Read without_history() && {
-    now_only = true;
+    has_no_history = true;
     return std::move(*this);
   }
 };

@@ -23,7 +23,7 @@ bool mentions_command_line(std::string_view part) {
 template <class Field>
 void replace_free_text([[maybe_unused]] const Principal& who, [[maybe_unused]] RuleId rule, [[maybe_unused]] Field& field) {
   if constexpr (std::same_as<Field, std::string>)
-    if (!field.empty()) field = reason_for_reader(who, rule, field);
+    if (!field.empty()) field = redacted_reason(who, rule, field);
 }
 
 }  // namespace
@@ -87,16 +87,16 @@ std::string without_command_advice(std::string text) {
   return kept.empty() ? "ask the account's manager for help" : kept;
 }
 
-std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
+std::string redacted_reason(const Principal& who, RuleId rule, const std::string& recorded) {
   if (sees_everything(who)) return recorded;
   const bool own_data = row_of_code(rule.text()).refusal.investor_reads == InvestorReads::recorded_reason;
   return own_data ? without_command_advice(recorded) : cause_of_rule(rule);
 }
 
-Message for_reader(const Principal& who, Message message) {
+Message redacted_for(const Principal& who, Message message) {
   if (auto* period_close = std::get_if<ClosePeriod>(&message)) period_close->secret.clear();
   if (sees_everything(who)) return message;
-  if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = for_reader(who, std::move(updated->transfer));
+  if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = redacted_for(who, std::move(updated->transfer));
   visit_message(
       [&](auto& body) {
         [[maybe_unused]] RuleId rule;
@@ -110,19 +110,19 @@ Message for_reader(const Principal& who, Message message) {
 }
 
 // Hides the note from investors, because it holds an operator's text or the internal reason of a denial.
-Transfer for_reader(const Principal& who, Transfer transfer) {
+Transfer redacted_for(const Principal& who, Transfer transfer) {
   if (!sees_everything(who))
     transfer.note = transfer.status == TransferStatus::failed ? "it was no longer possible when it was approved" : "";
   return transfer;
 }
 
-IntentRow for_reader(const Principal& who, IntentRow intent) {
+IntentRow redacted_for(const Principal& who, IntentRow intent) {
   replace_free_text(who, intent.rule, intent.why);
   intent.cause = cause_of_rule(intent.rule);
   return intent;
 }
 
-RestartRow for_reader(const Principal& who, RestartRow restart) {
+RestartRow redacted_for(const Principal& who, RestartRow restart) {
   if (!sees_everything(who)) restart.cause = "internal error";
   return restart;
 }

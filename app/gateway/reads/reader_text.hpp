@@ -33,12 +33,12 @@ bool may_see_transfer(const Principal& who, const Transfer& transfer);
 std::string without_command_advice(std::string text);
 
 // The reason to show to `who`: either `recorded`, which the journal holds for `rule`, or the rule's fixed explanation.
-std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
+std::string redacted_reason(const Principal& who, RuleId rule, const std::string& recorded);
 
-// These return a copy whose free text is filtered like reason_for_reader. The secret of a ClosePeriod is removed for every user.
-Message for_reader(const Principal& who, Message message);
-Transfer for_reader(const Principal& who, Transfer transfer);
-IntentRow for_reader(const Principal& who, IntentRow intent);
-RestartRow for_reader(const Principal& who, RestartRow restart);
+// These return a copy whose free text is filtered like redacted_reason. The secret of a ClosePeriod is removed for every user.
+Message redacted_for(const Principal& who, Message message);
+Transfer redacted_for(const Principal& who, Transfer transfer);
+IntentRow redacted_for(const Principal& who, IntentRow intent);
+RestartRow redacted_for(const Principal& who, RestartRow restart);
 
 }  // namespace tally

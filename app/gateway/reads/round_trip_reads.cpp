@@ -180,7 +180,7 @@ Keyed<SourceStatistics> shown_source_statistics(QueryContext& query) {
 std::vector<Read> round_trip_reads() {
   return {
       read_of<OpenTradeRow>("trades/open", "Open positions with their entry, price and P&L (providers: without amounts)",
-                            Visibility::by_both, true, listed_open_trades,
+                            Visibility::by_investors_and_providers, true, listed_open_trades,
                             {{"investor", "Filter by investor"},
                              {"source", "Filter by signal source"},
                              {"product", "Filter by product"},
@@ -189,14 +189,14 @@ std::vector<Read> round_trip_reads() {
           .with_default_limit(),
       read_of<ClosedTradeRow>("investors/{investor}/trades", "An investor's last 100 closed trades, newest first",
                               Visibility::by_investors, true, listed_closed_trades)
-          .polled_each(trades_poll_ms),
+          .polled_every(trades_poll_ms),
       read_of<ClosedTradeRow>("sources/{source}/trades",
                               "A source's last 1,000 closed trades, newest first (investors and providers: without amounts)",
-                              Visibility::by_both, true, listed_closed_trades)
-          .polled_each(trades_poll_ms),
+                              Visibility::by_investors_and_providers, true, listed_closed_trades)
+          .polled_every(trades_poll_ms),
       read_of<SourceStatistics>("sources/{source}/statistics", "A source's live win rate, profit factor and maximum drawdown",
-                                Visibility::by_both, false, shown_source_statistics)
-          .polled_each(trades_poll_ms),
+                                Visibility::by_investors_and_providers, false, shown_source_statistics)
+          .polled_every(trades_poll_ms),
   };
 }
 

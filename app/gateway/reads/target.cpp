@@ -55,7 +55,7 @@ void apply_query_string(std::string_view query, Target& target) {
     else
       target.parameters.set(name, entry.second);
   }
-  if (target.read->now_only && !target.moment.now())
+  if (target.read->has_no_history && !target.moment.now())
     throw BadRequest("this endpoint has no historical data. Remove the parameter 'at'");
 }
 
@@ -138,7 +138,7 @@ QueryResult execute_read(const Target& target, Mirrors& mirrors, bool may_wait) 
     const Read& read = *target.read;
     Rows rows = read.rows(context);
     release();
-    if (read.list && !read.pages_itself) context.next = keep_page(rows, target.parameters, read.default_limit);
+    if (read.list && !read.pages_itself) context.next = trim_to_page(rows, target.parameters, read.default_limit);
     return QueryResult{std::move(rows), offset, at, context.next};
   });
 }

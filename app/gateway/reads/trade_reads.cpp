@@ -82,7 +82,7 @@ Keyed<FillRow> fills(QueryContext& query) {
 Keyed<IntentRow> intents(QueryContext& query) {
   Keyed<IntentRow> rows;
   for (const IntentRow& intent : HistoryRequest(query).rows<IntentRow>())
-    rows.emplace_back(text_of(intent.intent), for_reader(query.who, intent));
+    rows.emplace_back(text_of(intent.intent), redacted_for(query.who, intent));
   return rows;
 }
 
@@ -205,7 +205,7 @@ Keyed<IntentTrace> trace(QueryContext& query) {
   };
   const std::vector<IntentRow> intents = request.index->page<IntentRow>(filter).rows;
   if (intents.empty()) throw not_found_error();
-  const IntentRow intent = for_reader(query.who, intents.front());
+  const IntentRow intent = redacted_for(query.who, intents.front());
   filter.limit = trace_entries_max;
   const std::vector<FillRow> own_fills = request.index->page<FillRow>(filter).rows;
   const IntentCreated created = intent_creation_event(request, intent);

@@ -40,7 +40,7 @@ ConfigOffered example_config_choice(const fs::path& file, std::string text) {
 
 }  // namespace
 
-std::vector<ConfigOffered> configs_in(const fs::path& examples) {
+std::vector<ConfigOffered> example_backtest_configs(const fs::path& examples) {
   std::vector<ConfigOffered> configs;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(examples / "backtests", ignored))
@@ -71,7 +71,7 @@ std::vector<RunFile> files_below(const std::vector<fs::path>& folders) {
   return files;
 }
 
-std::vector<DrillOffered> drills_in(const std::string& text) {
+std::vector<DrillOffered> parse_drill_list(const std::string& text) {
   std::vector<DrillOffered> drills;
   json_codec::read(boost::json::parse(text), JsonPath(), drills);
   return drills;

@@ -20,9 +20,9 @@ struct RunChoices {
 };
 BOOST_DESCRIBE_STRUCT(RunChoices, (), (configs, data_files, data_folder, drills))
 
-std::vector<ConfigOffered> configs_in(const std::filesystem::path& examples);
+std::vector<ConfigOffered> example_backtest_configs(const std::filesystem::path& examples);
 std::vector<RunFile> files_below(const std::vector<std::filesystem::path>& folders);
 // Parses the output of `tally drill list --json`.
-std::vector<DrillOffered> drills_in(const std::string& text);
+std::vector<DrillOffered> parse_drill_list(const std::string& text);
 
 }  // namespace tally

@@ -43,7 +43,7 @@ RunKind kind_of(const RunAsked& request) {
   throw BadRequest("$.kind: must be backtest, drill, replay or journal");
 }
 
-std::string checked_title(const RunAsked& request, const std::vector<DrillOffered>& drills) {
+std::string validate_run_and_make_title(const RunAsked& request, const std::vector<DrillOffered>& drills) {
   const RunKind kind = kind_of(request);
   const auto only_for_kind = [&](const char* field, bool is_set, RunKind required_kind) {
     if (is_set && kind != required_kind)
@@ -71,7 +71,7 @@ std::string checked_title(const RunAsked& request, const std::vector<DrillOffere
   return "the log";
 }
 
-std::vector<std::string> command_of(const RunAsked& request, const RunPlaces& places, const RunFolder& folder) {
+std::vector<std::string> command_of(const RunAsked& request, const RunPaths& places, const RunFolder& folder) {
   const std::string program = places.program.string(), data = places.data.string();
   switch (kind_of(request)) {
     case RunKind::backtest: {

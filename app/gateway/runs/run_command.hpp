@@ -19,7 +19,7 @@ struct DrillOffered {
 BOOST_DESCRIBE_STRUCT(DrillOffered, (), (name, nodes, missing, what))
 
 // The paths on this machine that runs need.
-struct RunPlaces {
+struct RunPaths {
   std::filesystem::path program;                  // the tally executable
   std::filesystem::path data;                     // the node's data directory
   std::vector<std::filesystem::path> data_files;  // folders whose files a backtest may name
@@ -30,10 +30,10 @@ inline constexpr std::size_t config_bytes_max = std::size_t{256} << 10;
 
 // Validates the request and returns the run's title. Throws BadRequest with the reason, or NotFound for a drill that is not among
 // `drills`.
-std::string checked_title(const RunAsked& request, const std::vector<DrillOffered>& drills);
+std::string validate_run_and_make_title(const RunAsked& request, const std::vector<DrillOffered>& drills);
 RunKind kind_of(const RunAsked& request);  // throws BadRequest
 
 // The run's command line, starting with the program. `request` must already be validated.
-std::vector<std::string> command_of(const RunAsked& request, const RunPlaces& places, const RunFolder& folder);
+std::vector<std::string> command_of(const RunAsked& request, const RunPaths& places, const RunFolder& folder);
 
 }  // namespace tally

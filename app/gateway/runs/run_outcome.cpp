@@ -37,7 +37,7 @@ void each_line(std::string_view text, Visit visit) {
   }
 }
 
-std::string run_failure_reason(const RunEnd& end) {
+std::string run_failure_reason(const FinishedRunProcess& end) {
   if (end.code == run_not_executable)
     return "The tally executable was not found in the console's program directory. Reinstall Tallystick";
   if (end.code < 0)
@@ -130,7 +130,7 @@ void summarize_journal_run(const json::value& result, RunOutcome& outcome) {
 
 }  // namespace
 
-std::optional<std::int32_t> percent_in(std::string_view output) {
+std::optional<std::int32_t> last_progress_percent(std::string_view output) {
   std::optional<std::int32_t> percent;
   each_line(output, [&](std::string_view line) {
     if (const auto parsed = parse_progress_line(line)) percent = parsed;
@@ -147,7 +147,7 @@ std::vector<std::string> lines_in(std::string_view output, std::size_t max) {
   return lines;
 }
 
-RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
+RunOutcome outcome_of(RunKind kind, const FinishedRunProcess& end) {
   boost::system::error_code parse_error;
   const json::value result = json::parse(end.result_json, parse_error);
   RunOutcome outcome;

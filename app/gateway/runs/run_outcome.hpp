@@ -7,7 +7,7 @@
 
 namespace tally {
 
-struct RunEnd {
+struct FinishedRunProcess {
   int code = 0;              // the exit code, or the negated number of the signal that killed it
   bool was_stopped = false;  // a user stopped the run
   std::string result_json;   // the result as JSON; empty if there is none
@@ -20,10 +20,10 @@ struct RunOutcome {
   std::vector<RunFigure> figures;
 };
 
-RunOutcome outcome_of(RunKind kind, const RunEnd& end);
+RunOutcome outcome_of(RunKind kind, const FinishedRunProcess& end);
 
 // The percentage in the last progress line. For example, " 40 %  400 of 1000 bars" gives 40.
-std::optional<std::int32_t> percent_in(std::string_view output);
+std::optional<std::int32_t> last_progress_percent(std::string_view output);
 // The last `max` lines of output, excluding progress lines.
 std::vector<std::string> lines_in(std::string_view output, std::size_t max);
 

@@ -82,8 +82,8 @@ void write_run_inputs(const PreparedRun& prepared, const RunFolder& folder) {
   }
 }
 
-RunPlaces resolve_run_paths(const fs::path& data, const RunSettings& settings) {
-  RunPlaces places{settings.program, data, {}, {}};
+RunPaths resolve_run_paths(const fs::path& data, const RunSettings& settings) {
+  RunPaths places{settings.program, data, {}, {}};
   if (places.program.empty()) places.program = fs::read_symlink("/proc/self/exe").replace_filename("tally");
   for (const fs::path& folder : settings.data_files) places.data_files.push_back(fs::canonical(folder));
   try {
@@ -160,16 +160,16 @@ const std::vector<DrillOffered>& Runs::drills() {
     if (std::chrono::steady_clock::now() > deadline)
       throw TryAgain("cannot list the drills: tally drill list timed out. Try again");
   if (list.code() != 0) throw Failure("cannot list the drills: " + read_output_tail(scratch.output()));
-  drills_ = drills_in(read_file(scratch.json_output()));
+  drills_ = parse_drill_list(read_file(scratch.json_output()));
   return drills_;
 }
 
 RunChoices Runs::choices() {
-  return {configs_in(paths_.examples), files_below(paths_.data_files), !paths_.data_files.empty(), drills()};
+  return {example_backtest_configs(paths_.examples), files_below(paths_.data_files), !paths_.data_files.empty(), drills()};
 }
 
 Run Runs::start(const RunAsked& request, const std::string& by, const std::string& key) {
-  const std::string title = checked_title(request, request.drill ? drills() : std::vector<DrillOffered>());
+  const std::string title = validate_run_and_make_title(request, request.drill ? drills() : std::vector<DrillOffered>());
   const Lock lock = locked();
   const QueuedRun* queued = find_by_idempotency_key(by, key);
   if (queued && queued->stored.asked != request)
@@ -305,7 +305,8 @@ std::map<int, Runs::QueuedRun>::iterator Runs::require_run(const std::string& id
 
 Run Runs::with_progress(const QueuedRun& queued) const {
   Run run = queued.stored.run;
-  if (run.state == RunState::running) run.percent = percent_in(read_output_tail(RunFolder{directory_ / run.id}.output()));
+  if (run.state == RunState::running)
+    run.percent = last_progress_percent(read_output_tail(RunFolder{directory_ / run.id}.output()));
   return run;
 }
 

@@ -58,7 +58,7 @@ class Runs {
   std::string content(const std::string& id, const std::string& name);
   // One of the files of a PreparedRun.
   std::string input(const std::string& id, const std::string& name);
-  const RunPlaces& places() const { return paths_; }
+  const RunPaths& places() const { return paths_; }
 
  private:
   struct QueuedRun {
@@ -85,7 +85,7 @@ class Runs {
 
   const std::filesystem::path directory_;
   const std::filesystem::path data_;
-  RunPlaces paths_;
+  RunPaths paths_;
   const std::function<void(const Run&)> on_failure_;
   OpenFile lock_file_;
   bool owns_directory_ = false;

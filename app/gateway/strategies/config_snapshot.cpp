@@ -37,7 +37,7 @@ class StagedEdit {
 }  // namespace
 
 ConfigSnapshot::ConfigSnapshot(const RequestContext& context, const std::string& version)
-    : context_(context), account_(account_in(context).text()) {
+    : context_(context), account_(account_from_path(context).text()) {
   RequestParameters named;
   named.set("version", version);
   const boost::json::object request{{"op", "config_read"}, {"version", named.number("version", 0, INT32_MAX)}};

@@ -58,21 +58,21 @@ ComparedSignals compared_signals(HistoryIndex& history, HistoryQuery query, std:
 struct ComparedCohort {
   std::map<SubscriptionId, SubscriptionStatement> lines{};
   std::map<SubscriptionId, SubscriptionTerms> terms{};
-  std::vector<BacktestStake> allocations{};
+  std::vector<BacktestAllocation> allocations{};
 };
 
 ComparedCohort cohort_of(AccountMirror& mirror, const CompiledDraft& running) {
   ComparedCohort cohort;
   for (const InvestorStatement& investor : mirror.statement().investors) {
     if (cohort.lines.size() >= compared_subscriptions_max) break;
-    std::map<GroupId, BacktestStake> groups;
+    std::map<GroupId, BacktestAllocation> groups;
     for (const SubscriptionStatement& line : investor.subscriptions) {
       const bool is_bound = std::ranges::count(running.setting.bind, line.product, &StrategyBinding::product) > 0;
       if (line.source.text() != running.name || !line.active || !is_bound) continue;
       const Subscription::State& state = mirror.states().state<Subscription>(line.subscription.symbol());
       cohort.lines[line.subscription] = line;
       cohort.terms[line.subscription] = state.terms;
-      BacktestStake& allocation = state.slot ? groups[state.slot->group] : cohort.allocations.emplace_back();
+      BacktestAllocation& allocation = state.slot ? groups[state.slot->group] : cohort.allocations.emplace_back();
       allocation.products.push_back(line.product);
       allocation.capital += line.virtual_capital;
       allocation.terms = state.terms;
@@ -122,7 +122,7 @@ void add_live_result(AccountMirror& mirror, const std::vector<MarkCaptured>& clo
 class ComparisonRuns {
  public:
   ComparisonRuns(const RequestContext& context, std::string strategy)
-      : context_(context), account_(account_in(context)), name_(std::move(strategy)) {
+      : context_(context), account_(account_from_path(context)), name_(std::move(strategy)) {
     const auto source =
         context.mirrors.journal().ask({{"op", "strategy_source"}, {"strategy", name_}}, std::string(account_.text()));
     version_ = source.at("version").to_number<std::uint64_t>();
@@ -219,7 +219,7 @@ class ComparisonRuns {
       add_live_result(mirror, closes, cohort, name_, period);
     });
     scope.recorded->until = period.until;
-    for (BacktestStake& allocation : scope.allocations) {
+    for (BacktestAllocation& allocation : scope.allocations) {
       period.capital += allocation.capital;
       allocation.same_open = allocation.same_open || is_live;
     }

@@ -34,7 +34,7 @@ std::string backtest_profile_text(const std::string& profile) {
   return with_yaml_value(with_yaml_changes(profile, changes), {"account", "reconcileEveryMs"}, "0");
 }
 
-std::string allocation_terms_yaml(const BacktestStake& allocation) {
+std::string allocation_terms_yaml(const BacktestAllocation& allocation) {
   const auto limit = [](const std::optional<Money>& amount) { return amount ? amount->text() : "none"; };
   const SubscriptionTerms& terms = allocation.terms;
   std::string text = fmt::format("riskFraction: {}, leverageMax: {}, lossMax: {}, notionalMax: {}, stopRequired: {}, active: {}",
@@ -183,7 +183,7 @@ class BacktestWriter {
     std::string subscriptions, groups;
     Money deposit;
     int number = 0;
-    for (const BacktestStake& allocation : scope_.allocations) {
+    for (const BacktestAllocation& allocation : scope_.allocations) {
       const Money capital = std::max(Money{}, Money::from_units(allocation.capital.units() / unit.units() * unit.units()));
       deposit += capital;
       std::string products;
@@ -241,14 +241,14 @@ std::string backtest_timeframe(const strategy::Program& program) {
   return program.anchor_ns > ns_per_day ? "1d" : program.definition.anchor;
 }
 
-std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake whole) {
+std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft, BacktestAllocation whole) {
   const std::vector<std::string>& roles = draft.program->definition.roles;
   for (const StrategyBinding& bound : draft.setting.bind) {
     const auto role = std::ranges::find(roles, strategy::original_role(bound.role)) - roles.begin();
     if (draft.program->roles.at(static_cast<std::size_t>(role)).judged) whole.products.push_back(bound.product);
   }
   if (whole.slots > 0) return {whole};
-  std::vector<BacktestStake> allocations;
+  std::vector<BacktestAllocation> allocations;
   for (const ProductId product : whole.products)
     allocations.push_back({{product}, Money::from_units(whole.capital.units() / std::ssize(whole.products)), whole.terms});
   return allocations;

@@ -9,7 +9,7 @@
 namespace tally {
 
 // Capital allocated to the strategy: one subscription, or a subscription group if `slots` is above 0.
-struct BacktestStake {
+struct BacktestAllocation {
   std::vector<ProductId> products{};
   Money capital{};
   SubscriptionTerms terms{};
@@ -32,7 +32,7 @@ std::vector<StopInstruction> account_stops(AccountMirror& mirror);
 
 struct BacktestScope {
   std::string title{};
-  std::vector<BacktestStake> allocations{};
+  std::vector<BacktestAllocation> allocations{};
   std::optional<Time> from{};
   std::optional<Time> until{};
   std::optional<RecordedMarket> recorded{};  // if unset, the products' price files are used
@@ -44,7 +44,7 @@ struct BacktestScope {
 std::string backtest_timeframe(const strategy::Program& program);
 
 // Divides the capital of `whole` among the products that the strategy trades, or makes them one group.
-std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake whole);
+std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft, BacktestAllocation whole);
 
 // Throws BadRequest if the console cannot run this backtest.
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope);

@@ -349,7 +349,7 @@ void Watches::refresh(const std::set<Symbol>& changed_accounts) {
         continue;
       }
       if (one.target.moment.now()) {
-        one.needs_refresh = one.needs_refresh || one.target.read->now_only || one.target.read->polled ||
+        one.needs_refresh = one.needs_refresh || one.target.read->has_no_history || one.target.read->polled ||
                             changed_accounts.contains(one.target.account);
         // A mirror that is behind would present old figures as live.
         if (one.viewers > 0 && one.needs_refresh && mirrors_.caught_up(one.target.account) &&

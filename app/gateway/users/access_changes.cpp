@@ -53,7 +53,7 @@ std::string draft_scope(const AccessDraft& draft) {
   draft.record.role = change.role;
   draft.record.of = change.of;
   if (!change.account.empty()) draft.record.extension.account = change.account;
-  return scope_in_words(role, change.of, change.account);
+  return describe_user_scope(role, change.of, change.account);
 }
 
 // Each of the following validates one kind of change, completes its record, and returns a description for the approver.

@@ -224,7 +224,7 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
   return files;
 }
 
-TlsFiles own_certificate(const fs::path& certificate, const fs::path& key, Time now) {
+TlsFiles user_supplied_certificate(const fs::path& certificate, const fs::path& key, Time now) {
   const Certificate read = drafting::certificate_in(read_pem(certificate));
   if (!read) throw cluster::CertificateError(certificate.string() + ": no PEM certificate found. Convert the file to PEM format");
   const Key read_key = drafting::key_in(read_pem(key));

@@ -27,6 +27,6 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
 
 // Validates a user-supplied certificate and key. Throws cluster::CertificateError if they are unreadable or do not match. An
 // expired certificate is accepted with a warning in the log.
-TlsFiles own_certificate(const std::filesystem::path& certificate, const std::filesystem::path& key, Time now);
+TlsFiles user_supplied_certificate(const std::filesystem::path& certificate, const std::filesystem::path& key, Time now);
 
 }  // namespace tally

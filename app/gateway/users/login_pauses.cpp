@@ -34,16 +34,16 @@ void FailureCounts::make_room(Time now) {
   }));
 }
 
-std::int64_t LoginPauses::pause_s(const std::string& name, const std::string& address, Time now) const {
+std::int64_t LoginThrottle::pause_s(const std::string& name, const std::string& address, Time now) const {
   return std::max(names_.pause_s(counter_key(name, address), now), addresses_.pause_s(client_network_of(address), now));
 }
 
-void LoginPauses::failed(const std::string& name, const std::string& address, Time now) {
+void LoginThrottle::failed(const std::string& name, const std::string& address, Time now) {
   names_.failed(counter_key(name, address), now);
   addresses_.failed(client_network_of(address), now);
 }
 
-void LoginPauses::succeeded(const std::string& name, const std::string& address) {
+void LoginThrottle::succeeded(const std::string& name, const std::string& address) {
   names_.forget(counter_key(name, address));
   const std::string user_and_network = name + ' ' + client_network_of(address);
   if (std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end()) return;
@@ -51,7 +51,7 @@ void LoginPauses::succeeded(const std::string& name, const std::string& address)
   if (past_logins_.size() > known_max) past_logins_.pop_front();
 }
 
-std::string LoginPauses::counter_key(const std::string& name, const std::string& address) const {
+std::string LoginThrottle::counter_key(const std::string& name, const std::string& address) const {
   std::string user_and_network = name + ' ' + client_network_of(address);
   return std::find(past_logins_.begin(), past_logins_.end(), user_and_network) != past_logins_.end() ? user_and_network : name;
 }

@@ -39,7 +39,7 @@ class FailureCounts {
   std::unordered_map<std::string, Row> rows_;
 };
 
-class LoginPauses {
+class LoginThrottle {
  public:
   static constexpr std::size_t known_max = 4'096;
 

@@ -38,12 +38,12 @@ PasswordHash hash_password(std::string_view password, const PasswordCost& cost) 
   return stored;
 }
 
-bool is_password(std::string_view password, const PasswordHash& stored) {
+bool password_matches(std::string_view password, const PasswordHash& stored) {
   const std::string hash = scrypt(password, stored.salt, stored.cost);
   return hash.size() == stored.hash.size() && CRYPTO_memcmp(hash.data(), stored.hash.data(), hash.size()) == 0;
 }
 
 // A random hash that matches no password. Checking it makes an unknown user's login take as long as a real one.
-PasswordHash unknown_password(const PasswordCost& cost) { return {random_hex(salt_bytes), random_hex(hash_bytes), cost}; }
+PasswordHash dummy_password_hash(const PasswordCost& cost) { return {random_hex(salt_bytes), random_hex(hash_bytes), cost}; }
 
 }  // namespace tally

@@ -9,8 +9,8 @@ namespace tally {
 
 PasswordHash hash_password(std::string_view password, const PasswordCost& cost);
 // Verifies a password. The comparison takes constant time.
-bool is_password(std::string_view password, const PasswordHash& stored);
+bool password_matches(std::string_view password, const PasswordHash& stored);
 // A random hash that matches no password. Checking against it makes an unknown user's login take as long as a real one.
-PasswordHash unknown_password(const PasswordCost& cost);
+PasswordHash dummy_password_hash(const PasswordCost& cost);
 
 }  // namespace tally

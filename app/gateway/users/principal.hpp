@@ -35,7 +35,7 @@ inline std::string text_of(Role role, std::string_view of) {
 }
 
 // "operator", "investor (for investor bea)", "provider (for signal source tv-btc)".
-inline std::string role_in_words(Role role, std::string_view of) {
+inline std::string describe_user_role(Role role, std::string_view of) {
   std::string text(text_of(role));
   if (!of.empty()) text.append(role == Role::investor ? " (for investor " : " (for signal source ").append(of).append(")");
   return text;

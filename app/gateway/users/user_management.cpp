@@ -111,7 +111,7 @@ void Users::add(const std::string& name, Role role, const std::string& of, std::
     throw BadRequest("an operator must have a password. Enter a password of at least 8 characters, and omit --no-password");
   UserRecord added =
       new_record(AuditEvent::user_added, name,
-                 "User " + name + " was added by " + by.name + " with the role " + scope_in_words(role, of, account) + ".");
+                 "User " + name + " was added by " + by.name + " with the role " + describe_user_scope(role, of, account) + ".");
   added.role = text_of(role);
   added.of = of;
   if (!account.empty()) added.extension.account = account;
@@ -126,7 +126,7 @@ void Users::set_password(const std::string& name, std::string_view password, con
   commit(std::move(change), by, [&](const UserDirectory& users, UserRecord&) { existing_user(users, name); });
 }
 
-Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& request, const Requester& by) {
+Users::CreatedToken Users::make_token(const std::string& name, const TokenRequest& request, const Requester& by) {
   validate_token_description(request.what);
   if (request.days < 1 || request.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
   if (request.role) validate_role_scope(*request.role, request.of, request.account);
@@ -150,7 +150,7 @@ Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& 
     token.of = request.role ? request.of : user.of;
     if (user.role != Role::operator_ && (role != user.role || token.of != user.of))
       throw Denied("a token cannot have a different role than user '" + name + "', who has the role " +
-                   role_in_words(user.role, user.of) + ". Omit the role");
+                   describe_user_role(user.role, user.of) + ". Omit the role");
     token.account = request.role && !is_account_bound(user.role) ? request.account : user.account;
     if (!request.account.empty() && request.account != token.account)
       throw Denied("a token cannot have a different account than user '" + name + "'. Omit the account");

@@ -59,8 +59,8 @@ std::vector<Principal> logins_without_account(const UserDirectory& users, Time n
   return logins;
 }
 
-std::string scope_in_words(Role role, const std::string& of, const std::string& account) {
-  return role_in_words(role, of) + (account.empty() ? "" : " in account " + account);
+std::string describe_user_scope(Role role, const std::string& of, const std::string& account) {
+  return describe_user_role(role, of) + (account.empty() ? "" : " in account " + account);
 }
 
 }  // namespace tally

@@ -22,6 +22,6 @@ constexpr bool can_move_money(Role role) { return role == Role::operator_ || rol
 std::vector<Principal> logins_without_account(const UserDirectory& users, Time now);
 
 // "investor (for investor bea) in account main"
-std::string scope_in_words(Role role, const std::string& of, const std::string& account);
+std::string describe_user_scope(Role role, const std::string& of, const std::string& account);
 
 }  // namespace tally

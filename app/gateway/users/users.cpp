@@ -78,7 +78,7 @@ class Users::HashingLock {
 
 Users::Users(const DataDirectory& data, UsersSettings settings)
     : settings_(with_clock(std::move(settings))),
-      dummy_hash_(unknown_password(settings_.cost)),
+      dummy_hash_(dummy_password_hash(settings_.cost)),
       node_(cluster_node_name(data)),
       log_(data) {
   if (settings_.record)
@@ -283,7 +283,7 @@ PasswordHash Users::verify_password(const std::string& name, std::string_view pa
   {
     const HashingLock hashing(*this);
     refuse_if_throttled(name, address);  // the logins that were ahead in the queue may have failed
-    const bool matches = is_password(password, password_hash);
+    const bool matches = password_matches(password, password_hash);
     const std::scoped_lock lock(mutex_);
     if (matches) {
       throttle_.succeeded(name, address);

@@ -199,11 +199,11 @@ class Users {
     std::string of = {};
     std::string account = {};
   };
-  struct MadeToken {
+  struct CreatedToken {
     std::string secret;  // shown once, because only its hash is stored
     Token token;
   };
-  MadeToken make_token(const std::string& name, const TokenRequest& request, const Requester& by);
+  CreatedToken make_token(const std::string& name, const TokenRequest& request, const Requester& by);
   // Also revokes, recursively, the tokens that were created with this token.
   void revoke_token(const std::string& name, const std::string& id, const Requester& by);
   void revoke_all_tokens(const std::string& name, const std::string& by);
@@ -262,7 +262,7 @@ class Users {
   std::mutex hashing_mutex_;  // held while a password is hashed, which takes 32 MB
   std::atomic<int> waiting_ = 0;
   std::mutex mutex_;  // guards the members below
-  LoginPauses throttle_;
+  LoginThrottle throttle_;
   FailedLogins failures_;
   std::map<std::string, AlertTriggered> alerts_;               // for each rule, the newest one that has not been raised yet
   std::map<std::string, Time, std::less<>> session_last_use_;  // the last use of sessions, by hash

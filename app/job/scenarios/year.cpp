@@ -271,7 +271,7 @@ class Year {
                account_.cash_in_books() == account_.broker_cash[""]);
     play_.then("the reconciliation is clean, and there was no drift all year",
                play_.stage.last<ReconciliationCompleted>().clean && play_.stage.all<DriftDetected>().empty());
-    play_.then("no fact sent an order", account_.orders_after_facts == 0);
+    play_.then("no fact sent an order", account_.orders_caused_by_facts == 0);
   }
 
   Play& play_;

@@ -77,7 +77,7 @@ void YearAccount::go_to(const char* date) {
   step_start_ = stage_.journal().end(stage_.shard()) + 1;
   for (const Time until = time_on(date); stage_.now < until;) {
     stage_.advance(std::min(ns_per_day, until - stage_.now));
-    orders_after_facts +=
+    orders_caused_by_facts +=
         std::ranges::count_if(stage_.to_venue, [](const Message& m) { return std::holds_alternative<OrderCommanded>(m); });
     process_venue_requests();
   }
@@ -91,7 +91,7 @@ void YearAccount::submit(Message command) {
   if (!play_.send(std::move(command))) return;
   if (converts) stage_.advance(0);  // a conversion's batch is formed by a zero-delay timer
   process_venue_requests();
-  if (is_fact) orders_after_facts += stage_.venue.orders().size() - orders;
+  if (is_fact) orders_caused_by_facts += stage_.venue.orders().size() - orders;
   for_each_event(step_start_, [&](const Message& event) {
     if (const auto* denied = std::get_if<CommandDenied>(&event))
       play_.then("the command is not denied: " + denied->reason, false);

@@ -38,7 +38,7 @@ class YearAccount {
 
   // The broker's balances by currency. The scenario adds the amounts of facts, which it computes from the net position.
   std::map<std::string, Money> broker_cash;
-  std::uint64_t orders_after_facts = 0;
+  std::uint64_t orders_caused_by_facts = 0;
 
  private:
   void process_venue_requests();

@@ -124,7 +124,7 @@ void BrokerBasis::compare(const ImportedTrade& imported, const std::vector<Trade
   if (matches.empty()) {
     if (stated && abs(*stated) > abs(trade.fee.value) + basis_rounding) {
       findings.check(imported.line, subject, *stated, Money{});
-      findings.mismatches.back().only_lots = imported.effect != TradeEffect::opens;
+      findings.mismatches.back().only_lot_history_missing = imported.effect != TradeEffect::opens;
     }
     return;
   }

@@ -178,7 +178,7 @@ class StatementPass {
     const std::size_t earlier = findings_.mismatches.size();
     if (held != Quantity{}) check_ratio(action, held, action.after);
     if (findings_.mismatches.size() > earlier && !statement_.positions)
-      findings_.mismatches.back().only_lots =
+      findings_.mismatches.back().only_lot_history_missing =
           prorated_units(abs(held).units(), action.new_shares, action.old_shares) < abs(action.after).units();
     Restatement parent = book_of(from);
     const Money available = abs(cost_basis(parent.lots, parent.multiplier));
@@ -292,7 +292,7 @@ void check_statement(BrokerStatement& statement, const std::string& file) try {
   if (statement.spot) return;  // these exports have no P&L and no positions
   SourceCosts costs;
   merge_statement_findings(trial_pass(statement, statement_timeline(statement), file, costs), statement);
-  std::erase_if(statement.mismatches, [](const StatementMismatch& mismatch) { return mismatch.only_lots; });
+  std::erase_if(statement.mismatches, [](const StatementMismatch& mismatch) { return mismatch.only_lot_history_missing; });
 } catch (const DecimalError& error) {
   throw too_large_to_book(file, 0, error);
 }

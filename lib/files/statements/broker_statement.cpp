@@ -90,7 +90,7 @@ void identify_rows(BrokerStatement& statement) {
   constexpr std::size_t description_bytes_max = 110;
   std::map<std::pair<std::string, std::string>, std::multimap<Money, AccountFact*>> rows;
   for (ImportedFact& one : statement.facts)
-    if (is_single_row(one.fact.kind) && one.fact.reference.empty())
+    if (is_standalone_cash_kind(one.fact.kind) && one.fact.reference.empty())
       rows[{one.account, name_key(one.fact.currency + one.symbol + one.description).substr(0, description_bytes_max)}].emplace(
           *one.fact.broker_amount, &one.fact);
   for (const auto& [key, equal] : rows)

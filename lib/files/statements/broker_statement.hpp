@@ -66,7 +66,7 @@ struct ImportedAction {
 };
 
 // Each row of these kinds is a fact of its own, with an amount and a reference.
-constexpr bool is_single_row(FactKind kind) {
+constexpr bool is_standalone_cash_kind(FactKind kind) {
   return kind == FactKind::withholding_tax || (kind >= FactKind::borrow_fee && kind <= FactKind::broker_fee) ||
          is_holding_income(kind);
 }
@@ -89,7 +89,7 @@ struct ImportedFact {
   std::string into{};
   bool ex_date_unknown = false;  // if true, the dividend's pay date is used as its effective time
   Quantity removed{};            // quantity removed by a cash offer or a delisting
-  // The remaining fields apply only to the kinds that is_single_row() accepts.
+  // The remaining fields apply only to the kinds that is_standalone_cash_kind() accepts.
   std::string description{};  // starts with the row's date
   std::string section{};      // the account may have booked a section's rows as one daily or monthly sum
   std::optional<TradeHint> trade{};
@@ -139,7 +139,7 @@ struct ImportedReversal {
 struct StatementMismatch {
   std::size_t line = 0;
   std::string text;
-  bool only_lots = false;  // only earlier lot history is missing, which an account has in its own books
+  bool only_lot_history_missing = false;  // only earlier lot history is missing, which an account has in its own books
 };
 
 template <class Figure>

@@ -263,7 +263,7 @@ class StatementComparer {
   }
 
   void match(ComparedFact& row, bool ex_date_unknown, bool same_day) {
-    if (row.status != FactComparison::missing || is_single_row(row.fact.kind)) return;
+    if (row.status != FactComparison::missing || is_standalone_cash_kind(row.fact.kind)) return;
     std::optional<std::size_t> best;
     std::pair<bool, std::int64_t> best_rank;
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
@@ -391,7 +391,7 @@ class StatementComparer {
       const std::string& currency = cash.currency.empty() ? books_.currency : cash.currency;
       const auto& [ours, theirs] = balances[currency];
       if (cash.unexplained != Money{} && abs(ours + cash_to_book(currency) - theirs) >= std::max(rounding, Money::whole(1)))
-        result_.unproven_cash.push_back(cash_mismatch(cash));
+        result_.unexplained_cash_balances.push_back(cash_mismatch(cash));
     }
   }
 

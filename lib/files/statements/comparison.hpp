@@ -111,7 +111,8 @@ struct ComparedAmount {
 struct StatementComparison {
   std::vector<ComparedFact> facts;  // superseded facts, then the statement's in time order, then those only in the account
   std::vector<ComparedAmount> amounts;
-  std::vector<StatementMismatch> unproven_cash{};  // ending cash that neither the statement's rows nor the books explain
+  std::vector<StatementMismatch>
+      unexplained_cash_balances{};  // ending cash that neither the statement's rows nor the books explain
 
   std::size_t differences() const;
 };

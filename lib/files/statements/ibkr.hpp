@@ -44,7 +44,7 @@ void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement);
 // Call after read_ibkr_trades().
 void read_ibkr_balances(const IbkrSections& sections, BrokerStatement& statement);
 // Call after read_ibkr_balances() and before read_ibkr_actions(), which adds further trades.
-void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement);
+void verify_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement);
 // Call after read_ibkr_trades() and read_ibkr_balances().
 void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement);
 

@@ -49,9 +49,9 @@ ImportedPosition ibkr_position(const ExportRow& row, std::string_view quantity) 
 
 void read_closing_positions(const IbkrSections& sections, BrokerStatement& statement) {
   const auto is_lot = [](const ExportRow& row) { return name_key(row.text("datadiscriminator levelofdetail")) == "lot"; };
-  const bool only_lots = std::ranges::all_of(sections.positions, is_lot);
+  const bool only_lot_history_missing = std::ranges::all_of(sections.positions, is_lot);
   for (const ExportRow& row : newest_rows(sections.positions)) {
-    if (is_lot(row) && !only_lots) continue;
+    if (is_lot(row) && !only_lot_history_missing) continue;
     if (!statement.positions) statement.positions.emplace();
     statement.positions->push_back(ibkr_position(row, "quantity position"));
   }

@@ -168,7 +168,7 @@ class EndingCashCheck {
 
 }  // namespace
 
-void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement) {
+void verify_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement) {
   if (statement.cash.empty()) return;
   EndingCashCheck checker(sections, statement);
   for (ImportedCash& cash : statement.cash) checker.verify(cash);

@@ -60,7 +60,7 @@ class IbkrCollector {
       statement_.unread.push_back({row.line(), "stock grant of " + row.text("quantity") + ' ' + row.text("symbol")});
     read_ibkr_trades(sections_, statement_);
     read_ibkr_balances(sections_, statement_);
-    prove_ibkr_ending_cash(sections_, statement_);
+    verify_ibkr_ending_cash(sections_, statement_);
     read_ibkr_actions(sections_, statement_);
     read_ibkr_cash(sections_, statement_);
     check_realized_summary(sections_, statement_);
@@ -119,7 +119,7 @@ std::optional<BrokerStatement> read_activity_statement(ExportSource& source, con
     if (needed && &line == &lines.back() && line.size() <= row.header()->size())
       row.fail(InputProblem::wrong_width, "the last row is incomplete. Download the statement again");
     if (section == "trades") totals.add_trade(row);
-    if (is_among(ibkr_cash_sections, section)) totals.take_cash(section, row, collector.statement());
+    if (is_among(ibkr_cash_sections, section)) totals.add_cash_row_or_check_total(section, row, collector.statement());
     collector.add(section, std::move(row));
   }
   return collector.finish();

@@ -30,7 +30,7 @@ void ActivityTotals::check_trades(const ExportRow& subtotal, BrokerStatement& st
     statement.check(subtotal.line(), "the sum of the proceeds of " + symbol, *amount, sum.amount, sum.rounding);
 }
 
-void ActivityTotals::take_cash(const std::string& section, const ExportRow& row, BrokerStatement& statement) {
+void ActivityTotals::add_cash_row_or_check_total(const std::string& section, const ExportRow& row, BrokerStatement& statement) {
   const std::string label = row.text("currency subtitle");
   const auto amount = row.money_if("amount");
   if (!amount) return;

@@ -10,7 +10,8 @@ class ActivityTotals {
  public:
   void add_trade(const ExportRow& row);
   void check_trades(const ExportRow& subtotal, BrokerStatement& statement);
-  void take_cash(const std::string& section, const ExportRow& row, BrokerStatement& statement);  // a row or a total
+  void add_cash_row_or_check_total(const std::string& section, const ExportRow& row,
+                                   BrokerStatement& statement);  // a row or a total
 
  private:
   struct Sum {

@@ -22,7 +22,7 @@ std::vector<BookedRow> booked_rows_of(const ComparedBooks& books) {
   std::map<std::string, std::size_t> index_by_reference;
   for (std::size_t i = 0; i < books.facts.size(); ++i) {
     BookedRow one{books.facts[i], {i}};
-    if (!is_single_row(one.fact.kind) || one.fact.quantity) continue;
+    if (!is_standalone_cash_kind(one.fact.kind) || one.fact.quantity) continue;
     one.fact.currency = books.currency_of(one.fact);
     if (const std::size_t mark = one.fact.reference.find(row_part_mark); mark != std::string::npos && one.fact.broker_amount) {
       one.in_parts = true;
@@ -53,7 +53,7 @@ class RowMatcher {
              std::vector<bool>& matched)
       : statement_(statement), books_(books), rows_(rows), matched_(matched), booked_(booked_rows_of(books)) {
     for (std::size_t i = 0; i < statement.facts.size(); ++i)
-      if (is_single_row(rows[i].fact.kind)) unmatched_rows_.push_back(i);
+      if (is_standalone_cash_kind(rows[i].fact.kind)) unmatched_rows_.push_back(i);
   }
 
   // Passes run from the strongest evidence to the weakest, so that a weak match never claims another row's fact.

@@ -1,5 +1,5 @@
-// Matching of a statement's fees, interest and similar cash rows (see is_single_row) with the payments that an account has
-// booked.
+// Matching of a statement's fees, interest and similar cash rows (see is_standalone_cash_kind) with the payments that an account
+// has booked.
 //
 // Identical rows can recur, so a row is identified by its reference. Amounts and dates are used only for a payment from another
 // source: an operator, the broker adapter, another export format, or an older Tallystick release that summed a day's rows.

@@ -41,7 +41,7 @@ void keep_lots(LotCheckpoints& checkpoints, const ExecutionId& booking, Lots bef
   all.push_back({booking, std::move(before), after, transferred});
 }
 
-Money take_and_keep(LotCheckpoints& checkpoints, Lots& lots, const LotFill& fill) {
+Money apply_fill_with_checkpoint(LotCheckpoints& checkpoints, Lots& lots, const LotFill& fill) {
   Lots before = lots;
   const Money realized = take(lots, fill);
   const Money proceeds = cost_basis(before, fill.multiplier) - cost_basis(lots, fill.multiplier);

@@ -27,7 +27,7 @@ void keep_lots(LotCheckpoints& checkpoints, const ExecutionId& booking, Lots bef
                Multiplier multiplier);
 
 // Applies the fill to the lots, records a checkpoint under its execution id, and returns the realized P&L.
-Money take_and_keep(LotCheckpoints& checkpoints, Lots& lots, const LotFill& fill);
+Money apply_fill_with_checkpoint(LotCheckpoints& checkpoints, Lots& lots, const LotFill& fill);
 
 // Books `reversal`, which carries the original booking's execution id, and returns the realized P&L. If the lots were traded
 // since the checkpoint, it removes the lots that the booking opened and books the remainder as a trade.

@@ -73,7 +73,7 @@ boundary::Context AccountNode::ground() const {
 
 // Validates a venue report. An invalid report triggers a reconciliation, to establish the venue's actual holdings.
 bool AccountNode::admit(Message& report) {
-  if (clock_poller_ && std::holds_alternative<VenueStateReported>(report)) clock_poller_->ask_if_unverified();
+  if (clock_poller_ && std::holds_alternative<VenueStateReported>(report)) clock_poller_->sync_if_unverified();
   const boundary::ValidationResult validation = boundary::validate(report, ground(), time_->now());
   for (const boundary::Refusal& refusal : validation.refused) refuse(refusal);
   if (!validation.goes_on) {

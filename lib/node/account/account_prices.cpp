@@ -16,7 +16,7 @@ bool AccountNode::admits(const MarketInput& input, const boundary::Context& cont
 }
 
 void AccountNode::see_venue_bars(std::span<const BarObserved> received) {
-  if (clock_poller_) clock_poller_->ask_if_unverified();  // the deadline of a subsequent exit depends on a verified clock
+  if (clock_poller_) clock_poller_->sync_if_unverified();  // the deadline of a subsequent exit depends on a verified clock
   std::vector<BarObserved> bars(received.begin(), received.end());
   const boundary::Context context = ground();
   std::erase_if(bars, [&](const BarObserved& bar) { return !admits(bar, context); });

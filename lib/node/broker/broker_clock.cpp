@@ -29,7 +29,7 @@ std::unique_ptr<ClockPoller> poll_broker_clock(const BrokerConfig& config) {
     }
   };
   auto poller = std::make_unique<ClockPoller>("", request, std::chrono::seconds(60));
-  poller->ask_if_unverified();
+  poller->sync_if_unverified();
   return poller;
 }
 

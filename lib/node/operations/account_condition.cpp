@@ -1,5 +1,5 @@
-// Derives an account's problems and operator tasks from its journal, for the health report. StatusFold holds the part that is
-// accumulated incrementally between calls.
+// Derives an account's problems and operator tasks from its journal, for the health report. StatusProjection holds the part that
+// is accumulated incrementally between calls.
 #include "node/operations/account_condition.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
@@ -117,7 +117,7 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
 }  // namespace
 
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
-                                        StatusFold& fold) {
+                                        StatusProjection& fold) {
   ShardReading reading(journal, account);
   fold.advance(journal, account);  // after `reading` is created, so that the fold covers all its intents
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
@@ -155,7 +155,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_protection(reading, account, market, condition);
   condition.crossed = crossed_positions(reading, fold.facts().stop_crossings);
-  add_entry_obstacle(reading, account, market, condition);
+  add_entry_capacity_problems(reading, account, market, condition);
   return condition;
 }
 

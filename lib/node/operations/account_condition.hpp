@@ -43,6 +43,6 @@ struct AccountCondition {
 
 // Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
-                                        StatusFold& fold);
+                                        StatusProjection& fold);
 
 }  // namespace tally

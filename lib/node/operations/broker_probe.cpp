@@ -27,15 +27,15 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
     for (const boost::json::value& row : stuck->as_array())
       condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
   const auto* margin = status.if_contains("low_margin");
-  condition.hides_margin = !margin || !margin->is_string();
+  condition.lacks_margin_status = !margin || !margin->is_string();
   const bool is_current = condition.connection == "connected" && condition.catch_up.step.empty();
-  if (!condition.hides_margin) condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
+  if (!condition.lacks_margin_status) condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
   if (!is_current) condition.key_expires = previous.key_expires;
   if (const auto* expiry = status.if_contains("key_expires"); expiry && expiry->is_string() && !expiry->as_string().empty())
     condition.key_expires = time_of_iso(std::string(expiry->as_string()));
   if (const auto* notes = status.if_contains("notes"))
     for (const boost::json::value& note : notes->as_array())
-      if (text(note, "severity") == "critical" && (condition.hides_margin || text(note, "rule") != Code::MARGIN_LOW))
+      if (text(note, "severity") == "critical" && (condition.lacks_margin_status || text(note, "rule") != Code::MARGIN_LOW))
         condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
                                     Time{note.at("at").as_int64()}});
   return condition;

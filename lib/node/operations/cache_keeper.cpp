@@ -40,8 +40,8 @@ void update_caches(const Journal& journal, Symbol shard) {
   if (!is_account_shard(shard)) return;
   BundleLog().follow(journal, shard);
   update_strategy_index(journal, shard);
-  StatusFold().advance(journal, shard);
-  for_each_closing(journal, shard, UINT64_MAX, {});
+  StatusProjection().advance(journal, shard);
+  for_each_closing_marks(journal, shard, UINT64_MAX, {});
   ledger_summary(journal, shard, journal.committed(shard), Time{INT64_MAX});
   entries_with_trade(journal, shard, {}, 0);
   SubscriptionNames().is_taken(journal, shard, InvestorId(), {});

@@ -83,7 +83,7 @@ bool is_exposure_above_limit(const AccountCondition& condition) {
 
 }  // namespace
 
-void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
+void add_entry_capacity_problems(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
   RiskState risk = reading.state<RiskAuthority>(account);
   if (const char* obstacle = obstacle_to_all_entries(risk, condition.followed))
     return condition.problems.push_back(

@@ -9,6 +9,6 @@ namespace tally {
 
 // Adds the problem ENTRIES_DENIED if a setting is at fault, or a task if the state may be intended.
 // `condition` already has its followed sources and its alert causes.
-void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition);
+void add_entry_capacity_problems(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition);
 
 }  // namespace tally

@@ -28,8 +28,8 @@ LastBar last_or_assumed_bar(const HealthObservations& observed, ProductId produc
 }
 
 std::vector<MarketClosure> expected_closures(const HealthObservations& observed, ProductId product) {
-  const auto pause = observed.usual_pauses.find(product);
-  return pause == observed.usual_pauses.end() ? observed.market.closures(product) : std::vector{pause->second};
+  const auto pause = observed.recurring_closures.find(product);
+  return pause == observed.recurring_closures.end() ? observed.market.closures(product) : std::vector{pause->second};
 }
 
 bool is_bar_overdue(const HealthObservations& observed, ProductId product, const LastBar& last, std::int64_t grace_ns) {
@@ -255,7 +255,7 @@ HostedHealth assess_health(const HealthObservations& observed) {
   if (observed.simulated) health.mode = observed.broker.dry_run ? "dry_run" : *observed.simulated ? "paper" : "real";
   health.tasks = observed.account.tasks;
   health.alert_causes = observed.account.alert_causes;
-  if (observed.broker.hides_margin) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
+  if (observed.broker.lacks_margin_status) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
   health.catch_up = catch_up_of(observed);
   health.mismatches = observed.account.mismatches;
   health.mismatch_counts = observed.account.mismatch_counts;

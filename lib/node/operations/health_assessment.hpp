@@ -20,9 +20,9 @@ struct HealthObservations {
   BrokerCondition broker{};
   BarProgress bars{};
   std::vector<StrategyProgress> strategies{};
-  bool live_clock = false;                            // otherwise the bars drive the clock, and cannot be late
-  bool knows_hours = false;                           // the venue reports when its markets are closed
-  std::map<ProductId, MarketClosure> usual_pauses{};  // current recurring pauses of markets without reported hours
+  bool live_clock = false;                                  // otherwise the bars drive the clock, and cannot be late
+  bool knows_hours = false;                                 // the venue reports when its markets are closed
+  std::map<ProductId, MarketClosure> recurring_closures{};  // current recurring pauses of markets without reported hours
   Time started_at{};
   Time now{};
   std::vector<HealthProblem> idle_subscriptions{};

@@ -115,7 +115,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   }
   refresh_condition();
   if (observed.live_clock) {
-    observed.usual_pauses = pauses_.current_closures(node_.tape(), observed);
+    observed.recurring_closures = pauses_.current_closures(node_.tape(), observed);
     observed.hidden_sessions = pauses_.with_hidden_sessions(node_.tape(), observed);
     observed.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), observed.strategies);
   }

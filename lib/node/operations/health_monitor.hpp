@@ -49,14 +49,14 @@ class HealthMonitor {
   HostedHealth assessed_;  // the result of the last successful check
   Time checked_at_ = wall_clock();
   BrokerProbe probe_;
-  UsualPauses pauses_;
+  RecurringClosures pauses_;
   ProblemTracker tracker_;
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
   std::optional<UserLog> users_;
   TokenWatch tokens_;
   StopDistanceWatch stop_distances_;
-  StatusFold projection_;
+  StatusProjection projection_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
   Clock::time_point condition_current_at_{};

@@ -44,7 +44,7 @@ FollowedSources read_followed_sources(ShardReading& reading) {
   });
   reading.for_each<Signal>([&](Symbol product, const Signal::State& state) {
     for (const auto& [source, signal] : state.directions)
-      if (!state.subscribers.contains(source)) followed.unheeded.emplace(product);
+      if (!state.subscribers.contains(source)) followed.signalled_without_subscribers.emplace(product);
   });
   return followed;
 }
@@ -58,7 +58,7 @@ std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& fol
       if (may_signal_in(*own, product)) continue;
       const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
       problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
-    } else if (resembles_a_strategy(source, strategies) || followed.unheeded.contains(product)) {
+    } else if (resembles_a_strategy(source, strategies) || followed.signalled_without_subscribers.contains(product)) {
       if (const std::string cause = known_sources.doubt(source); !cause.empty())
         problems.push_back(idle_problem(subscription, cause, "If that is an outside source, let it send a flat signal"));
     }

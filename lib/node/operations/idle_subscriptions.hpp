@@ -14,7 +14,7 @@ class ShardReading;
 
 struct FollowedSources {
   std::map<std::pair<SignalSourceId, ProductId>, SubscriptionId> followers{};  // one active subscription for each pair
-  std::set<ProductId> unheeded{};                                   // products signalled by a source without subscribers
+  std::set<ProductId> signalled_without_subscribers{};              // products signalled by a source without subscribers
   std::map<SignalSourceId, std::vector<SubscriptionId>> holders{};  // the subscriptions that have a position
 };
 

@@ -15,7 +15,7 @@ struct CachedStatusFold {
 };
 BOOST_DESCRIBE_STRUCT(CachedStatusFold, (), (read, facts, alerts))
 
-void StatusFold::advance(const Journal& journal, Symbol account) {
+void StatusProjection::advance(const Journal& journal, Symbol account) {
   const auto apply_entry = [this](const Entry& entry) { fold(entry); };
   if (read_ > 0) return for_each_entry(journal, account, read_ + 1, journal.committed(account), apply_entry);
   const auto restore = [this](const CachedStatusFold& cached) {
@@ -30,7 +30,7 @@ void StatusFold::advance(const Journal& journal, Symbol account) {
   });
 }
 
-void StatusFold::fold(const Entry& entry) {
+void StatusProjection::fold(const Entry& entry) {
   for (const Event& event : entry.events) {
     fold_open_alerts(alerts_, event.body, entry.offset);
     facts_.attempts.fold(event.body, entry.at);

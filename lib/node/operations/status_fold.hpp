@@ -29,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
                        venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits))
 
-class StatusFold {
+class StatusProjection {
  public:
   // Reads the entries that were committed since the last call. The first call starts from the journal's cache.
   void advance(const Journal& journal, Symbol account);

@@ -43,7 +43,7 @@ std::chrono::steady_clock::time_point history_deadline(const HealthObservations&
 }  // namespace
 
 // Returns the regular closure that each product with a late bar is currently in.
-std::map<ProductId, MarketClosure> UsualPauses::current_closures(BarTape& tape, const HealthObservations& observed) {
+std::map<ProductId, MarketClosure> RecurringClosures::current_closures(BarTape& tape, const HealthObservations& observed) {
   const Deadline deadline = history_deadline(observed);
   std::set<ProductId> products = observed.account.traded;
   for (const StrategyProgress& strategy : observed.strategies)
@@ -62,7 +62,7 @@ std::map<ProductId, MarketClosure> UsualPauses::current_closures(BarTape& tape, 
 }
 
 // Returns the products with a waiting order whose daily bars conceal trading sessions. A weekend gap reveals such a market.
-std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const HealthObservations& observed) {
+std::set<ProductId> RecurringClosures::with_hidden_sessions(BarTape& tape, const HealthObservations& observed) {
   constexpr std::int64_t first_saturday_noon_ns = 5 * ns_per_day / 2;
   const Time saturday = observed.now + -((observed.now.ns - first_saturday_noon_ns) % closure_week_ns);
   const Deadline deadline = history_deadline(observed);
@@ -79,7 +79,8 @@ std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const Healt
 }
 
 // Predicts when the bar after `last` opens, using the shorter of the gaps at the same time in the two previous weeks.
-Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline, Pause& pause) {
+Time RecurringClosures::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline,
+                                  Pause& pause) {
   if (pause.from == last.closed_at && now < pause.valid_until) return pause.until;
   if (std::chrono::steady_clock::now() > deadline) return last.closed_at;
   pause = {last.closed_at, last.closed_at, now + pause_retry_ns};
@@ -103,7 +104,7 @@ Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& las
   return pause.until;
 }
 
-bool UsualPauses::load_bar_spans(BarTape& tape, Deadline deadline) {
+bool RecurringClosures::load_bar_spans(BarTape& tape, Deadline deadline) {
   if (std::exchange(generation_, tape.generation()) != tape.generation()) {
     bar_spans_.clear();
     read_through_ = 0;
@@ -126,7 +127,7 @@ bool UsualPauses::load_bar_spans(BarTape& tape, Deadline deadline) {
   return end && read_through_ >= *end;
 }
 
-std::optional<Time> UsualPauses::first_recorded_open(ProductId product, Time from) const {
+std::optional<Time> RecurringClosures::first_recorded_open(ProductId product, Time from) const {
   const auto spans = bar_spans_.find(product);
   if (spans == bar_spans_.end()) return std::nullopt;
   const auto span = std::ranges::upper_bound(spans->second, from, {}, &BarSpan::to);

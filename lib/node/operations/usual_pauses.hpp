@@ -12,7 +12,7 @@
 
 namespace tally {
 
-class UsualPauses {
+class RecurringClosures {
  public:
   // Returns the current usual pause of each product that has no trading hours and whose next bar is late. Starts no further venue
   // requests after about a second.

@@ -34,8 +34,8 @@ ClosingMarksRecorded closing_at(const Journal& journal, Symbol account, Offset o
 
 }  // namespace
 
-Offset for_each_closing(const Journal& journal, Symbol account, Offset after,
-                        const std::function<void(const ClosingMarksRecorded&)>& visit) {
+Offset for_each_closing_marks(const Journal& journal, Symbol account, Offset after,
+                              const std::function<void(const ClosingMarksRecorded&)>& visit) {
   for (const auto& [offset, day_end] : valuation_index(journal, account).closings) {
     if (offset <= after) continue;
     visit(closing_at(journal, account, offset));
@@ -44,8 +44,8 @@ Offset for_each_closing(const Journal& journal, Symbol account, Offset after,
   return after;
 }
 
-void for_each_closing_in_force(const Journal& journal, Symbol account, Time now,
-                               const std::function<void(const ClosingMarksRecorded&)>& visit) {
+void for_each_current_closing_marks(const Journal& journal, Symbol account, Time now,
+                                    const std::function<void(const ClosingMarksRecorded&)>& visit) {
   const ValuationIndex index = valuation_index(journal, account);
   std::set<Offset> needed;
   for (const auto& [product, newest] : index.newest_marks) needed.insert(newest.second);

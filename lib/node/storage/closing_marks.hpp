@@ -9,12 +9,12 @@
 namespace tally {
 
 // Visits the records committed after entry `after`, in journal order. Returns the offset of the last one visited, or `after`.
-Offset for_each_closing(const Journal& journal, Symbol account, Offset after,
-                        const std::function<void(const ClosingMarksRecorded&)>& visit);
+Offset for_each_closing_marks(const Journal& journal, Symbol account, Offset after,
+                              const std::function<void(const ClosingMarksRecorded&)>& visit);
 
 // Visits only the records that hold the newest day or a product's newest mark, in journal order. Ignores days after `now`.
-void for_each_closing_in_force(const Journal& journal, Symbol account, Time now,
-                               const std::function<void(const ClosingMarksRecorded&)>& visit);
+void for_each_current_closing_marks(const Journal& journal, Symbol account, Time now,
+                                    const std::function<void(const ClosingMarksRecorded&)>& visit);
 
 // The times of investors' capital flows. Statements need a valuation at these times and at each day end.
 std::set<Time> flow_times(const Journal& journal, Symbol account);

@@ -51,7 +51,7 @@ void ClockPoller::ask() {
   }
 }
 
-void ClockPoller::ask_if_unverified() {
+void ClockPoller::sync_if_unverified() {
   const ClockVerdict verdict = clock_status().verdict;
   if (verdict == ClockVerdict::checking || verdict == ClockVerdict::unanswered) ask();
 }

@@ -18,7 +18,7 @@ class ClockPoller {
 
   // Both query the broker's time now, and block until it responds.
   void ask();
-  void ask_if_unverified();
+  void sync_if_unverified();
 
  private:
   void step();

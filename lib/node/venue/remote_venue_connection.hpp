@@ -33,7 +33,7 @@ struct RemoteVenueLink::Connection {
   // Whether and when the account's journal extract was sent, and whether it listed all orders. Writer thread only.
   bool extracted = false;
   Clock::time_point extracted_at{};
-  bool extract_is_whole = false;
+  bool extract_is_complete = false;
   Clock::time_point since = Clock::now();
   End how = End::lost;  // how the connection ended
   std::string why = "the connection ended";

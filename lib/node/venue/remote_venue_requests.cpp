@@ -146,7 +146,7 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
   omit_unsent(next);
   for (const Hop& hop : waiting_) omit_unsent(hop.message);
   if (std::exchange(connection.extracted, true)) extract.whole.positions.reset();
-  connection.extract_is_whole = !extract.omits_orders;
+  connection.extract_is_complete = !extract.omits_orders;
   for (JournalExtracted& page : pages_of(std::move(extract.whole))) {
     const std::uint64_t number = connection.next_number;
     lock.unlock();
@@ -168,7 +168,7 @@ std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& h
       order && order->batch.kind == BatchKind::stop && !connection.reads_stops)
     return order_obstacle::text(order_obstacle::stops_unsupported, "the broker process is of an earlier release. Upgrade it");
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
-  if (options_.extract && (!connection.extracted || (is_state_request && !connection.extract_is_whole)))
+  if (options_.extract && (!connection.extracted || (is_state_request && !connection.extract_is_complete)))
     if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_state_request || is_placement)) return why;
   // Corporate actions that the extract triggered are booked by now. A split among them has cancelled orders with pre-split
   // quantities.

@@ -63,7 +63,8 @@ Money withdrawable_without_sales(ShardReading& states, const AccountConfigured& 
   return whole_units(std::max(cash, Money{}), account.minimum_unit).whole;
 }
 
-std::vector<Message> releases_before(ShardReading& states, const AccountStatement& statement, const WithdrawFunds& withdrawal) {
+std::vector<Message> releases_for_withdrawal(ShardReading& states, const AccountStatement& statement,
+                                             const WithdrawFunds& withdrawal) {
   const std::vector<InvestorStatement>& investors = statement.investors;
   const auto investor = std::ranges::find(investors, withdrawal.investor, &InvestorStatement::investor);
   const Money unit = statement.minimum_unit, amount = withdrawal.amount;

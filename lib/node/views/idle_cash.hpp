@@ -12,6 +12,7 @@ Money withdrawable_without_sales(ShardReading& states, const AccountConfigured& 
 
 // Returns the commands that release enough idle cash for the withdrawal. Empty if it needs none, is a retry, or would be denied
 // anyway.
-std::vector<Message> releases_before(ShardReading& states, const AccountStatement& statement, const WithdrawFunds& withdrawal);
+std::vector<Message> releases_for_withdrawal(ShardReading& states, const AccountStatement& statement,
+                                             const WithdrawFunds& withdrawal);
 
 }  // namespace tally

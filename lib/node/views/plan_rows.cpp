@@ -85,8 +85,8 @@ std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std:
 }
 
 // Derives the parts and weights of a plan from an investor's current portfolio.
-std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor,
-                                 std::span<const MarkCaptured> marks) {
+std::vector<PlanPart> plan_parts_from_portfolio(ShardReading& reading, Symbol account, InvestorId investor,
+                                                std::span<const MarkCaptured> marks) {
   const Investor::State& state = reading.state<Investor>(investor.symbol());
   std::map<std::pair<SignalSourceId, ProductId>, std::pair<PlanPart, Money>> found;  // a group's key has an empty product
   std::set<GroupId> pools;

@@ -20,7 +20,8 @@ bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investo
 
 // Derives plan parts from an investor's portfolio, one for each active subscription or group with equity. A weight is the part's
 // fraction of those equities plus the free cash. `marks` may be newer than the journal's.
-std::vector<PlanPart> parts_like(ShardReading& reading, Symbol account, InvestorId investor, std::span<const MarkCaptured> marks);
+std::vector<PlanPart> plan_parts_from_portfolio(ShardReading& reading, Symbol account, InvestorId investor,
+                                                std::span<const MarkCaptured> marks);
 
 // The most common sizing terms among a source's active subscriptions. Caps in money are personal, and are left out.
 struct SuggestedTerms {

@@ -75,17 +75,17 @@ TEST_CASE("A withdrawal that completes after a delay creates exactly one transfe
   CheckedAccount account;
   account.broker_responds = false;
   const WithdrawFunds command{account.key(), InvestorId("bob"), Money::whole(500)};
-  account.submit(left_unattended(command));
+  account.submit(as_unattended_withdrawal(command));
   CHECK(account.treasury().payouts.empty());
   account.submit(command);
-  account.submit(left_unattended(command));
+  account.submit(as_unattended_withdrawal(command));
   CHECK(account.rig.last<TransferUpdated>().transfer.status == TransferStatus::approved);
   account.days(1);
   const bool cancels = GENERATE(false, true);
   if (cancels) account.submit(CancelWithdrawal{account.key(), InvestorId("bob")});
   account.broker_responds = true;
   account.agree();
-  account.submit(left_unattended(command));
+  account.submit(as_unattended_withdrawal(command));
   CHECK(account.rig.all<TransferUpdated>().size() == 2);
   CHECK(account.rig.last<TransferUpdated>().transfer.status == (cancels ? TransferStatus::cancelled : TransferStatus::collected));
   CHECK(account.paid("bob") == Money::whole(cancels ? 0 : 500));
@@ -280,16 +280,16 @@ TEST_CASE("The status of an idempotency key shows the outcome of its booking, an
     account.submit(command);
     return standing_of(account.treasury(), command);
   };
-  CHECK(standing_of(account.treasury(), command) == KeyStanding::fresh);
-  CHECK(after_submit() == KeyStanding::booked);
+  CHECK(standing_of(account.treasury(), command) == IdempotencyStatus::fresh);
+  CHECK(after_submit() == IdempotencyStatus::booked);
   account.reverse(1);
-  CHECK(after_submit() == KeyStanding::reversed);
+  CHECK(after_submit() == IdempotencyStatus::reversed);
   command.fact =
       AccountFact{.kind = FactKind::account_charge, .effective_at = account.rig.now, .broker_amount = Money::whole(-600)};
-  CHECK(after_submit() == KeyStanding::reused);
+  CHECK(after_submit() == IdempotencyStatus::reused);
   account.submit(SetTransferPolicy{account.key(), clerk, {true, Money::whole(500)}});
   command.key = account.key();
-  CHECK(after_submit() == KeyStanding::waiting);
+  CHECK(after_submit() == IdempotencyStatus::waiting);
   account.days(2);
-  CHECK(after_submit() == KeyStanding::lapsed);
+  CHECK(after_submit() == IdempotencyStatus::lapsed);
 }

@@ -157,7 +157,7 @@ TEST_CASE("Days whose rows are no longer kept still correct the hurdle") {
                                   : news == 1 ? fees_without(state, *find_booking(state.bookings, {BookingKind::deposit, 2}))
                                   : news == 2
                                       ? fees_with_withdrawal(state, a.scope.investor, start + 9 * ns_per_day, money("10000"))
-                                      : replay_fees(state, {.revision = set_back_revision(state, start)});
+                                      : replay_fees(state, {.revision = clock_setback_revision(state, start)});
     return restated.corrections.at(a.scope);
   };
   TreasuryState thinned = a.treasury();

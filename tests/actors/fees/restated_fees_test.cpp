@@ -103,7 +103,7 @@ TEST_CASE("The fee history is bounded, and a day without rows still corrects the
   const Time start = a.rig.now;
   a.days(4);
   TreasuryState state = a.treasury();
-  const FeeNews news{{{start, InvestorId("ann"), {}, {}, "", {}, money("10000"), {}, ChangeCause::cash_fact}}};
+  const FeeReplayInputs news{{{start, InvestorId("ann"), {}, {}, "", {}, money("10000"), {}, ChangeCause::cash_fact}}};
   const auto expected = replay_fees(state, news).corrections;
   const auto add_rows = [&](std::size_t count, bool only_accrues) {
     for (const std::size_t rows : {count, std::size_t{1}})
@@ -146,7 +146,7 @@ TEST_CASE("A late fill changes only the fees of days that ended with a newer pri
   RestatedAccount a;
   a.days(1);
   const Time filled_at = a.rig.now + 1;
-  const FeeNews news{
+  const FeeReplayInputs news{
       {{filled_at, InvestorId("ann"), SubscriptionId("ann"), a.product, "", Quantity::whole(100), money("-9000")}}};
   a.rig.market.clear();
   a.days(2);

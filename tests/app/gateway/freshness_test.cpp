@@ -24,7 +24,7 @@ TEST_CASE("A mirror is unavailable while it loads, has the prices as soon as it 
   const TemporaryDirectory directory;
   const DataDirectory data{directory.path()};
   AccountStory story;
-  while (story.journal().committed(story.account()) <= Mirrors::entries_at_once) story.deposit("ann", "1");
+  while (story.journal().committed(story.account()) <= Mirrors::entries_per_batch) story.deposit("ann", "1");
   story.minute("42000", "475");
   std::optional<ControlServer> control;
   control.emplace(data.socket(), node_operations(story.node(), [] {}));

@@ -14,7 +14,7 @@ std::pair<std::string, std::string> page_of(const std::string& keys, const char*
   RequestParameters parameters;
   parameters.set("limit", limit);
   parameters.set("cursor", cursor);
-  std::string next = keep_page(rows, parameters, 0), page;
+  std::string next = trim_to_page(rows, parameters, 0), page;
   for (const KeyedRow& row : rows) page += row.key;
   return {page, next};
 }

@@ -102,7 +102,7 @@ TEST_CASE("An investor's histories and responses omit other investors' commands 
 
 TEST_CASE("The recorded reason of an unknown rule is hidden from investors and providers") {
   const auto reason = [](Role role, const char* rule) {
-    return reason_for_reader({"someone", role, "", {}, ""}, RuleId(rule), "bertil holds 4711");
+    return redacted_reason({"someone", role, "", {}, ""}, RuleId(rule), "bertil holds 4711");
   };
   for (const Role role : {Role::operator_, Role::auditor}) CHECK(reason(role, "A_NEW_RULE") == "bertil holds 4711");
   for (const Role role : {Role::investor, Role::provider})
@@ -117,7 +117,7 @@ TEST_CASE("An investor gets the cause of a denial without its command-line advic
       {"start tallyd first", "ask the account's manager for help"},
       {"it is totally spent. Ask ann--b", "it is totally spent. Ask ann--b"}};
   for (const auto& [recorded, shown] : rows) {
-    CHECK(reason_for_reader({"ann", Role::investor, "ann", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == shown);
-    CHECK(reason_for_reader({"ada", Role::operator_, "", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == recorded);
+    CHECK(redacted_reason({"ann", Role::investor, "ann", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == shown);
+    CHECK(redacted_reason({"ada", Role::operator_, "", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == recorded);
   }
 }

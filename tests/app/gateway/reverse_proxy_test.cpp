@@ -75,7 +75,7 @@ TEST_CASE("Only the registered proxy may supply the client's address, and a sile
   request.forwarded_for = "192.0.2.1";
   CHECK(proxy.admit(request));
   CHECK(request.peer == "127.0.0.1");
-  request.on_second_address = true;
+  request.via_proxy_listener = true;
   CHECK_FALSE(proxy.admit(request));
   request.proxy_secret = settings.secret;
   CHECK(proxy.admit(request));

@@ -47,7 +47,7 @@ TEST_CASE_METHOD(Provider, "A refused signal is logged with its reason, and is c
   enter();
   Users earlier(data(), {.now = [] { return wall_time() + -2 * ns_per_day; }});
   const std::string expired = earlier.make_token("pat", {"old", 1}, "test").secret;
-  const Users::MadeToken revoked = people.make_token("pat", {"leaked"}, "test");
+  const Users::CreatedToken revoked = people.make_token("pat", {"leaked"}, "test");
   people.revoke_token("pat", revoked.token.id, "test");
   const std::vector<std::pair<std::string, const char*>> rows{
       {message(pat, R"("product":"BTC-USD","action":"{{position}}")"), "placeholder"},

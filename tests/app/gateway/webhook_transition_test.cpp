@@ -31,7 +31,7 @@ struct ChartAccount {
     return signal_of_transition(alert, now_ms, is_relayed, history());
   }
   AlertHistory history() const { return {rows, duplicates}; }
-  bool is_in_doubt() const { return is_burst_in_doubt(history()); }
+  bool is_in_doubt() const { return is_burst_ambiguous(history()); }
   void record(const TransitionSignal& signal) {
     SignalRow row;
     row.offset = rows.size() + 1;
@@ -47,9 +47,9 @@ struct ChartAccount {
         record(signal);
       } else {
         duplicates.push_back(last_key);
-        if (const auto correction = correction_of_burst(history())) record(*correction);
+        if (const auto correction = correcting_signal_for_burst(history())) record(*correction);
       }
-      REQUIRE_FALSE(correction_of_burst(history()));
+      REQUIRE_FALSE(correcting_signal_for_burst(history()));
     }
     return position();
   }
@@ -97,9 +97,9 @@ TEST_CASE("Different alerts of one bar end in the chart's position in every orde
       }
       REQUIRE(twice.position() == end);
       for (const TransitionSignal& signal : blind) racing.record(signal);
-      if (const auto correction = correction_of_burst(racing.history())) racing.record(*correction);
+      if (const auto correction = correcting_signal_for_burst(racing.history())) racing.record(*correction);
       REQUIRE(racing.position() == end);
-      REQUIRE_FALSE(correction_of_burst(racing.history()));
+      REQUIRE_FALSE(correcting_signal_for_burst(racing.history()));
     } while (std::ranges::next_permutation(moves).found);
   }
 }
@@ -159,7 +159,7 @@ TEST_CASE("A transition of an earlier bar does not undo a later one") {
   CHECK_THROWS_WITH(account.decide("FL", "2024-01-02T10:00:00Z"), ContainsSubstring("OVERTAKEN"));
   account.now_ms -= 1'000;
   CHECK_THROWS_WITH(account.decide("FL", "other", true), ContainsSubstring("OVERTAKEN"));
-  account.now_ms += 2 * overtaking_ms_max;  // the chart has changed to daily bars
+  account.now_ms += 2 * reordering_window_ms;  // the chart has changed to daily bars
   CHECK(account.send({"FL"}, "2024-01-02T00:00:00Z") == 'L');
 }
 
@@ -178,7 +178,7 @@ TEST_CASE("A lost alert does not disturb the transitions that follow") {
   for (const std::string later : {"LF", "FS"}) {
     ChartAccount account = chart_in('L');
     account.send({"FL"});
-    account.now_ms += overtaking_ms_max;
+    account.now_ms += reordering_window_ms;
     CHECK(account.send({later}) == later[1]);
   }
   ChartAccount account = chart_in('L');

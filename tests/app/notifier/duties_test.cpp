@@ -72,30 +72,30 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
       silences += !expected.empty();
       NodeHealth of_account = status_at("b"), of_node = of_account;
       of_account.accounts[0].hosted.problems = of_node.problems = {{code, is_critical ? "critical" : "warning", "", "b"}};
-      CHECK(exit_obstacle(of_account, "demo") == expected);
-      CHECK(exit_obstacle(of_node, "demo") == expected);
+      CHECK(exit_blocking_problem(of_account, "demo") == expected);
+      CHECK(exit_blocking_problem(of_node, "demo") == expected);
       NodeHealth of_task = status_at("b");
       HealthProblem& task = of_task.accounts[0].hosted.tasks.emplace_back(of_node.problems[0]);
-      CHECK(exit_obstacle(of_task, "demo") == expected);
+      CHECK(exit_blocking_problem(of_task, "demo") == expected);
       task.is_alert = true;  // a past alert that only awaits its acknowledgement is no obstacle
-      CHECK(exit_obstacle(of_task, "demo").empty());
+      CHECK(exit_blocking_problem(of_task, "demo").empty());
       of_node.problems[0].subject = "c";
-      CHECK(exit_obstacle(of_node, "demo").empty());
+      CHECK(exit_blocking_problem(of_node, "demo").empty());
     }
   CHECK(silences == 2 * always.size() + if_critical.size());
-  CHECK(exit_obstacle(status_at("a"), "demo") == "NOT_LEADER");
-  CHECK(exit_obstacle({}, "demo") == "NO_ACCOUNT");
+  CHECK(exit_blocking_problem(status_at("a"), "demo") == "NOT_LEADER");
+  CHECK(exit_blocking_problem({}, "demo") == "NO_ACCOUNT");
 }
 
 TEST_CASE("A disconnected broker stops the dead man's switch pings unless every market is closed") {
   NodeHealth health = status_at("b");
   HostedHealth& hosted = health.accounts[0].hosted;
   hosted.broker = "disconnected";
-  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+  CHECK(exit_blocking_problem(health, "demo") == "BROKER_DISCONNECTED");
   hosted.prices = {{"SPY", "100", 0, "closed"}};
-  CHECK(exit_obstacle(health, "demo").empty());
+  CHECK(exit_blocking_problem(health, "demo").empty());
   hosted.prices.push_back({"BTC", "100", 0, "current"});
-  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+  CHECK(exit_blocking_problem(health, "demo") == "BROKER_DISCONNECTED");
 }
 
 TEST_CASE("If the leader cannot deliver notifications, the first standby that can takes over") {

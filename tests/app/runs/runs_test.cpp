@@ -238,14 +238,14 @@ TEST_CASE("A second console of the same node leaves the runs to the first") {
 
 TEST_CASE("A run's progress comes from its last progress line, and progress lines are omitted from its output") {
   const std::string run_output = "reading\n  3 %  30 of 1000 bars\n 41 %  410 of 1000 bars\n100 % sure of nothing\n";
-  CHECK(percent_in(run_output) == 41);
+  CHECK(last_progress_percent(run_output) == 41);
   CHECK(lines_in(run_output, 9) == std::vector<std::string>{"reading", "100 % sure of nothing"});
   CHECK(lines_in(run_output, 1) == std::vector<std::string>{"100 % sure of nothing"});
-  CHECK_FALSE(percent_in("no number"));
+  CHECK_FALSE(last_progress_percent("no number"));
 }
 
 TEST_CASE("A run's exit code and result are summarized in a sentence") {
-  const auto summarize_end = [](RunKind kind, const RunEnd& end) { return outcome_of(kind, end); };
+  const auto summarize_end = [](RunKind kind, const FinishedRunProcess& end) { return outcome_of(kind, end); };
   CHECK(summarize_end(RunKind::replay, {0, false, R"([{"decisions":5},{"decisions":7}])", ""}).sentence ==
         "12 replayed decisions match the journal");
   const RunOutcome differs =

@@ -69,7 +69,7 @@ TEST_CASE("Our tree evaluation matches XGBoost's prediction in each of 100,000 r
   if (!library()) return;
   const Matrix rows = random_rows(1, 20'000, 6), others = random_rows(2, 100'000, 6);
   const std::vector<float> yes = labels_for_rows(rows), weights(rows.rows(), 1);
-  training::TreeTerms terms;
+  training::BoostingParameters terms;
   terms.depth = 6;
   const std::string json = library()->train(rows, yes, weights, terms), half = R"("base_score":"5E-1")";
   REQUIRE(json.find(half) != std::string::npos);

@@ -139,9 +139,10 @@ TEST_CASE("This machine's names are valid, and an invalid name never gets into a
 TEST_CASE("A user-supplied certificate is accepted only with its matching key") {
   Console console, other;
   const auto pem = console.at(0).certificate, key = other.at(0).key;
-  CHECK(own_certificate(pem, pem, start).key == pem);
-  CHECK_THROWS_WITH(own_certificate(pem, key, start), ContainsSubstring("does not match the certificate"));
-  CHECK_THROWS_WITH(own_certificate(pem, console.place() / "ca.pem", start), ContainsSubstring("no unencrypted PEM private key"));
-  CHECK_THROWS_WITH(own_certificate(console.place() / "ca.key", pem, start), ContainsSubstring("no PEM certificate"));
-  CHECK_THROWS_WITH(own_certificate(console.place() / "none.pem", pem, start), ContainsSubstring("none.pem"));
+  CHECK(user_supplied_certificate(pem, pem, start).key == pem);
+  CHECK_THROWS_WITH(user_supplied_certificate(pem, key, start), ContainsSubstring("does not match the certificate"));
+  CHECK_THROWS_WITH(user_supplied_certificate(pem, console.place() / "ca.pem", start),
+                    ContainsSubstring("no unencrypted PEM private key"));
+  CHECK_THROWS_WITH(user_supplied_certificate(console.place() / "ca.key", pem, start), ContainsSubstring("no PEM certificate"));
+  CHECK_THROWS_WITH(user_supplied_certificate(console.place() / "none.pem", pem, start), ContainsSubstring("none.pem"));
 }

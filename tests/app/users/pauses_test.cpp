@@ -22,7 +22,7 @@ Time after(std::int64_t seconds) { return start + seconds * ns_per_s; }
 }  // namespace
 
 TEST_CASE("Pauses double from the third failure on, up to a bound, and are forgotten after a quiet hour") {
-  LoginPauses pauses;
+  LoginThrottle pauses;
   std::vector<std::int64_t> seen;
   Time now = start;
   for (int i = 0; i < 9; ++i) {
@@ -38,7 +38,7 @@ TEST_CASE("Pauses double from the third failure on, up to a bound, and are forgo
 }
 
 TEST_CASE("Trying many names is throttled by address, and a successful login does not reset that") {
-  LoginPauses pauses;
+  LoginThrottle pauses;
   for (int i = 0; i < 12; ++i) pauses.failed("name" + std::to_string(i), "10.0.0.7", start);
   CHECK(pauses.pause_s("other", "10.0.0.7", start) == 4);
   CHECK(pauses.pause_s("other", "::ffff:10.0.0.7", start) == 4);
@@ -48,7 +48,7 @@ TEST_CASE("Trying many names is throttled by address, and a successful login doe
 }
 
 TEST_CASE("Failed logins from other addresses do not lock a user out of a known address") {
-  LoginPauses pauses;
+  LoginThrottle pauses;
   pauses.succeeded("ada", "10.0.0.1");
   for (int i = 0; i < 9; ++i) pauses.failed("ada", "192.168.0." + std::to_string(i), start);
   CHECK(pauses.pause_s("ada", "192.168.0.99", start) == 30);
@@ -77,7 +77,7 @@ TEST_CASE("The failure table is bounded, and keeps the keys with the most failur
 
 TEST_CASE("For any sequence of attempts, each pause is bounded and expires by itself") {
   REQUIRE(rc::check("pauses are bounded", [](const std::vector<std::pair<std::uint8_t, std::uint16_t>>& tries) {
-    LoginPauses pauses;
+    LoginThrottle pauses;
     Time now = start;
     for (const auto& [who, pause_s] : tries) {
       now = now + pause_s * ns_per_s;

@@ -99,12 +99,12 @@ TEST_CASE("Passwords are hashed with scrypt, each with its own salt") {
   // RFC 7914, section 12: scrypt("pleaseletmein", "SodiumChloride", 16384, 8, 1), its first 32 bytes.
   const PasswordHash rfc_vector{
       "536f6469756d43686c6f72696465", "7023bdcb3afd7348461c06cd81fd38ebfda8fbba904f8e3ea9b543f6545da1f2", {14, 8, 1}};
-  CHECK(is_password("pleaseletmein", rfc_vector));
-  CHECK_FALSE(is_password("pleaseletmeim", rfc_vector));
+  CHECK(password_matches("pleaseletmein", rfc_vector));
+  CHECK_FALSE(password_matches("pleaseletmeim", rfc_vector));
   const PasswordHash usual = hash_password(valid_password, {});
   CHECK(usual.cost.log2_n == 15);
   CHECK(usual.salt.size() == 32);
-  CHECK(is_password(valid_password, usual));
+  CHECK(password_matches(valid_password, usual));
   CHECK(hash_password(valid_password, {4, 1, 1}).hash != hash_password(valid_password, {4, 1, 1}).hash);
 }
 
@@ -333,7 +333,7 @@ TEST_CASE("The numbers of users and tokens are bounded") {
 TEST_CASE("Revoking a token revokes the tokens that were created with it, for any user") {
   UsersFixture fixture;
   Users& people = *fixture.people;
-  const auto with = [&](const Users::MadeToken& token) {
+  const auto with = [&](const Users::CreatedToken& token) {
     return Requester(*people.by_token(token.secret), remote_client_address);
   };
   const auto root = people.make_token("ada", {"root", 30}, "test"), other = people.make_token("ada", {"other", 30}, "test");

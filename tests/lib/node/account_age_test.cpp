@@ -133,10 +133,10 @@ std::map<std::string, std::size_t> reads_at_age(int age) {
   count("start or takeover", [&] {
     starting_point(journal, shard);
     BundleLog().follow(journal, shard);
-    StatusFold().advance(journal, shard);
+    StatusProjection().advance(journal, shard);
     const ShardReading entities(journal, shard);
   });
-  count("closing marks", [&] { for_each_closing_in_force(journal, shard, aged.rig.now, [](const auto&) {}); });
+  count("closing marks", [&] { for_each_current_closing_marks(journal, shard, aged.rig.now, [](const auto&) {}); });
   count("strategy", [&] { recovery_facts(journal, shard, aged.strategies, FactLookback::recent); });
   count("contracts", [&] { for_each_contract_fact(journal, shard, aged.strategies[0], [](const Message&) {}); });
   count("interest", [&] { CHECK(aged.completed(aged.cost(FactKind::interest, 15), journal).period); });

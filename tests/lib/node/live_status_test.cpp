@@ -159,7 +159,7 @@ TEST_CASE("An exchange rate is a problem only if it would deny an entry at the p
 TEST_CASE("Low margin never counts as ended if the broker process is too old to report it") {
   WatchedAccount a;
   CHECK(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
-  a.observations.broker.hides_margin = true;
+  a.observations.broker.lacks_margin_status = true;
   CHECK_FALSE(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
 }
 
@@ -540,8 +540,8 @@ TEST_CASE("Without market hours or history, a pause is usual if the recorded bar
     a.market.show(bar_until(moment(last_day + 1)), {}, "bar");
     a.observations.now = now;
     JournalBarTape tape(journal, venue);
-    UsualPauses pauses;
-    for (int check = 0; check < 3; ++check) a.observations.usual_pauses = pauses.current_closures(tape, a.observations);
+    RecurringClosures pauses;
+    for (int check = 0; check < 3; ++check) a.observations.recurring_closures = pauses.current_closures(tape, a.observations);
     return a.codes();
   };
   CHECK(codes_after(18, moment(21, 23)).empty());
@@ -560,7 +560,7 @@ TEST_CASE("Without market hours, the holidays and early closes of a strategy's c
     a.market.show(last, {}, "bar");
     a.observations.now = now;
     JournalBarTape tape(std::make_shared<MemoryJournal>(), Symbol("venue/fix"));
-    a.observations.usual_pauses = UsualPauses().current_closures(tape, a.observations);
+    a.observations.recurring_closures = RecurringClosures().current_closures(tape, a.observations);
     return a.codes().empty();
   };
   constexpr std::int64_t minute = 60 * ns_per_s;
@@ -580,7 +580,7 @@ TEST_CASE("A subscription is idle if its strategy does not trade its product, or
   const auto is_idle = [&](const char* source, const char* product, bool has_strategy, bool has_unheeded_signal = false) {
     FollowedSources followed;
     followed.followers[{SignalSourceId(source), ProductId(product)}] = SubscriptionId("ann");
-    if (has_unheeded_signal) followed.unheeded.insert(spy);
+    if (has_unheeded_signal) followed.signalled_without_subscribers.insert(spy);
     return !idle_subscription_problems(followed, heard,
                                        has_strategy ? a.observations.strategies : std::vector<StrategyProgress>{})
                 .empty();

@@ -55,9 +55,9 @@ TEST_CASE("Opening balances are refused before the broker's first report, unless
   AdmissionContext context{.journal = &journal, .account = Symbol("demo"), .now = Time{}, .entities = &entities};
   context.venue = [] { return VenueCondition{.external = true}; };
   ImportBalances table{IdempotencyKey("opening"), OperatorId("ada"), {}};
-  CHECK(refusal_of_import(table, context).starts_with("OPENING_UNVERIFIED"));
+  CHECK(check_balance_import(table, context).starts_with("OPENING_UNVERIFIED"));
   table.allow_difference = true;
-  CHECK(refusal_of_import(table, context).empty());
+  CHECK(check_balance_import(table, context).empty());
 }
 
 TEST_CASE("A bar that the boundary refuses has the rule as its code, and the refusal is permanent") {

@@ -272,7 +272,7 @@ void PlanChecks::track_signals(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
     if (holding.terms.investor != updated->investor) return;  // another investor owns this subscription name
-    if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;  // it joins a plan again
+    if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;    // it joins a plan again
     if (updated->previous_product && side_of(updated->subscription) == 0) holding.exit_side = 0;  // the roll's exit is complete
     holding.has_rolled = holding.has_rolled || updated->previous_product;
     holding.terms = *updated;

@@ -115,7 +115,7 @@ void World::end_faults_and_settle() {
     // A broker that held nothing at a price jump cannot rule out a split, so the operator does.
     const auto jumps = node_.state<Treasury>(node_.shard()).jumps;
     for (const auto& [product, jump] : jumps)
-      if (jump.request == no_request_settles) command(ConfirmPrice{next_key(), universe().operator_name, product});
+      if (jump.request == needs_operator_confirmation) command(ConfirmPrice{next_key(), universe().operator_name, product});
     if (round == 1) open_every_market(*this);
     // A withdrawal may retry a refused sale for two minutes, in each of several rounds.
     advance((round < 3 ? 2 : round < 10 ? 30 : 130) * ns_per_s);

@@ -60,12 +60,12 @@ std::string check_command_against_state(Message& command, AdmissionContext& cont
     note_uncorrected_part(*correction, context);
   }
   if (std::string why = refusal_by_stopped_entity(command, context); !why.empty()) return why;
-  if (std::string why = refusal_of_import(command, context); !why.empty()) return why;
+  if (std::string why = check_balance_import(command, context); !why.empty()) return why;
   return refusal_by_valuation(command, context);
 }
 
 void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
-  if (!context.journal || !context.market || !may_be_questioned(fact.kind)) return;
+  if (!context.journal || !context.market || !has_plausibility_checks(fact.kind)) return;
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
   std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product)),
                     std::back_inserter(context.notes));

@@ -46,7 +46,7 @@ void write_past_holders(BookFact& command, Time at, AdmissionContext& context) {
   const AccountFact& fact = *command.fact;
   const PositionHistory history = position_history(context, fact.product, at);
   command.holders = history.holders_at(at);
-  if (history.mark && takes_past_mark(fact) && restates_facts(rules_of_format(context.format)))
+  if (history.mark && needs_historical_price(fact) && restates_facts(rules_of_format(context.format)))
     command.period = CostPeriod{.from = at, .to = at, .marks = {*history.mark}};
   if (fact.kind != FactKind::funding) return;
   for (const PositionChange& change : history.changes) {

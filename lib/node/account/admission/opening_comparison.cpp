@@ -40,7 +40,7 @@ std::string refusal_by_holdings(const ImportBalances& table, const char* remedy,
   const ReconciliationState& reconciliation = context.reading().state<Reconciliation>(context.account);
   if (reconciliation.sends_booked) return "";  // this broker reports no holdings
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
-  if (std::string why = refusal_by_reference_price(reconciliation, treasury, table.rows); !why.empty()) return why;
+  if (std::string why = check_margin_import_prices(reconciliation, treasury, table.rows); !why.empty()) return why;
   if (table.allow_difference) return "";
   if (!has_broker_report(reconciliation))
     return "OPENING_UNVERIFIED: the broker has not reported its holdings yet. Run `tally reconcile`, then retry";
@@ -107,7 +107,7 @@ std::string opening_difference(const std::vector<OpeningComparison>& lines) {
          line->broker.value_or(Money{}).text();
 }
 
-std::string refusal_by_reference_price(const ReconciliationState& reconciliation, const TreasuryState& treasury,
+std::string check_margin_import_prices(const ReconciliationState& reconciliation, const TreasuryState& treasury,
                                        const std::vector<OpeningRow>& rows) {
   std::map<ProductId, std::optional<Price>> used;
   for (const OpeningRow& row : rows)
@@ -120,7 +120,7 @@ std::string refusal_by_reference_price(const ReconciliationState& reconciliation
   return "";
 }
 
-std::string refusal_of_import(const Message& command, AdmissionContext& context) {
+std::string check_balance_import(const Message& command, AdmissionContext& context) {
   if (const auto* table = std::get_if<ImportBalances>(&command)) {
     if (known_opening_digest(context.reading().state<Treasury>(context.account), table->key)) return "";  // a retry
     return refusal_by_holdings(*table, "correct the table. With allow_difference, the difference remains a drift", context);

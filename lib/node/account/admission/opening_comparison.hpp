@@ -37,10 +37,10 @@ std::string opening_difference(const std::vector<OpeningComparison>& lines);
 
 // A margined position must be imported at its settlement or entry price, because the broker's cash includes its P&L only up to
 // that price.
-std::string refusal_by_reference_price(const ReconciliationState& reconciliation, const TreasuryState& treasury,
+std::string check_margin_import_prices(const ReconciliationState& reconciliation, const TreasuryState& treasury,
                                        const std::vector<OpeningRow>& rows);
 
 // Checks an import, or the approval of one, against the broker's last report.
-std::string refusal_of_import(const Message& command, AdmissionContext& context);
+std::string check_balance_import(const Message& command, AdmissionContext& context);
 
 }  // namespace tally

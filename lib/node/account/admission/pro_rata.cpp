@@ -122,9 +122,9 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
     OpenDrift partial_drift = open->second;
     partial_drift.difference = part.quantity;
     partial_drift.amount = part.amount;
-    const ProRataBasis by_reason = basis_named_by(command.reason).value_or(ProRataBasis::net_side);
+    const ProRataBasis by_reason = infer_pro_rata_basis(command.reason).value_or(ProRataBasis::net_side);
     const auto shares =
-        pro_rata(partial_drift, part.holders, lot, command.among.value_or(basis_named_by(part.cause).value_or(by_reason)));
+        pro_rata(partial_drift, part.holders, lot, command.among.value_or(infer_pro_rata_basis(part.cause).value_or(by_reason)));
     if (shares.empty()) return {};
     for (const DriftShare& share : shares) {
       sums[share.subscription].first += share.quantity.value_or(Quantity{});

@@ -80,8 +80,8 @@ void ClosingRecorder::load(Time last_period_end) {
   const std::string& zone = ports_.profile.account.time_zone;
   const Time created = std::min(ports_.journal.read(ports_.account(), 1, 1).at(0)->recorded_at, ports_.now());
   DailyCloses closes(Zone(zone.empty() ? "UTC" : zone), std::max(created, last_period_end), ports_.profile.products);
-  for_each_closing_in_force(ports_.journal, ports_.account(), ports_.now(),
-                            [&](const ClosingMarksRecorded& recorded) { closes.take(recorded); });
+  for_each_current_closing_marks(ports_.journal, ports_.account(), ports_.now(),
+                                 [&](const ClosingMarksRecorded& recorded) { closes.take(recorded); });
   closes_ = std::move(closes);
 }
 

@@ -70,7 +70,7 @@ void warn_of_implausible_drift_price(const ResolveDrift& command, const Treasury
 
 }  // namespace
 
-AccountTrial::AccountTrial(const Where& where)
+AccountDryRun::AccountDryRun(const Where& where)
     : opened_(open_journal(where)),
       reading_(*opened_.journal, opened_.account),
       end_(opened_.journal->committed(opened_.account)) {
@@ -84,7 +84,7 @@ AccountTrial::AccountTrial(const Where& where)
   now_ = account_time(where, reading_.core().now, marks);
 }
 
-CommandAnswer AccountTrial::run(Message command) {
+CommandAnswer AccountDryRun::run(Message command) {
   AdmissionContext context{.journal = opened_.journal.get(),
                            .account = opened_.account,
                            .now = now_,
@@ -114,7 +114,7 @@ CommandAnswer AccountTrial::run(Message command) {
 }
 
 BookingPreview preview_booking(const Where& where, const Message& command) {
-  AccountTrial trial(where);
+  AccountDryRun trial(where);
   const CommandAnswer answer = trial.run(command);
   require_booked(answer, command);
   const std::optional<AdvanceTransfer> approval = trial_approval(answer);

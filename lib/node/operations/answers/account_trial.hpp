@@ -7,9 +7,9 @@
 
 namespace tally {
 
-class AccountTrial {
+class AccountDryRun {
  public:
-  explicit AccountTrial(const Where& where);
+  explicit AccountDryRun(const Where& where);
 
   // Each command sees the result of the earlier ones. The notes in the result warn about implausible values.
   CommandAnswer run(Message command);

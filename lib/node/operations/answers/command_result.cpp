@@ -174,7 +174,7 @@ void track_waiting_payout(std::vector<EntryPtr>& entries, NodeAccess& node, cons
   };
   if (!any_event(entries, is_payout_delayed) || any_event(entries, needs_no_transfer) || denial_in(entries, withdrawal.key))
     return;
-  const Offset end = node.submit(left_unattended(withdrawal), producer).cascade.back()->offset;
+  const Offset end = node.submit(as_unattended_withdrawal(withdrawal), producer).cascade.back()->offset;
   append_later_events(entries, *node.journal(), node.account(), withdrawal, end + 1);
 } catch (const Failure&) {
   return;  // the withdrawal is recorded, and the treasury creates the transfer after a minute

@@ -8,7 +8,7 @@
 namespace tally {
 
 // The plan that was set, or held for approval, under this key.
-inline std::optional<InvestmentPlan> plan_recorded_under(AccountTrial& trial, const IdempotencyKey& key) {
+inline std::optional<InvestmentPlan> plan_recorded_under(AccountDryRun& trial, const IdempotencyKey& key) {
   std::optional<InvestmentPlan> plan;
   if (!trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text()))) return plan;
   for_each_entry_backwards(trial.journal(), trial.account(), trial.journal().committed(trial.account()), [&](const Entry& entry) {
@@ -24,7 +24,7 @@ inline std::optional<InvestmentPlan> plan_recorded_under(AccountTrial& trial, co
 
 // Builds a plan with the weights of `investor`'s current allocation. A retry reuses the original weights, because prices have
 // moved since. `waits` overrides the plan's `waits_for_signal` setting. If it is unset, an existing plan keeps its setting.
-inline InvestmentPlan copied_plan(AccountTrial& trial, const SetPlan& command, InvestorId investor, std::optional<bool> waits) {
+inline InvestmentPlan copied_plan(AccountDryRun& trial, const SetPlan& command, InvestorId investor, std::optional<bool> waits) {
   InvestmentPlan plan{command.plan.name, parts_of_investor(trial, investor)};
   const auto& offered = trial.reading().state<Treasury>(trial.account()).plans.offered;
   if (const auto first = plan_recorded_under(trial, command.key)) {

@@ -87,7 +87,7 @@ OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, cons
   for (const OpeningBalance& balance : preview.investors) warn_of_implausible_costs(balance, preview.questions);
   const ReconciliationState& reconciliation = reading.state<Reconciliation>(node.account());
   if (broker_reported) {
-    if (const std::string why = refusal_by_reference_price(reconciliation, treasury, command.rows); !why.empty())
+    if (const std::string why = check_margin_import_prices(reconciliation, treasury, command.rows); !why.empty())
       throw Denied("denied " + why);
     broker = reported_holdings(reconciliation);
   }

@@ -138,7 +138,7 @@ std::string idle_allotment_sentence(ShardReading& reading, Symbol account, Subsc
 
 }  // namespace
 
-PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const Message& command) {
+PlanPreview preview_plan_command(AccountDryRun& trial, const Where& where, const Message& command) {
   ShardReading& reading = trial.reading();
   PlanPreview preview = preview_plan(reading, trial.account(), command, trial.marks(), trial.now());
   const TreasuryState& treasury = reading.state<Treasury>(trial.account());
@@ -160,11 +160,11 @@ PlanPreview preview_plan_command(AccountTrial& trial, const Where& where, const 
   return preview;
 }
 
-std::vector<PlanPart> parts_of_investor(AccountTrial& trial, InvestorId investor) {
+std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investor) {
   const std::string name(investor.text());
   if (!trial.reading().state<Treasury>(trial.account()).account_index.contains(investor))
     throw NotFound("there is no investor '" + name + "'. `tally statement` lists them");
-  std::vector<PlanPart> parts = parts_like(trial.reading(), trial.account(), investor, trial.marks());
+  std::vector<PlanPart> parts = plan_parts_from_portfolio(trial.reading(), trial.account(), investor, trial.marks());
   if (parts.empty())
     throw NotFound(name + " has no active subscription with capital to copy. Name another investor, or use a plan file");
   return parts;

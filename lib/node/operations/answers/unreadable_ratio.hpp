@@ -26,7 +26,7 @@ boost::json::value parse_signal_text(std::string_view text);
 
 // Returns the result of `send`. `ratio_error` is empty if the ratio was readable.
 template <class Send>
-auto send_despite(const std::string& ratio_error, const Send& send) {
+auto send_despite_ratio_error(const std::string& ratio_error, const Send& send) {
   try {
     return send();
   } catch (const Failure& failure) {

@@ -152,8 +152,8 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
   const auto oldest = ledger.oldest_price();
   if (!oldest || oldest->second >= ledger.seal().to || std::ranges::any_of(source.journal->shards(), is_venue_shard)) return;
   Time recorded;
-  for_each_closing(*source.journal, source.account, 0,
-                   [&](const ClosingMarksRecorded& close) { recorded = std::max(recorded, close.day_end); });
+  for_each_closing_marks(*source.journal, source.account, 0,
+                         [&](const ClosingMarksRecorded& close) { recorded = std::max(recorded, close.day_end); });
   if (recorded != Time{} && recorded < ledger.seal().to)
     throw Denied("cannot close " + ledger.seal().period +
                  ": the closing marks of its last day are not recorded yet. Retry when the period has ended and "
@@ -164,7 +164,7 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
 // journal's closing marks are preferred.
 ReportSource source_for_seal(ReportSource source, const AccountBooks& latest_books, std::string_view period, bool unreachable) {
   if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
-  if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
+  if (for_each_closing_marks(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
       (unreachable && source.venue_down))
     source.bars = nullptr;
   else if (source.venue_down && !latest_books.marks.empty())

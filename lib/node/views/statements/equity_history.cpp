@@ -111,7 +111,7 @@ void EquityHistory::fold(const Entry& entry) {
   const auto value = [this](Time date, InvestorId investor) {
     sample_until(date);
     update_prices(prices_, date);
-    late_.keep_prices(date);
+    late_.record_valuation_prices(date);
     for (Book* book : {&book_of(investor), &all_.front()}) book->period.add_valuation(date, books_.offset + 1, prices_);
     now_ = date + 1;
   };
@@ -140,7 +140,7 @@ void EquityHistory::sample_until(Time at) {
     samples_.add(sample(prices_, next), newest_);
     const EquitySample* added = samples_.find(next);
     if (added && added->ends_day) accruing_.emplace_back(next, layout_at(closed_periods_, next));
-    late_.keep_prices(next, added && added->ends_month);
+    late_.record_valuation_prices(next, added && added->ends_month);
     sampled_through_ = next;
   }
 }
@@ -156,7 +156,7 @@ void EquityHistory::fold(const Message& event) {
   update_source_books(event);
   apply_day_end_accrual(event);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
-    late_.keep_prices(now_);
+    late_.record_valuation_prices(now_);
     add_flow(book_of(flow->investor), *flow);
     add_flow(all_.front(), *flow);
   } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
@@ -168,7 +168,7 @@ void EquityHistory::fold(const Message& event) {
   } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     Book& book = book_of(shortfall->investor);
     compact_old_flows(book);
-    late_.keep_prices(now_);
+    late_.record_valuation_prices(now_);
     book.period.add_shortfall(now_, books_.offset, shortfall->amount);
   } else if (const auto* closed = std::get_if<InvestorClosed>(&event)) {
     book_of(closed->investor).period.close(*closed);

@@ -91,7 +91,7 @@ void for_each_value_date(const ValueDates& dates, Offset through, Time start, Ti
   }
 }
 
-void LateAmounts::keep_prices(Time at, bool at_bound) {
+void LateAmounts::record_valuation_prices(Time at, bool at_bound) {
   const auto keep = [&](PastPriceSeries& series, const DatedPrice& used) {
     series.add({at, used.price, used.at, prices_.horizon(), at_bound});
   };

@@ -79,7 +79,7 @@ class LateAmounts {
       : books_(books), prices_(prices), find_book_(std::move(find_book)), fee_income_(fee_income) {}
 
   // Records the current prices. Call it at each valuation, in time order. `at_bound` marks a period boundary.
-  void keep_prices(Time at, bool at_bound = false);
+  void record_valuation_prices(Time at, bool at_bound = false);
 
   // For each event, call begin(), then apply_change() before each of its changes is booked, then finish(). apply_change()
   // restates the investor, and returns the gains for any other book that holds the change.

@@ -50,7 +50,7 @@ Price line_rate(const PeriodBook& book, const LedgerChange& change, bool reversa
 
 void PeriodLedger::fold(const Message& event) {
   books_.fold(event);
-  prices_.pass_split(event);
+  prices_.note_booked_split(event);
   if (!is_first_layout()) late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(account_);
@@ -65,7 +65,7 @@ void PeriodLedger::fold(const Message& event) {
 
 void PeriodLedger::apply_shortfall(const ShortfallUpdated& shortfall) {
   if (shortfall.amount > Money{}) {
-    late_.keep_prices(now_);
+    late_.record_valuation_prices(now_);
     investors_[shortfall.investor].add_shortfall(now_, books_.offset, shortfall.amount);
     shortfalls_.insolvent.insert(shortfall.investor);
   } else {
@@ -103,7 +103,7 @@ void PeriodLedger::add_fee_flows() {
 
 void PeriodLedger::apply_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
-  late_.keep_prices(now_);
+  late_.record_valuation_prices(now_);
   PeriodBook& book = investors_[flow.investor];
   for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, books_.offset, flow, prices_);
   if (is_first_layout() && flow.amount < Money{}) book.awaits_assessment = false;

@@ -236,7 +236,7 @@ bool PeriodLedger::cross_boundaries(Time until) {
 void PeriodLedger::value_backdated_flows(Time until) {
   for_each_value_date(latest_books_.value_dates, last_entry_to_read_, start_, now_, until, [this](Time at, InvestorId investor) {
     update_prices(at, false);
-    late_.keep_prices(at);
+    late_.record_valuation_prices(at);
     for (PeriodBook* book : {&investors_[investor], &account_}) book->add_valuation(at, next_entry_, prices_);
     now_ = at + 1;
   });
@@ -284,7 +284,7 @@ void PeriodLedger::cross_boundary(Time at) {
   now_ = at;
   update_prices(at, is_period_bound || at == year_start(seal_.from, zone_));
   add_fee_flows();
-  if (is_period_bound || new_year) late_.keep_prices(at, true);
+  if (is_period_bound || new_year) late_.record_valuation_prices(at, true);
   const auto restart = [&](PeriodBound PeriodBook::*start) {
     account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
     for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size(), at};

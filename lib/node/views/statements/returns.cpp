@@ -99,7 +99,7 @@ void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows,
 }  // namespace
 
 void GrowthChain::add(const CashFlow& flow, Money minimum_unit) {
-  if (flow.is_undone()) return;
+  if (flow.is_excluded_from_returns()) return;
   negative_ = negative_ || start_ <= -minimum_unit || flow.equity <= -minimum_unit;
   if (start_ >= minimum_unit && !closed_) {
     growth_ *= money_as_double(flow.equity) / money_as_double(start_);
@@ -121,7 +121,7 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
                              Money minimum_unit, const Zone& zone, std::optional<Time> flat_since) {
   PeriodReturns returns;
   const bool opens_empty = abs(opening.equity) < minimum_unit;
-  const auto first = std::ranges::find_if_not(flows, &CashFlow::is_undone);
+  const auto first = std::ranges::find_if_not(flows, &CashFlow::is_excluded_from_returns);
   returns.from = opens_empty && first != flows.end() ? first->at : opening.at;
   returns.to = closing.at;
   returns.opening = opening.equity;

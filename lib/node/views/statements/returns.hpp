@@ -36,9 +36,9 @@ struct CashFlow {
   FlowRole role = FlowRole::ordinary;
   std::uint64_t entry = 0;  // the last journal entry that `equity` includes
 
-  bool is_undone() const { return role >= FlowRole::reversed && role != FlowRole::returns_only; }
-  bool is_valuation() const { return amount == Money{} && is_undone(); }
-  Money invested() const { return is_undone() ? Money{} : amount; }
+  bool is_excluded_from_returns() const { return role >= FlowRole::reversed && role != FlowRole::returns_only; }
+  bool is_valuation() const { return amount == Money{} && is_excluded_from_returns(); }
+  Money invested() const { return is_excluded_from_returns() ? Money{} : amount; }
 };
 BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role, entry))
 

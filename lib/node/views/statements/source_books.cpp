@@ -96,7 +96,8 @@ void EquityHistory::update_source_books(const Message& event) {
   } else if (const auto* released = std::get_if<CapitalReleased>(&event)) {
     move_capital(released->investor, released->subscription, -released->amount);
   }
-  if (!source_flows_.empty() && now_ != sampled_through_) late_.keep_prices(now_);  // a sample has already recorded them
+  if (!source_flows_.empty() && now_ != sampled_through_)
+    late_.record_valuation_prices(now_);  // a sample has already recorded them
   for (const auto& [index, amount] : source_flows_) {
     Book& book = all_[index];
     std::vector<CashFlow>& flows = book.period.flows;

@@ -45,7 +45,7 @@ bool ValuationPrices::resume(PriceProgress cached, const Journal& journal, Symbo
     if (!cached.ahead.empty() && cached.ahead.front().second.at <= cached.valued_at) return false;
   }
   bool missed = false;
-  for_each_closing(journal, account, cached.closes_read, [&](const ClosingMarksRecorded& close) {
+  for_each_closing_marks(journal, account, cached.closes_read, [&](const ClosingMarksRecorded& close) {
     for (const ClosingMark& mark : close.marks) {
       const auto bar = cached.last_bars.find(mark.product);
       const bool is_known = bar != cached.last_bars.end() && bar->second.at == mark.at && bar->second.price == mark.price;
@@ -66,9 +66,10 @@ void ValuationPrices::apply(const ValuationPrice& price) {
 }
 
 void ValuationPrices::read_closing_marks(const Journal& journal, Symbol account) {
-  progress_.closes_read = for_each_closing(journal, account, progress_.closes_read, [this](const ClosingMarksRecorded& close) {
-    for (const ClosingMark& mark : close.marks) progress_.closes_ahead[{mark.at, mark.product}] = mark.price;
-  });
+  progress_.closes_read =
+      for_each_closing_marks(journal, account, progress_.closes_read, [this](const ClosingMarksRecorded& close) {
+        for (const ClosingMark& mark : close.marks) progress_.closes_ahead[{mark.at, mark.product}] = mark.price;
+      });
 }
 
 void ValuationPrices::record_bar(ProductId product, const DatedPrice& bar) {
@@ -158,7 +159,7 @@ void ValuationPrices::expect_splits(const Journal& journal, Symbol account, Offs
     std::erase_if(bookings, [from](const auto& booking) { return booking.second < from; });
 }
 
-void ValuationPrices::pass_split(const Message& event) {
+void ValuationPrices::note_booked_split(const Message& event) {
   if (const PositionsConverted* split = split_in(event))
     if (auto& bookings = pending_splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
 }

@@ -78,7 +78,7 @@ class ValuationPrices {
   // If a stock split is booked late, positions stay in pre-split shares until then, so post-split prices are converted back. Only
   // splits booked up to the journal entry horizon() count, because a closed period must ignore later ones.
   void expect_splits(const Journal& journal, Symbol account, Offset from);
-  void pass_split(const Message& event);  // call it for each event applied to the books
+  void note_booked_split(const Message& event);  // call it for each event applied to the books
   void set_horizon(Offset horizon) { horizon_ = horizon; }
   Offset horizon() const { return horizon_; }
 
