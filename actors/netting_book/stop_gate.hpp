@@ -1,11 +1,14 @@
 // The check of waiting intents against protective stops, just before their batch forms.
 //
-// An intent conflicts with a stop if it sells a covered quantity, takes the net position below the resting quantity, or opposes
-// the stop at a broker that rejects that. It then waits until the stop has ended and its last fill is booked. If the cancel
-// stalls in an open market, the uncovered part of each exit goes ahead.
+// An intent conflicts with a resting stop order in any of these cases:
+// - It sells a quantity that the stop protects.
+// - It takes the account's net position below the stop's quantity.
+// - It is on the opposite side to the stop, and the broker rejects opposite orders in one product.
+// The stop is then cancelled, and the intent waits until the stop has ended and its last fill is booked. If the cancel stalls in
+// an open market, the unprotected part of each exit goes ahead.
 //
-// In a closed market, a stop is cancelled only for an exit that the broker queues, and only if the stops of the remaining
-// positions can rest beside that order.
+// In a closed market, a stop is cancelled only if the broker queues the exit order for the open, and only if the stops of the
+// remaining positions can stay at the broker together with that order.
 #pragma once
 
 #include "actors/netting_book/protection.hpp"
@@ -18,7 +21,8 @@ bool is_market_trading(const NettingBook::State& state, Time now);
 bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
 // Like takes_orders_while_closed(), but false if the broker has rejected an exit since the close. Requires `state.protection`.
 bool queues_exits(const NettingBook::State& state, const Moment& moment);
-// Whether a regular session's price has crossed the stop. A daily bar is stamped with the midnight after its close.
+// Whether a regular session's price has crossed the stop. That includes the close of a daily bar, although it is stamped with the
+// following midnight.
 bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop);
 
 // Use one instance per decision. Requires `state.protection`.
@@ -37,7 +41,7 @@ class StopGate {
 
   void cancel(const StopOrder& order);
   bool is_cancelled(const StopOrder& order) const;
-  // Cancels the farthest stops of that direction until at most `quantity_max` rests.
+  // Cancels the stops of positions in `direction`, farthest from the price first, until at most `quantity_max` rests.
   void cancel_beyond(Direction direction, Quantity quantity_max);
 
  private:

@@ -1,18 +1,18 @@
-// The order in which an embedded venue receives bars and orders does not depend on the timing of threads.
+// The simulated exchange inside a node receives bars and orders in the same sequence, whatever the timing of threads.
 #include "tests/support/catch.hpp"
 #include "tests/lib/node/account_story.hpp"
 
 using namespace tally;
 
-TEST_CASE("An order that the close of a bar releases reaches the venue after all bars of that moment") {
+TEST_CASE("An order sent at a bar's close reaches the venue after all bars with that timestamp") {
   std::size_t copies = 1;
   AccountStory* story = nullptr;
-  AccountStory account(
-      std::make_shared<MemoryJournal>(), AccountStory::default_profile(), [&](std::span<const BarObserved> bars) {
-        std::vector<BarObserved> many;  // handing over this many takes longer than the account needs for its order
-        for (std::size_t copy = 0; copy < copies; ++copy) many.insert(many.end(), bars.begin(), bars.end());
-        story->node().show(many, "test:bars");
-      });
+  AccountStory account(std::make_shared<MemoryJournal>(), AccountStory::default_profile(),
+                       [&](std::span<const BarObserved> bars) {
+                         std::vector<BarObserved> many;  // provokes a race: delivering these takes longer than creating the order
+                         for (std::size_t copy = 0; copy < copies; ++copy) many.insert(many.end(), bars.begin(), bars.end());
+                         story->node().show(many, "test:bars");
+                       });
   story = &account;
   account.minute("42000", "475");
   account.deposit("ada", "100000");

@@ -25,7 +25,7 @@ std::string text_after(const std::string& text, std::string_view marker, char en
   return found == std::string::npos ? "" : text.substr(from, text.find(end, from) - from);
 }
 
-std::string parse_api_command(const std::string& text) { return text_after(text, "`tally ", '`'); }
+std::string command_in(const std::string& text) { return text_after(text, "`tally ", '`'); }
 
 Money amount_after(const std::string& text, std::string_view marker) {
   std::string digits = text_after(text, marker);
@@ -79,7 +79,7 @@ struct RemedyStep {
 
   Movement& payment() const { return world.movement_of(transfer); }
   bool run_if(bool condition, Movement* subject) const {
-    if (condition) run_command_line(world, parse_api_command(text), subject);
+    if (condition) run_command_line(world, command_in(text), subject);
     return condition;
   }
 };
@@ -108,7 +108,7 @@ bool run_if_credited(const RemedyStep& step) { return step.run_if(step.payment()
 bool run_if_fee(const RemedyStep& step) {
   Movement* fee = step.payment().fee;
   return step.run_if(fee && fee->moved && -fee->amount == amount_after(step.text, "fee of "),
-                     parse_api_command(step.text).starts_with("fact") ? fee : &step.payment());
+                     command_in(step.text).starts_with("fact") ? fee : &step.payment());
 }
 
 bool correct_mistyped_deposit(const RemedyStep& step) {
@@ -143,7 +143,7 @@ bool run_if_sent_early(const RemedyStep& step) {
 }
 
 bool collect_shortfall(const RemedyStep& step) {
-  const std::vector<std::string> words = split_at(parse_api_command(step.text), " ");
+  const std::vector<std::string> words = split_at(command_in(step.text), " ");
   if (!step.world.bank().is_balance_explained()) return false;  // the amount is not distinct, so the investor pays later
   Movement& deposit = step.world.bank().add({MovementKind::deposit, InvestorId(words.at(2)), Money::parse(words.at(3))});
   step.world.move_now(deposit);
@@ -171,7 +171,7 @@ bool book_from_statement(const RemedyStep& step) {
 }
 
 bool assign_to_manager(const RemedyStep& step) {
-  std::string command = parse_api_command(step.text);
+  std::string command = command_in(step.text);
   if (const std::size_t placeholder = command.find("INVESTOR"); placeholder != std::string::npos)
     command.replace(placeholder, std::string_view("INVESTOR").size(), PaymentWorld::manager().text());
   for (Movement& line : step.world.bank().movements())
@@ -261,8 +261,7 @@ void run_command_line(PaymentWorld& world, const std::string& line, Movement* su
   if (!denial) return;
   if (is_another || !denial->reason.ends_with("--another")) violate("a remedy's command is accepted", line, denial->reason);
   if (subject->booked == Money{}) return run_command_line(world, line + " --another", subject);
-  if (parse_api_command(denial->reason).starts_with("transfer cancel"))
-    run_command_line(world, parse_api_command(denial->reason), subject);
+  if (command_in(denial->reason).starts_with("transfer cancel")) run_command_line(world, command_in(denial->reason), subject);
 }
 
 void work_on_tasks(PaymentWorld& world, std::int64_t remedies_max) {

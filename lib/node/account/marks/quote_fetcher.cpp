@@ -14,7 +14,8 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t valuation_age_ns_max = 120 * ns_per_s;
-// Independent of the mark age limit for entries, because an exit may depend on the price.
+// The maximum age of a price that the node watches for a stop or limit. It is independent of the mark age limit for entries,
+// because an exit may depend on the price.
 constexpr std::int64_t watch_age_ns_max = 90 * ns_per_s;
 constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
 constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
@@ -97,7 +98,8 @@ bool QuoteFetcher::is_unpriced(ProductId product) const {
   return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
 }
 
-// Counts errors, because the age of a price does not distinguish failed requests from a product that rarely trades.
+// Whether too many quote requests have failed. The error count decides, because the age of a price does not distinguish failed
+// requests from a product that rarely trades.
 bool QuoteFetcher::lacks_quotes(ProductId product) const {
   constexpr std::uint32_t errors_min = 120 * ns_per_s / watch_pause_ns;
   if (!is_stale(product, PriceNeed::watch) || is_closed(last_closure(product), ports_.now())) return false;
@@ -235,7 +237,7 @@ bool QuoteFetcher::update_market_hours(MarketSession session) {
   return true;
 }
 
-// While a market is closed, the broker's newest price is its last close.
+// Returns the time at which the market closed, which is the time of the broker's newest price.
 std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   const Time now = ports_.now();
   const Time announced = announced_closes_[product] <= now ? announced_closes_[product] : Time{};
@@ -260,7 +262,7 @@ void QuoteFetcher::on_reconciled() {
 }
 
 // Whether to withhold a quote because it may reflect a split that is not booked yet. PriceNeed::immediate does not wait for the
-// catch-up after an outage, because a group's sale can be booked during it and the purchase must follow at once.
+// catch-up after an outage, because a rotation's sale can be booked meanwhile, and its purchase must follow at once.
 bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& last_mark, Price quoted) {
   if (request.need != PriceNeed::immediate && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
   if (!is_price_jump(last_mark.price, quoted, split_factor_min)) return false;
@@ -275,8 +277,8 @@ bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured&
   return true;
 }
 
-// Caches unsupported intervals. Under a tight rate limit, the search for the shortest interval would never finish if it repeated
-// the refused requests.
+// Remembers the bar intervals that the broker does not support. Callers try intervals from the shortest up, and under a tight
+// rate limit they would never finish if they repeated the refused requests.
 HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   const Time now = ports_.now();
   auto &unsupported_for_product = unsupported_intervals_[query.product],
