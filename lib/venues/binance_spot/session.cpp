@@ -129,7 +129,7 @@ void Session::report_to_account(std::vector<Message> reports) {
 }
 
 void Session::dispatch(OrderEffects output, Time now) {
-  auto& [reports, requests, alerts, new_client_ids] = output;
+  auto [reports, requests, alerts, new_client_ids] = std::move(output);
   for (const auto& [order, client_id] : new_client_ids) desk_.name(order, client_id);
   report_to_account(std::move(reports));
   for (const OrderAlert& alert : alerts)
