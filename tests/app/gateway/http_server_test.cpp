@@ -22,9 +22,9 @@ class Endless final : public WebSocketHandler {
  public:
   explicit Endless(std::atomic<int>& open) : open_(open) { ++open_; }
   ~Endless() override { --open_; }
-  void hear(std::string) override {}
+  void on_message(std::string) override {}
   std::optional<std::string> next() override { return std::string(100'000, 'x'); }
-  bool over() const override { return false; }
+  bool should_close() const override { return false; }
 
  private:
   std::atomic<int>& open_;
@@ -49,9 +49,9 @@ TEST_CASE("A WebSocket client that stops reading is disconnected, and blocks no 
         respond({200, "text/plain", "here"});
       },
       [&open](const HttpRequest&, const HttpServer::Wake&) { return std::make_shared<Endless>(open); });
-  const auto deaf = LineSocket::connect_tcp(server.address(), 20);
-  REQUIRE(deaf);
-  CHECK(raw_response_to(*deaf,
+  const auto non_reader = LineSocket::connect_tcp(server.address(), 20);
+  REQUIRE(non_reader);
+  CHECK(raw_response_to(*non_reader,
                         "GET / HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                         "Sec-WebSocket-Key: dGFsbHlzdGlja3Rlc3QxMjM0\r\nSec-WebSocket-Version: 13\r\n\r\n")
             .find("101") != std::string::npos);
