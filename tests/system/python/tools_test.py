@@ -139,6 +139,11 @@ class Selection(FakeProjectTest):
         self.commit()
         self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "even", "odd"})
 
+    def test_a_test_without_paths_runs_only_in_its_ci_round(self):
+        for number, is_left_out in ("1", False), ("2", True):
+            left_out = self.output(ROOT / "tools/left_out_tests", "--all", TALLY_ROUND=number)
+            self.assertEqual("unoptimized_test" in left_out, is_left_out)
+
     def test_a_mistyped_argument_runs_no_tests(self):
         for arguments, table in (["--al"], ""), ([], "9 | lnog | | a: passes\n"):
             finished = self.run_tests({}, *arguments, table=table)
@@ -157,7 +162,8 @@ class Schedule(ScriptTest):
         self.assertEqual(sorted(costs, key=costs.get, reverse=True), [row[3].strip() for row in rows])
         for _, runs, covered, title in rows:
             self.assertRegex(title, r"^[\w ,:'-]+$", "./test uses a title as a regular expression")
-            self.assertEqual(runs.strip().isdigit(), bool(covered.split()), title)
+            is_extra_build = title.strip() == "python: unoptimized_test"  # beside a sanitizer, it would exceed CI's time limit
+            self.assertEqual(runs.strip().isdigit() and not is_extra_build, bool(covered.split()), title)
             self.assertEqual([path for path in covered.split() if not (ROOT / path).exists()], [])
 
 
@@ -219,6 +225,16 @@ class Lint(ScriptTest):
         self.commit()
         self.output("tools/lint")
         self.assertEqual(self.given_to("tidy")[:3], ["new/edited_source.cpp", "new/guarded_source.cpp", "--uncached"])
+
+    def test_clang_tidy_ignores_a_changed_comment_unless_it_suppressed_a_finding(self):
+        for name, comment in ("reworded", "old"), ("suppressed", "NOLINT"):
+            self.put(f"{name}.cpp", f"int a;  // {comment}\n")
+        self.put(".ci/linted", self.commit())
+        for name in "reworded", "suppressed":
+            self.put(f"{name}.cpp", "int a;  // new\n")
+        self.commit()
+        self.output("tools/lint")
+        self.assertEqual(self.given_to("tidy")[:2], ["suppressed.cpp", "--uncached"])
 
     def test_clang_tidy_samples_every_file_over_successive_commits(self):
         sampled = []
