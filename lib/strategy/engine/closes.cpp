@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t read_ahead = 128;  // prefetch distance in bars. Hardware prefetching stops at page boundaries
 
-// Returns the number of series if their bars are interleaved in a fixed round-robin order, otherwise 0.
+// Returns the number of series if their bars are interleaved in a fixed, repeating order, otherwise 0.
 std::size_t round_robin_width(std::span<const std::uint32_t> series) {
   if (series.empty()) return 0;
   std::size_t count = 1;
@@ -67,7 +67,7 @@ std::size_t Closes::Series::first_after(std::size_t from, Time time) const {
   return from;
 }
 
-// Reads round-robin input. It processes a block of time steps for all series at a time, because those bars are adjacent in
+// Reads interleaved input. It processes a block of time steps for all series at a time, because those bars are adjacent in
 // memory.
 void Closes::read_round_robin(std::span<const BarObserved> bars, std::span<const std::uint32_t> series_order) {
   constexpr std::size_t block_steps = 64;

@@ -13,7 +13,7 @@ namespace tally::strategy {
 class Closes {
  public:
   struct Series {
-    std::size_t first = 0, stride = 1;  // locate its bars in the batch if the series are interleaved round-robin
+    std::size_t first = 0, stride = 1;  // locate its bars in the batch if the series are interleaved regularly
     std::vector<std::uint32_t> places;  // otherwise, the batch index of each bar
     std::vector<std::int64_t> closed_at;
     std::vector<std::int64_t> units;  // close prices, in units of 1e-9
