@@ -119,8 +119,13 @@ external:
 
     def await_clean_books(self):
         """A clean reconciliation compares positions and cash with the broker's."""
-        self.eventually(lambda: self.run_tally("reconcile", "--data", "data").returncode == 0)
-        result = [event for event in self.events("system.reconciliation") if "clean" in event][-1]
+        def reconcile():
+            if self.run_tally("reconcile", "--data", "data").returncode != 0:
+                return None
+            newest = [event for event in self.events("system.reconciliation") if "clean" in event][-1]
+            return None if newest.get("cash_skipped") else newest  # cash is not compared if it moves meanwhile
+
+        result = self.eventually(reconcile)
         self.assertTrue(result["clean"])
         self.assertEqual([Decimal(result["cash"][part]) for part in ("missing", "awaited", "surplus")], [0, 0, 0])
 
