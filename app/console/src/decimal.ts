@@ -90,10 +90,10 @@ export function signed(text: string, places?: number): string {
       : grouped(size(shown) === '0' ? shown.replace('-', '') : shown);
 }
 
-/** Formats a price with at least two decimal places. Further places are shown up to six digits in total. */
+/** Formats a price with at least two decimal places. Further places are shown up to six significant digits. */
 export function price(text: string): string {
   const [whole = '', part = ''] = text.replace(/^[+-]/, '').split('.');
-  const places_max = Math.max(2, 6 - (whole === '0' ? 0 : whole.length));
+  const places_max = Math.max(2, whole === '0' ? 6 + part.search(/[1-9]|$/) : 6 - whole.length);
   return grouped(rounded(text, Math.min(places_max, Math.max(2, part.length))).replace(/(\.\d\d\d*?)0+$/, '$1'));
 }
 

@@ -46,6 +46,9 @@ test('Amounts have thousands separators, and gains and losses have a sign', () =
   assert.equal(price('471'), '471.00');
   assert.equal(price('471.58009'), '471.58');
   assert.equal(price('1.10100'), '1.101');
+  assert.equal(price('0.000000123'), '0.000000123');
+  assert.equal(price('0.012345678'), '0.0123457');
+  assert.equal(price('0.000'), '0.00');
   assert.equal(percent('0.01'), '1 %');
 });
 
