@@ -24,7 +24,7 @@ FEATURES = frozenset({"clock", "quotes", "adjusted_history", "paged_fills", "mar
 ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unknown", "duplicate": "unknown",
                "market_closed": "unavailable", "expired": "unavailable", "rejected": "rejected", "unsupported": "unsupported",
                "halted": "unavailable", "insufficient_funds": "rejected", "order_too_large": "rejected",
-               "day_only": "rejected"}
+               "day_only": "rejected", "stop_too_far": "rejected"}
 BARS_PER_PAGE = 1000
 ROWS_PER_PAGE = 3  # few, so that paging is exercised
 ROWS_PER_REQUEST = 100  # a real broker's page size. This many rows count as one request toward the rate limit
@@ -163,7 +163,7 @@ class Connection:
                     response["error"]["retry_after_ms"] = str(error.retry_after // MILLISECOND + 1)
                 if error.kind == "day_only":
                     response["error"]["reason"] = "stops_unsupported"
-                if error.kind in ("insufficient_funds", "order_too_large") or (
+                if error.kind in ("insufficient_funds", "order_too_large", "stop_too_far") or (
                         error.kind == "market_closed" and "market_hours" in self.features):
                     response["error"]["reason"] = error.kind
             self.send(f"{name} {params}", {"id": request["id"], **response})

@@ -62,6 +62,7 @@ class MockBroker:
         self.oversold: list[Order] = []  # stops that traded more than the account held
         self.cancelled_twice: list[Order] = []  # orders that one sender cancelled again while its first cancel was pending
         self.requests_in_minute = 0
+        self.distant_stops = 0  # the number of stops that the price band has rejected
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
         self.unstreamed_closes: set[int] = set()  # close times of bars that were not streamed because of an outage
 
@@ -80,7 +81,7 @@ class MockBroker:
         self._held_order_delay = self._held_order_lag = 0
 
         self._timers: list[tuple[int, Callable[[], object]]] = []
-        self._actions_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
+        self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
         self._payments_due: list[tuple[int, Decimal]] = []
         self._rate_second = self._rate_minute = self._limited_until = 0
         self._rate_counts: Counter[str] = Counter()
@@ -263,8 +264,8 @@ class MockBroker:
                 with suppress(BrokerError):  # the request has timed out, so the error has no recipient
                     timer[1]()
             self.clock.jump_to(moment)
-            for fact in [fact for fact in self._actions_due if self.posting_time(fact) <= moment]:
-                self._actions_due.remove(fact)
+            for fact in [fact for fact in self._facts_due if self.posting_time(fact) <= moment]:
+                self._facts_due.remove(fact)
                 self._apply_corporate_action(fact)
             self.complete_transfers(moment)
             self.cash += sum(amount for due, amount in self._payments_due if due <= moment)
@@ -334,6 +335,10 @@ class MockBroker:
     def _check_against_stops(self, product: str, quantity: Decimal, stop: Decimal | None) -> None:
         if stop and stop % self.plan.products[product].tick:
             raise BrokerError("rejected", "the stop price is not a whole number of ticks")
+        if stop and self.rules.stop_band and (bar := self.markets[product].trading_bar(self.clock.now())):
+            if abs(stop - bar.open) > self.rules.stop_band * abs(bar.open):
+                self.distant_stops += 1
+                raise BrokerError("stop_too_far", "the stop price is outside the price band")
         if self.rules.stop_blocks_opposite and any((stop or other.stop) and other.quantity * quantity < 0
                                                    for other in self.open_orders() if other.product == product):
             raise BrokerError("rejected", "a stop and an opposite order may be a wash trade")

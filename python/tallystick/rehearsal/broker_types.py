@@ -45,6 +45,7 @@ class BrokerRules:
     reports_pending_cancels: bool = False
     requests_per_minute: int = 200  # counted in fixed windows, excluding market data requests. Zero means no limit
     day_only: frozenset[str] = frozenset()  # the products that take no GTC order, and therefore no protective stop
+    stop_band: Decimal | None = None  # it rejects a new stop that is further away than this fraction of the price
 
     def with_terms_of(self, plan: Plan) -> BrokerRules:
         leverage = max([Decimal(1), *(Decimal(command["terms"]["leverage_max"]) for command in plan.commands)])

@@ -22,7 +22,7 @@ from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
 from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
-from tallystick.rehearsal.life import submit_and_fund
+from tallystick.rehearsal.life import submit_with_money
 from tallystick.rehearsal.market import SHORTEST_CLOSURE, Market
 from tallystick.rehearsal.plan import RehearsalError, plain
 from tallystick.rehearsal.record import AccountRecord
@@ -31,10 +31,13 @@ from tallystick.rehearsal.stack import Stack
 
 PRODUCT = "AAA"
 OWNERS = ["ann", "bob", "cy"]  # these follow the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
-EPISODES = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
+ROTATION = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
             "expiry", "failover", "restored_backup", "restored_after_partial_fill", "slow_cancel", "lost_cancel", "rate_limit",
-            "day_only", "gap_through_converted_stop", "queued_exit", "many_stops"]
+            "day_only", "gap_through_converted_stop", "queued_exit"]  # its length is prime, so that the combinations vary
+EXTRAS = {0: "many_stops", 2: "distant_stop_crossed", 4: "distant_stop_rests"}  # by the seed modulo 6
+EPISODES = [*ROTATION, *EXTRAS.values()]
 EPISODES_PER_SEED = 3
+DEFERRAL = 15 * MINUTE  # the pause before a distant stop is sent again
 BASKET = [f"STOCK{number}" for number in range(20)]  # only `many_stops` has these products
 
 
@@ -59,7 +62,7 @@ class EpisodeBroker(MockBroker):
         """Schedules a split or dividend for the next bar, and returns its time."""
         fact = {"kind": kind, "product": PRODUCT, "effective_at": (self.clock.now() // MINUTE + 1) * MINUTE, **terms}
         self.plan.facts.append(fact)
-        self._actions_due.append(fact)
+        self._facts_due.append(fact)
         return fact["effective_at"]
 
     def close_market(self, closes):
@@ -99,7 +102,7 @@ class Episodes:
 
     def submit(self, message, **fields):
         command = {"message": message, "key": f"k-{next(self.keys)}", **fields}
-        submit_and_fund(self.stack, command)
+        submit_with_money(self.stack, command)
         return command
 
     def subscribe(self, name, investor, source, product, capital):
@@ -155,9 +158,12 @@ class Episodes:
                 (-size, True)]
         self.until("the stop to rest", lambda: all(self.held().values()) and rests() and condition())
 
-    def enter(self, side=0):
+    def send_entry(self, side=0):
         self.side = side or self.random.choice([1, 1, -1])
         self.entry = self.signal("desk", self.side)
+
+    def enter(self, side=0):
+        self.send_entry(side)
         self.await_stop()
 
     def move_beyond_level(self):
@@ -427,6 +433,54 @@ class Episodes:
             self.next_bar()
             self.await_exit(before, fills)
 
+    @contextmanager
+    def distant_stop(self):
+        """Opens a position whose first or renewed stop is outside the broker's band. No restart may send that stop again."""
+        alerts, has_rested = self.critical_alerts(), self.random.random() < 0.4
+        rejections = self.broker.distant_stops
+        if has_rested:
+            self.enter()
+        with self.broker.ruled(stop_band=Decimal("0.03")):
+            if has_rested:
+                self.expire_stop()
+            else:
+                self.send_entry()
+            self.until("the stop to be watched", lambda: all(self.held().values()) and self.seen.stops
+                       and all("too far from the price" in row["note"] for row in self.seen.stops))
+            if outage := self.random.choice([None, self.stack.kill, self.move_to_another_machine]):
+                outage()
+                self.stack.start()
+            self.next_bar()
+            self.until("the account to be idle", lambda: True)
+            require(self.broker.distant_stops - rejections, 1, "the number of rejected stops")
+            require(self.critical_alerts(), alerts, "the critical alerts")
+            yield
+
+    def distant_stop_crossed(self):
+        """The price gaps through a stop that could not rest, perhaps while nothing runs. The node exits at market, once."""
+        with self.distant_stop():
+            before, fills, orders = self.held(), len(self.broker.fills), len(self.broker.orders)
+            if self.random.random() < 0.4:
+                self.stack.kill()
+            self.move_beyond_level()
+            self.next_bar()
+            if not self.stack.node.running:
+                self.stack.start()
+            self.within(REACTION_TIME, "the exit at market", self.is_flat)
+            self.await_exit(before, fills)
+            require([order.stop for order in self.broker.orders[orders:] if order.stop], [], "the stops after the crossing")
+
+    def distant_stop_rests(self):
+        """The price approaches the level, or the band ends. The stop then protects the position while nothing runs."""
+        with self.distant_stop():
+            if self.random.random() < 0.6:
+                self.broker.move(round(self.price * (1 - self.side * Decimal("0.03")), 2), PRODUCT)
+                self.next_bar()
+                self.within(REACTION_TIME, "the stop to rest after the move", self.broker.resting_stops)
+        self.within(DEFERRAL, "the stop to rest after its pause", self.broker.resting_stops, MINUTE)
+        self.await_stop()
+        self.crash(off=True)
+
     def gap_through_converted_stop(self):
         """The price passes the limit. No bar arrives, as during a day of daily bars, so only a quote shows it."""
         with self.broker.ruled(converts_buy_stops=True):
@@ -464,9 +518,8 @@ class Episodes:
 def run_episodes(seed, names=None):
     """Returns whether the seed passed, and its report. Any six consecutive seeds include every episode."""
     if not names:
-        cycle = EPISODES[:-1]  # its length is prime, so that the combinations vary
-        names = [cycle[(seed * EPISODES_PER_SEED + i) % len(cycle)] for i in range(EPISODES_PER_SEED)]
-        names += ["many_stops"] * (seed % 6 == 0)
+        names = [ROTATION[(seed * EPISODES_PER_SEED + i) % len(ROTATION)] for i in range(EPISODES_PER_SEED)]
+        names += [EXTRAS[seed % 6]] if seed % 6 in EXTRAS else []
     accounts = [([name for name in names if name != "many_stops"], [PRODUCT]),
                 ([name for name in names if name == "many_stops"], [PRODUCT, *BASKET])]
     failure = next(filter(None, (play(seed, *account) for account in accounts if account[0])), "")
