@@ -16,8 +16,10 @@ namespace {
 constexpr std::int64_t deferral_ns = 900 * ns_per_s;
 constexpr int approach_divisor = 100;  // a move of 1 % towards the level ends the deferral
 
+// A source can have a stop in each direction, for example during a reversal. Each has its own deadline.
 std::string deferral_deadline(const SourceStop& stop) {
-  return std::string(stop_deadline) + "-deferred:" + std::string(stop.source.text());
+  const char* kind = stop.terms.direction.value > 0 ? "-deferred-long:" : "-deferred-short:";
+  return std::string(stop_deadline) + kind + std::string(stop.source.text());
 }
 
 }  // namespace
