@@ -397,13 +397,16 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
     Watcher& watcher = watchers_[breached_watchers_[i]];
     watcher.breached = false;
     evaluate_at_next_price(watcher);  // its bounds may stay the same if another entity handles the price
+    // The treasury values an investor at its own prices, which the fills of other investors change too. So it also needs the
+    // marks that the investor already knows. The notification itself carries only one price.
+    const bool needs_all_marks = watcher.entity.kind == EntityKind::investor && watcher.watch.held.size() > 1;
     // The notification names the first holding whose price moved, so that it does not depend on the order of evaluation.
     const Watched* trigger = nullptr;
     for (const Watched& held : watcher.watch.held) {
       const MarkCaptured* mark = mark_of(held);
-      if (!moved_between(held, nullptr, mark)) continue;
-      marks[held.product] = mark;
-      if (!trigger) trigger = &held;
+      const bool has_moved = moved_between(held, nullptr, mark);
+      if (has_moved || (mark && needs_all_marks)) marks[held.product] = mark;
+      if (has_moved && !trigger) trigger = &held;
     }
     notified.emplace_back(notification_for(watcher, trigger ? *trigger : watcher.watch.held.front()));
   }
