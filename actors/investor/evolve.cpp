@@ -127,6 +127,7 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
     if (holding.group) state.groups.at(*holding.group).pool += released.amount;
     else if (!is_plan_step(released.key))
       state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    if (!holding.group) note_denied_addition(state, released);
     fit_pools(state);
     return;
   }

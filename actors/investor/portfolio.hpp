@@ -50,4 +50,8 @@ SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& 
 // Applies the update to the holding's PlanLink. Call this before the update is applied to the holding itself.
 void note_in_link(Investor::Holding& holding, const SubscriptionUpdated& updated);
 
+// A release under the key that added the subscription is a refund: the addition was denied, because another investor owns the
+// name. The empty holding remains, and this records that no plan may use it. Any other release is ignored.
+void note_denied_addition(Investor::State& state, const CapitalReleased& released);
+
 }  // namespace tally

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/currency_debt.hpp"
+#include "actors/plan_keys.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
@@ -161,6 +162,9 @@ void Subscription::decide(const State& state, const SubscriptionUpdated& updated
   // only the addition is denied
   if (updated.investor == state.investor || (ignores_taken_names(moment.rules) && updated.version > 1)) return;
   out(CommandDenied{updated.key, rules::subscription_taken, "a subscription of this name belongs to another investor"});
+  // The investor entity learns of the denial only from a refund, and the addition may have no capital.
+  if (offers_plans(moment.rules) && !updated.group && !is_plan_step(updated.key))
+    out(CapitalReleased{updated.key, updated.investor, updated.subscription, {}, false, moment.now});
 }
 
 // What was allotted by mistake goes back whole.

@@ -275,3 +275,17 @@ TEST_CASE_METHOD(PlanAccount, "Moving a subscription to another stock changes no
   CHECK(treasury().plans.offered.at(main).parts.front() == part("A", "0.6"));
   CHECK(holds() == "60 D, 40 B, 0 free");
 }
+
+TEST_CASE_METHOD(PlanAccount, "A plan ignores an addition that was denied because another investor has its name") {
+  add_outsider();
+  deposit(1'000);
+  AddSubscription taken = subscription("A", GENERATE(0, 1'000));
+  taken.investor = bob;
+  REQUIRE(submit(taken) == "SUBSCRIPTION_TAKEN");
+  restart();
+  REQUIRE(run(FollowPlan{key(), ada, bob, main}).empty());
+  deposit(10'000);
+  CHECK(holds() == "60 A, 40 B, 1000 free");
+  rebalance();
+  CHECK(holds() == "66 A, 44 B, 0 free");
+}
