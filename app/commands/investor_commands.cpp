@@ -121,7 +121,8 @@ void add_investor_commands(Command app, CommandLine& line) {
                  "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
                  "unit.").required();
   out.add_flag("--immediate", taken->immediate,
-               "If free cash is not enough, reduce this investor's positions. The investor bears the trading costs.");
+               "If free cash is not enough, reduce this investor's positions. The investor bears the trading costs. "
+               "Their pending entries are cancelled even if free cash is enough.");
   out.add_option("--payee", taken->payee,
                  "Bank account to pay, if it is not the investor's usual one. With an approval limit, a new payee needs a "
                  "second operator.");
