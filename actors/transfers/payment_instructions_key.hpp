@@ -1,5 +1,5 @@
-// The key of a SetTransferPolicy that changes no policy, and only requests the approval of new payment instructions. No entity
-// holds their text, so the key names the configuration version that does.
+// The key of a request to approve new payment instructions. The request is an AnnounceDeposit without an investor, whose
+// reference describes the change to the approver. The key names the configuration version that holds the change.
 #pragma once
 
 #include <string>

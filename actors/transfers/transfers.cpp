@@ -44,10 +44,10 @@ bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, T
 }
 
 // The request carries no command. The node applies the configuration version when it sees the approval.
-void request_payment_instructions(const std::string& version, TransferSteps& steps) {
+void request_payment_instructions(const std::string& description, TransferSteps& steps) {
   if (!steps.has_room({})) return;
   Transfer request = steps.create(TransferKind::policy, {});
-  request.reference = "the payment instructions in `tally config show --at " + version + '`';
+  request.reference = description;
   request.approval_reason = "it changes where investors send their deposits";
   steps.submit(std::move(request));
 }
@@ -183,9 +183,6 @@ void Transfers::decide(const State& state, const SetTransferPolicy& command, con
   TransferSteps steps(state, moment, out);
   const TransferPolicy& policy = command.policy;
   if (!steps.begin({}, command.key, command.by, policy_text(policy))) return;
-  if (const std::string version = payment_instructions_version(command.key);
-      !version.empty() && guards_bank_details(moment.rules))
-    return request_payment_instructions(version, steps);
   if (policy.approval_above && (*policy.approval_above < Money{} || !policy.enabled))
     return steps.deny(Code::POLICY_OUT_OF_RANGE,
                       "the approval limit must be at least zero, and needs the workflows to be enabled");
@@ -206,6 +203,8 @@ void Transfers::decide(const State& state, const AnnounceDeposit& command, const
   TransferSteps steps(state, moment, out);
   if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
     return;
+  if (guards_bank_details(moment.rules) && command.investor.empty() && !payment_instructions_version(command.key).empty())
+    return request_payment_instructions(command.reference, steps);
   // An investor's own announcement is tracked even without a policy, because no operator would know of it otherwise.
   const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)

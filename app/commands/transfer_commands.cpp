@@ -1,4 +1,5 @@
 // `tally transfer`: tracks deposits and withdrawals, and lets a second operator approve them and other sensitive changes.
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 #include <iostream>
 
@@ -111,7 +112,10 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
   if (options.keep_cash) keep_transfer_as_cash(line, *node, options.transfer);
   if (action == TransferAction::approve) {
     const TransfersState state = transfers_of(*node->journal(), node->account());
-    if (const Transfer* transfer = state.find(options.transfer); transfer && transfer->kind == TransferKind::withdrawal) {
+    const Transfer* transfer = state.find(options.transfer);
+    // --by is typed by hand, so Maria is the same operator as maria.
+    if (transfer && boost::iequals(command.by.text(), transfer->requested_by.text())) command.by = transfer->requested_by;
+    if (transfer && transfer->kind == TransferKind::withdrawal) {
       if (!command.amount)
         command.amount = transfer->command.withdrawal ? transfer->command.withdrawal->amount : transfer->amount;
       if (command.payee.empty()) command.payee = transfer->payee;

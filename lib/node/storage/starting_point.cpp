@@ -2,7 +2,6 @@
 
 #include <boost/json.hpp>
 
-#include "actors/transfers/payment_instructions_key.hpp"
 #include "actors/treasury/instructions.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/process_clock.hpp"
@@ -148,7 +147,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
             protection = instruction_change({}, with_change(with_change({}, protection), body)).value_or(SetInstructions{});
             std::tie(protection.key, protection.by) = std::tie(body.key, body.by);
           } else if constexpr (std::same_as<M, SetTransferPolicy>) {
-            if (is_profiles(body.by) && payment_instructions_version(body.key).empty()) transfers = body;
+            if (is_profiles(body.by)) transfers = body;
           }
         },
         event.body);

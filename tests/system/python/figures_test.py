@@ -264,6 +264,12 @@ class Figures(lifecycle_test.Fund):
         self.run_line("user add pat --role provider --of s --password-file password")
         self.headers["pat"] = {"Authorization": "Bearer " + self.run_line("user token pat --description test").strip()}
         self.assertEqual(self.request("pat", "payment-instructions")[0], 403)
+        self.run_line("transfer policy --approval-above 100")
+        text = "x" * 1980 + '\n"Bjørn" 8601'
+        self.assertIn('"requested"', change("ada", text)[1])
+        shown = 'x' * 1980 + r'\n\"Bjørn\" 8601'
+        self.eventually(lambda: any(shown in row["description"] for row in self.get("ada", "transfers")["rows"]))
+        self.assertNotIn("Bjørn", str(self.get("anna", "transfers")))
 
     def test_fees_can_be_set_and_listed_without_a_node(self):
         self.do("investor", "deposit", "ann", 100, "--profile", self.write_profile())

@@ -68,7 +68,7 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
       ) : (
         <>
           A second operator must approve withdrawals and charges above <Money of={approval_above} /> in 24 hours, new payees,
-          reversals, and changes to fees, leverage, users and this policy.
+          reversals, and changes to fees, leverage, payment instructions, users and this policy.
         </>
       )}
     </>
@@ -100,7 +100,7 @@ const Progress = ({ of: transfer }: { of: TransferRow }): JSX.Element => (
     {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number},{' '}
     {transfer.requested_by ? `requested by ${transfer.requested_by}` : 'recorded'} on {moment(transfer.requested_at)}
     {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
-    {transfer.reference && ` Reference: ${transfer.reference}.`}
+    {transfer.reference && transfer.reference !== transfer.description && ` Reference: ${transfer.reference}.`}
     {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
     {transfer.note && ` Note: ${sentence(transfer.note)}`}
   </>

@@ -216,8 +216,8 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
       const CheckedBundle next = checked(edit.bundle, base);
       edit.bundle = next.bundle;
       if (const Lock lock(mutex_); next.bundle.profile() != base.profile() &&
-                                   policy_guarding_payment_instructions(profile_in(folder_.unpack(local_.with_local_keys(base))),
-                                                                        next.profile, *ports_.journal, ports_.account)) {
+                                   needs_payment_approval(profile_in(folder_.unpack(local_.with_local_keys(base))), next.profile,
+                                                          *ports_.journal, ports_.account)) {
         spdlog::warn("{}: the edited payment instructions need a second operator. Run `tally config apply`",
                      ports_.account.text());
         return false;

@@ -51,6 +51,30 @@ Denied two_approvals() {
       "at a time");
 }
 
+// Describes a version to its approver: the whole new text, and the other changes that are applied or dropped with it. Values are
+// shown only for the profile, because a child process's file may hold secrets.
+std::string payment_request_text(const Profile& profile, const BundleRecorded& record) {
+  constexpr std::size_t named_max = 10;
+  std::string text =
+      profile.payment_instructions.empty()
+          ? "the removal of the payment instructions"
+          : "the payment instructions " + boost::json::serialize(boost::json::string(profile.payment_instructions));
+  const auto shown = [](const std::optional<std::string>& value) {
+    constexpr std::size_t bytes_max = 60;
+    return !value ? "(omitted)" : value->substr(0, bytes_max) + (value->size() > bytes_max ? "..." : "");
+  };
+  std::size_t others = 0;
+  for (const BundleChange& change : record.changes) {
+    const bool is_in_profile = change.file == bundled_profile;
+    if ((is_in_profile && change.key == payment_instructions_setting) || ++others > named_max) continue;
+    text += others == 1 ? " together with " : ", ";
+    text += is_in_profile ? fmt::format("{} {} -> {}", change.key, shown(change.before), shown(change.after))
+                          : change.file + (change.key.empty() ? "" : ": " + change.key);
+  }
+  if (others > named_max) text += fmt::format(" and {} more in `tally config history`", others - named_max);
+  return as_utf8(fmt::format("{} (configuration version {})", text, record.version));
+}
+
 // Throws if the trial has denied the command.
 bool waits_for_approval(const Message& command, const std::vector<Entry>& trial) {
   bool waits = false;
@@ -195,9 +219,10 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
     Lock lock(mutex_);
     const Profile before = base.empty() ? node_->profile() : profile_in(folder_.unpack(local_.with_local_keys(base)));
     lock.unlock();
-    if (const auto policy = policy_guarding_payment_instructions(before, next.profile, *ports_.journal, ports_.account)) {
+    if (needs_payment_approval(before, next.profile, *ports_.journal, ports_.account)) {
       if (trial.to_approve) throw two_approvals();
-      const Message request = SetTransferPolicy{payment_instructions_key(record.version), record.by, *policy};
+      const Message request = AnnounceDeposit{
+          payment_instructions_key(record.version), record.by, {}, {}, payment_request_text(next.profile, record)};
       if (!waits_for_approval(request, ShardReading(*ports_.journal, ports_.account).try_out({request}, node_->time().now())))
         throw Denied("KEY_REUSED: another command has used the key of this version's approval. Apply any other change first");
       trial.to_approve = request;

@@ -7,6 +7,7 @@
 
 #include "actors/risk_authority/rules.hpp"
 #include "node/account/bundle/account_configuration.hpp"
+#include "node/account/bundle/payment_approval.hpp"
 #include "node/account/bundle/uploaded_names.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
@@ -64,6 +65,14 @@ void add_change_warnings(const DataDirectory& data, const Bundle& base, const Bu
       notes.push_back(fmt::format("Note: {} is not rewritten, and differs from the new version. See tally config show {}",
                                   path.string(), name));
   }
+}
+
+void add_approval_notes(const ConfigResult& result, const BundleLog& log, std::vector<std::string>& notes) {
+  if (result.needs_approval && result.changes.size() > 1)
+    notes.emplace_back("Note: all of these changes wait for the approval, and a rejection drops them all.");
+  if (result.outcome == ConfigOutcome::unchanged && log.requested() && log.approval == TransferStatus::requested)
+    notes.push_back(fmt::format("Note: version {} still waits for another operator to run: tally transfer approve {}",
+                                log.requested()->record.version, log.requested()->record.transfer));
 }
 
 BundleRecorded signed_by_requester(BundleRecorded record, const json::object& request) {
@@ -168,12 +177,17 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
 
   ConfigResult result = send(proposal, base);
   if (result.outcome != ConfigOutcome::unchanged) add_change_warnings(ports_.data, base, proposal.bundle, notes);
+  add_approval_notes(result, log, notes);
   result.notes = std::move(notes);
   if (proposal.dry_run) return result;
   lock.lock();
   if (result.outcome == ConfigOutcome::applied) local_.drop_local_keys(result.changes);
   if (proposal.record.origin == BundleOrigin::command_line) problems_.erase(unused_named_profile);
   if (bundle_.empty()) return result;
+  // The file keeps the requested text. If it returned to the old one, a further edit would ask for the old bank details again.
+  if (result.outcome == ConfigOutcome::requested &&
+      std::ranges::count(result.changes, payment_instructions_setting, &BundleChange::key) > 0)
+    edit.profiles.clear();
   accept(edit);
   compare_local_files();
   return result;

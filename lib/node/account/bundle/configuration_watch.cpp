@@ -136,8 +136,9 @@ void AccountConfiguration::report_pending(const LocalEdit& edit) {
     if (file.state == FileState::edited) paths.append(paths.empty() ? "" : " and ").append(file.path);
   const std::string& key = changes.front().key;
   report(bundled_profile, Code::CONFIG_EDIT_PENDING,
-         fmt::format("A local edit of {} is not in force{}{}.", paths, key.empty() ? "" : ": " + key,
-                     changes.size() > 1 ? fmt::format(", and {} more changes", changes.size() - 1) : ""),
+         fmt::format(
+             "A local edit of {} is not in force{}{}.", paths, key.empty() ? "" : ": " + key,
+             changes.size() > 1 ? fmt::format(", and {} more change{}", changes.size() - 1, changes.size() > 2 ? "s" : "") : ""),
          "Run `tally config apply` on that node, or undo the edit.");
 }
 

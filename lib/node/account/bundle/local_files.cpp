@@ -10,6 +10,7 @@
 #include <boost/json.hpp>
 
 #include "files/yaml_document.hpp"
+#include "node/account/bundle/payment_approval.hpp"
 #include "node/account/bundle/uploaded_names.hpp"
 #include "node/core/checksummed_file.hpp"
 #include "persistence/atomic_file.hpp"
@@ -46,7 +47,11 @@ std::string conflict_text(const fs::path& path, const BundleItem& local, const B
       text += fmt::format(" {} -> {}", changes[i].before.value_or("(omitted)").substr(0, 100),
                           changes[i].after.value_or("(omitted)").substr(0, 100));
   }
-  return text + (changes.size() > listed_max ? fmt::format(", and {} more keys.", changes.size() - listed_max) : ".");
+  text += changes.size() > listed_max ? fmt::format(", and {} more.", changes.size() - listed_max) : ".";
+  if (std::ranges::any_of(changes,
+                          [](const YamlChange& one) { return yaml_path_text(one.path) == payment_instructions_setting; }))
+    text += " To keep the payment instructions that are in force, first copy them from `tally config show` into the file.";
+  return text;
 }
 
 // Refuses a strategy's edits if another of its local files is outdated or in conflict. Returns the names of those strategies.

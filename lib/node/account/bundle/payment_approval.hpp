@@ -7,12 +7,13 @@
 
 namespace tally {
 
-// The transfer policy in force, if it requires a second operator to approve the payment instructions of `next`.
-inline std::optional<TransferPolicy> policy_guarding_payment_instructions(const Profile& before, const Profile& next,
-                                                                          const Journal& journal, Symbol account) {
-  if (before.payment_instructions == next.payment_instructions) return std::nullopt;
+inline constexpr std::string_view payment_instructions_setting = "account.paymentInstructions";
+
+// Whether the transfer policy requires a second operator to approve the payment instructions of `next`.
+inline bool needs_payment_approval(const Profile& before, const Profile& next, const Journal& journal, Symbol account) {
+  if (before.payment_instructions == next.payment_instructions) return false;
   const TransferPolicy policy = ShardReading(journal, account).state<Transfers>(account).policy;
-  return policy.control() == TransferControl::second_approval ? std::optional(policy) : std::nullopt;
+  return policy.control() == TransferControl::second_approval;
 }
 
 }  // namespace tally
