@@ -116,6 +116,7 @@ class Recorder {
   // Equity at that time, at these marks (0 where a product has none yet).
   using Mark = std::function<Price(ProductId)>;
   void sample(Time at, const Mark& mark);
+  bool sample_closes(std::span<const BarObserved> bars);  // see EngineHooks::sample_closes
   void add_to_price_curves(const strategy::Closes& closes, Time until);
   // The bars that have closed by `until`, after everything that they led to.
   void pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until);
@@ -227,6 +228,7 @@ class Recorder {
   void advance_sample_day();
   Money gross_exposure(const Mark& mark) const;
   Money equity_in_currencies(const Mark& mark) const;
+  void add_to_statistics(Time at, Money equity);
   void add_to_curves(Time at, Money equity);
   void add_costs(const FillSplit& split);
   // Of that part of a fill; none where they cannot be told.

@@ -117,6 +117,12 @@ void Recorder::add_to_curves(Time at, Money equity) {
   if (peak_equity_ > 0) drawdowns_.add(at.ns, number / peak_equity_ - 1);
 }
 
+[[gnu::always_inline]] inline void Recorder::add_to_statistics(Time at, Money equity) {
+  if (equity <= Money{} && no_statistics_.empty())
+    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
+  equity_->add(at, {equity, 0}, sample_day_);
+}
+
 void Recorder::sample(Time at, const Mark& mark) {
   advance_sample_day();
   const Money current_equity = equity(mark);
@@ -134,9 +140,18 @@ void Recorder::sample(Time at, const Mark& mark) {
     equity_.emplace(terms, initial_);
     no_statistics_.clear();
   }
-  if (current_equity <= Money{} && no_statistics_.empty())
-    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
-  equity_->add(at, {current_equity, 0}, sample_day_);
+  add_to_statistics(at, current_equity);
+}
+
+// Handles only a sweep's usual case, which needs nothing but the equity of one position in the account's currency.
+[[gnu::flatten]] bool Recorder::sample_closes(std::span<const BarObserved> bars) {
+  if (listeners_.detail != Detail::sweep_row || listeners_.equity || !equity_ || !sample_day_) return false;
+  if (open_.size() != 1 || !open_.front().product->currency.empty() || !other_.cash.empty() || !other_.owed.empty()) return false;
+  for (const BarObserved& bar : bars) {
+    *sample_day_ = std::max(*sample_day_, trading_day_of(config_, config_.bars.front(), bar.closed_at));
+    add_to_statistics(bar.closed_at, cash_ + notional(bar.close, open_.front().quantity, open_.front().multiplier));
+  }
+  return true;
 }
 
 std::optional<EquityReport> Recorder::drawdown_report() const {

@@ -305,6 +305,7 @@ EngineHooks Run::hooks() {
   hooks.sample = [this, marked = Recorder::Mark([this](ProductId product) { return mark(product); })](Time at) {
     record_.sample(at, marked);
   };
+  hooks.sample_closes = [this](std::span<const BarObserved> bars) { return restated_.empty() && record_.sample_closes(bars); };
   if (config_.broker) hooks.entry_window = [this](const StrategyIntent& intent) { return expired_window(config_, intent); };
   if (std::ranges::any_of(programs_, [this](const auto& program) { return program->anchor_ns > config_.timeframe_ns; }))
     hooks.before_signal = [this](ProductId product, Time now) { renew_mark(product, now); };

@@ -280,10 +280,11 @@ void Engine::pass_quiet_days(const MarketChunk& chunk, Time before) {
   const std::span<const BarObserved> bars = std::span(chunk.bars).subspan(at_);
   const std::size_t count = pair_.pass_quiet_days(bars, before);
   if (count == 0) return;
-  for (const BarObserved& bar : bars.first(count - 1)) {
-    newest_.bars.front() = bar;
-    hooks_.sample(now_ = bar.closed_at);
-  }
+  if (!hooks_.sample_closes || !hooks_.sample_closes(bars.first(count - 1)))
+    for (const BarObserved& bar : bars.first(count - 1)) {
+      newest_.bars.front() = bar;
+      hooks_.sample(now_ = bar.closed_at);
+    }
   next_sample_ = bars[count - 1].closed_at;
   pass(chunk, next_sample_);
   end_sampling_interval(chunk);

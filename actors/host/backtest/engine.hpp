@@ -76,6 +76,9 @@ struct EngineHooks {
   // Like `capture`, but limited to these products. If it is set, idle products are skipped (active_products.hpp).
   std::function<void(const Message&, const std::vector<ProductId>&, std::vector<Message>&)> capture_only{};
   std::function<BrokerTerms(ProductId)> broker_terms{};  // may be empty. If it is set, the fast path is not used
+  // Like `sample` at each close of these bars of the only product, during which the account does not change. May be empty.
+  // If it returns false, it has taken no sample.
+  std::function<bool(std::span<const BarObserved>)> sample_closes{};
 };
 
 class Engine {

@@ -31,7 +31,7 @@ std::vector<DayClose> DailyEquity::closes(Days days, Money starting_equity, bool
       close.equity.value = seen.equity;
       close.equity.decimals = seen.decimals;
       close.observed = day == seen.day;
-      close.daily_return = ratio_of(seen.equity - before, before);
+      if (seen.equity != before || before <= Money{}) close.daily_return = ratio_of(seen.equity - before, before);
       if (with_drawdowns) close.drawdown = meter.add(seen.equity, day);
       before = seen.equity;
     }

@@ -15,6 +15,7 @@
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "messages/formats.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest::fast_path {
 namespace {
@@ -353,6 +354,7 @@ std::size_t Account::pass_quiet_days(std::span<const BarObserved> bars, Time bef
     const PriceWatches::Quiet closes = quiet(0), extremes = solvent(0);
     for (Time previous = instrument.price_at; count < bars.size(); previous = bars[count++].closed_at) {
       const BarObserved& bar = bars[count];
+      strategy::prefetch_ahead(&bar, 16);
       if (bar.closed_at <= previous || bar.closed_at >= before || bar.closed_at.ns % ns_per_day != 0) break;
       if (!closes.holds(bar.close) || !extremes.holds(bar.low) || !extremes.holds(bar.high) || sets_peak(bar.close)) break;
     }
