@@ -1,5 +1,7 @@
 #include "node/core/market_view.hpp"
 
+#include <algorithm>
+
 #include "actors/epoch.hpp"
 #include "actors/host/live/process_clock.hpp"
 #include "market/boundary/possible.hpp"
@@ -66,9 +68,15 @@ void MarketView::expect_fees() {
   expects_fees_ = true;
 }
 
+MarketView::Seen& MarketView::find_or_add(ProductId product) {
+  const auto [it, is_new] = seen_.try_emplace(product);
+  if (is_new) products_.insert(std::ranges::lower_bound(products_, product), product);
+  return it->second;
+}
+
 void MarketView::set(const MarkCaptured& mark) {
   std::lock_guard lock(mutex_);
-  Seen& seen = seen_[mark.product];
+  Seen& seen = find_or_add(mark.product);
   if (seen.mark && is_superseded(mark.at, seen.mark->at)) return;
   if (seen.mark && day_of(seen.mark->at) < day_of(mark.at)) seen.of_day_before = seen.mark;
   if (seen.mark && seen.mark->at < mark.at) seen.previous = std::move(seen.mark);
@@ -78,7 +86,7 @@ void MarketView::set(const MarkCaptured& mark) {
 
 void MarketView::set(const MidPriceCaptured& top) {
   std::lock_guard lock(mutex_);
-  auto& known = seen_[top.product].top;
+  auto& known = find_or_add(top.product).top;
   if (!known || !is_superseded(top.at, known->at)) known = top;
 }
 
@@ -94,7 +102,7 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
   top.book_hash = book_hash_of(top.bid, top.ask);
   top.at = bar.closed_at;
   std::lock_guard lock(mutex_);
-  Seen& seen = seen_[bar.product];
+  Seen& seen = find_or_add(bar.product);
   if (!seen.top || !is_superseded(top.at, seen.top->at)) seen.top = std::move(top);
   if (newest_of(seen.last_bar.closed_at, bar.closed_at) == bar.closed_at)
     seen.last_bar = {bar.closed_at, bar.closed_at - bar.opened_at};
@@ -102,7 +110,7 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
 
 void MarketView::set(const MarketHoursReported& hours) {
   std::lock_guard lock(mutex_);
-  auto& closures = seen_[hours.product].closures;
+  auto& closures = find_or_add(hours.product).closures;
   std::erase_if(closures, [&](const MarketClosure& known) { return known.opens_at > hours.closure.closed_at; });
   if (closures.size() == closures_kept) closures.erase(closures.begin());
   closures.push_back(hours.closure);
@@ -130,8 +138,8 @@ std::optional<MarkCaptured> MarketView::mark(ProductId product) const {
 std::vector<MarkCaptured> MarketView::marks() const {
   std::lock_guard lock(mutex_);
   std::vector<MarkCaptured> all;
-  for (const auto& [product, seen] : seen_)
-    if (seen.mark) all.push_back(with_rate(*seen.mark, end_of_time));
+  for (const ProductId product : products_)
+    if (const auto& mark = seen_.at(product).mark) all.push_back(with_rate(*mark, end_of_time));
   return all;
 }
 
@@ -187,11 +195,7 @@ MarkCaptured MarketView::with_rate(MarkCaptured mark, Time at) const {
 
 template <class Visit>
 void MarketView::for_each_seen(Selection only, Visit visit) const {
-  if (!only) {
-    for (const auto& [product, seen] : seen_) visit(product, seen);
-    return;
-  }
-  for (const ProductId product : *only)
+  for (const ProductId product : only ? *only : products_)
     if (const auto it = seen_.find(product); it != seen_.end()) visit(product, it->second);
 }
 

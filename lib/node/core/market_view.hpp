@@ -10,6 +10,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <unordered_map>
 
 #include "market/market_data/market_hours.hpp"
 #include "messages/message.hpp"
@@ -77,6 +78,7 @@ class MarketView {
     ProductId pair;
   };
 
+  Seen& find_or_add(ProductId product);
   const MarkCaptured* mark_as_of(ProductId product, Time at) const;
   MarkCaptured with_rate(MarkCaptured mark, Time at) const;
   std::optional<ExchangeRate> rate_as_of(ProductId product, Time at) const;
@@ -92,7 +94,8 @@ class MarketView {
   void capture_marks_of_day(Time at, Selection only, std::vector<Message>& captured) const;
 
   mutable std::mutex mutex_;
-  std::map<ProductId, Seen> seen_;
+  std::unordered_map<ProductId, Seen> seen_;
+  std::vector<ProductId> products_;  // the keys of seen_, ascending
   std::map<ProductId, RateSource> rates_;  // by foreign product
   std::set<ProductId> pairs_;
   bool expects_fees_ = false;
