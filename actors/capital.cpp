@@ -34,7 +34,7 @@ Money scaled(Money amount, Ratio by, Ratio over, Rounding rounding) {
 
   const Unsigned128 low = static_cast<Unsigned128>(static_cast<std::uint64_t>(units)) * factor;
   const Unsigned128 high = (units >> 64) * factor + (low >> 64);  // < 2^63 * 2^63 + 2^63
-  const Unsigned128 high_quotient = quotient_of(high, divisor);
+  const Unsigned128 high_quotient = high >> 63 == 0 ? 0 : quotient_of(high, divisor);  // most products need one division
   const Unsigned128 low_part = ((high - high_quotient * divisor) << 64) | static_cast<std::uint64_t>(low);
   if (high_quotient >> 63 != 0) decimal_text::overflow("a share of an amount");
   const Unsigned128 low_quotient = quotient_of(low_part, divisor);
