@@ -26,7 +26,7 @@ std::optional<AlertTriggered> RefusalLog::take(const boundary::Refusal& refusal,
 bool RefusalLog::may_ask(Time machine) {
   std::lock_guard lock(mutex_);
   const Time full_bucket_time = machine + -request_burst_max * request_interval_ns;
-  budget_used_until_ = std::max(budget_used_until_, full_bucket_time);
+  budget_used_until_ = std::clamp(budget_used_until_, full_bucket_time, machine);  // the clock may have been set back
   if (budget_used_until_ > machine + -request_interval_ns) return false;
   budget_used_until_ = budget_used_until_ + request_interval_ns;
   return true;

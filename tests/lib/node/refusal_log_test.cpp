@@ -38,4 +38,8 @@ TEST_CASE("Venue queries are limited to a burst of ten, and then one a minute") 
   CHECK_FALSE(log.may_ask(start + 59 * ns_per_s));
   CHECK(log.may_ask(start + 60 * ns_per_s));
   CHECK_FALSE(log.may_ask(start + 61 * ns_per_s));
+
+  const Time set_back = start + -ns_per_day;
+  CHECK_FALSE(log.may_ask(set_back));
+  CHECK(log.may_ask(set_back + 60 * ns_per_s));
 }
