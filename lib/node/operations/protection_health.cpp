@@ -5,6 +5,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/netting_book/protection.hpp"
+#include "actors/netting_book/stop_orders.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
@@ -50,6 +51,15 @@ void add_exits_needing_node(const AccountCondition& condition, const MarketView&
   }
 }
 
+// Lists the refused stops that are not expected to rest, such as distant ones, so that their alerts are not shown as ended.
+void add_refused_stops(const StopBook& book, AccountCondition& condition) {
+  for (const SourceStop& stop : book.stops) {
+    const StopOrder* order = netting::open_stop_order(book, stop.source);
+    if (stop.refused && !stop.unrested_since && !(order && order->rests()))
+      condition.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), netting::stop_subject(book, stop.source)});
+  }
+}
+
 }  // namespace
 
 void add_protection(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
@@ -73,6 +83,7 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
   }
   reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
     if (const char* reason = why_exit_needs_node(book)) condition.exits_needing_node.emplace(ProductId(product), reason);
+    if (book.protection) add_refused_stops(*book.protection, condition);
   });
   std::ranges::stable_sort(protection.positions, {}, [&](const PositionStop& row) {
     return std::tuple(!row.unrested_since, protection.instructions.stop_of(row.source) == nullptr, row.distance);

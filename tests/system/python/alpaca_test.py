@@ -231,8 +231,15 @@ class AlpacaStops(StopTest):
         self.wait(lambda: "the node watches the level" in self.run_tally("status", "--data", "data").stdout)
         refusals = [alert["severity"] for alert in self.events("system.alert") if alert.get("rule") == "STOP_REFUSED"]
         self.assertEqual(refusals, ["warning"])
+
+        def is_refusal_current():
+            [account] = json.loads(self.run_tally("status", "--json", "--data", "data").stdout)["accounts"]
+            return any(cause["rule"] == "STOP_REFUSED" for cause in account["hosted"]["alert_causes"])
+
+        self.assertTrue(is_refusal_current())
         self.mock("hard_to_borrow", symbol="SPY", hard=False)
         self.await_stop()
+        self.wait(lambda: not is_refusal_current())
 
 
 class SoakTest(ProgramTest):
