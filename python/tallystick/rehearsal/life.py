@@ -22,7 +22,7 @@ INVESTMENTS = {"AddSubscription", "AddGroup", "AllotCapital", "ChangeGroup"}
 CASH_TASKS = {"CASH_MISSING", "CASH_UNASSIGNED", "MONEY_TO_SEND", "TRANSFER_OPEN"}
 
 
-def submit_and_fund(stack: Stack, command: Json, delay: int = 0) -> None:
+def submit_with_money(stack: Stack, command: Json, delay: int = 0) -> None:
     stack.submit(command)
     if command["message"] == "DepositFunds":
         stack.broker.transfer(Decimal(command["amount"]), delay)
@@ -43,7 +43,7 @@ class BackOffice:
             command = self.due.pop(0)[1]
             if command["message"] in INVESTMENTS:  # the backtest trades the money from now on, so it must have arrived
                 self.stack.broker.complete_transfers(self.stack.broker.clock.now() + BANK_DELAY)
-            submit_and_fund(self.stack, command, BANK_DELAY)
+            submit_with_money(self.stack, command, BANK_DELAY)
         for task in tasks:
             if task["code"] == "RESERVE_HELD":  # the backtest keeps no reserve
                 key = f"leaver-{zlib.crc32(task['text'].encode())}"  # a stable key makes a repeat idempotent

@@ -21,7 +21,7 @@ from .comparison import RECOVERY_TIME, Comparison, Outage
 from .faults import Durations, Fault, draw_faults, with_outage_across_split, with_outage_across_stop
 from .green_status import PositionWatch
 from .invariants import Observation, Violation, check_assignments, check_entry_costs, check_final_books, check_running_account
-from .life import BackOffice, submit_and_fund
+from .life import BackOffice, submit_with_money
 from .operator_calls import Operator
 from .plan import RehearsalError, plain
 from .record import AccountRecord, BacktestRecord
@@ -72,8 +72,8 @@ def open_account(stack: Stack) -> None:
     stack.start()
     stack.settle()
     for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items()):
-        submit_and_fund(stack, {"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor,
-                                "amount": plain(amount)})
+        submit_with_money(stack, {"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor,
+                                  "amount": plain(amount)})
     for command in stack.broker.plan.commands + stack.broker.plan.settings:
         stack.submit(command)
 
