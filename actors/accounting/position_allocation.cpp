@@ -42,7 +42,7 @@ std::vector<Int128> round_to_steps(const AccountFact& fact, std::span<const Fact
   return steps;
 }
 
-// Sets each row's cash to its amount minus its share of the broker's fee.
+// Sets each row's cash to its amount minus its share of the broker's fee, which the holders on the account's net side bear.
 void set_cash_after_fees(const std::vector<Money>& amounts, Money fee, const Weights& fee_weights, Money unit,
                          PositionAllocation& result) {
   const std::vector<Money> fees = shares_of(fee, fee_weights);
