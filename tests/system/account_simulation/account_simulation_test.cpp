@@ -9,6 +9,7 @@
 #include "tests/system/account_simulation/plan_generators.hpp"
 #include "tests/system/account_simulation/payment_world.hpp"
 #include "tests/system/account_simulation/runner.hpp"
+#include "tests/system/account_simulation/stop_generators.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/support/places.hpp"
 #include "tests/persistence/simulation/seeds.hpp"
@@ -211,6 +212,22 @@ TEST_CASE("A close-out acts exactly below its level and completes, in random his
   });
 }
 
+TEST_CASE("A distant stop exits once or rests when it can, in random histories of a whole account") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 6);
+  range.scenario = stop_scenario_of;
+  run_with_coverage(range, "A distant stop*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t seeds) {
+    check_reached({"distant stop rejected"}, seeds);
+    check_reached({"distant stop rejected during its cancel", "distant stop triggered", "distant stop exited",
+                   "distant stop rested after a move", "distant stop rested after its pause"},
+                  seeds / 25);
+  });
+}
+
+TEST_CASE("The rejection of a distant stop does not defer its source's stop in the other direction") {
+  for (const std::uint64_t seed : {152U, 529U})
+    run_without_failure({.first = seed, .scenario = stop_scenario_of}, "A distant stop*");
+}
+
 TEST_CASE("The reconciliation after a manual booking keeps every invariant, in random histories of a whole account") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = booking_scenario_of;
@@ -264,6 +281,15 @@ TEST_CASE("A position that a bust has left against its signal holds up no deposi
 
 TEST_CASE("A rebalance converts enough if foreign cash covers the margin of a short position") {
   run_without_failure({.first = 28, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A plan does not invest in a subscription that was denied because its name was taken") {
+  for (const std::uint64_t seed : {211U, 476U})
+    run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("Another investor's fill does not hide negative equity") {
+  run_without_failure({.first = 984, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
 TEST_CASE("Plans go on investing after a start with a wrong date") {

@@ -37,7 +37,10 @@ void EntryChecks::on_event(const Message& event, Time at) {
     if (late->signal.direction != directions_[{late->signal.source, late->signal.product}])
       violate("a late entry has its source's direction", late->subscription);
     on_signal(late->signal, late->subscription);
+    // A denied command has started no entry, so its key may start one later.
+    if (denied_keys_.erase(late->key) != 0) models_.at(late->subscription).ended_signals.erase(late->key);
   }
+  if (const auto* denial = std::get_if<CommandDenied>(&event)) denied_keys_.insert(denial->key);
 
   track_resizes(event);
   track_halts(event, at);

@@ -49,7 +49,8 @@ class EntryChecks {
   std::map<SubscriptionId, SubscriptionModel> models_;
   std::map<std::pair<SignalSourceId, ProductId>, Direction> directions_;
   std::set<std::string> products_awaiting_alert_;  // products with an expired entry and no alert yet
-  bool account_halted_ = false;                    // until an operator resumes
+  std::set<IdempotencyKey> denied_keys_;
+  bool account_halted_ = false;  // until an operator resumes
   Time paused_until_{};
 };
 

@@ -30,6 +30,15 @@ void check_held_exits(ProductId product, const NettingBook::State& book, History
   if (sent > Quantity{} && unsent + book.lot <= abs(book.drift)) violate("no exit repeats an unassigned trade", product);
 }
 
+// Exits wait for a protective stop's cancel. If that stalls, or the market is closed, only those on the stop's side wait.
+bool waits_for_stop(const NettingBook::State& book, const Member& member) {
+  return book.protection && std::ranges::any_of(book.protection->orders, [&](const StopOrder& order) {
+           if (order.batch.cancel_requested && !order.has_stalled()) return true;
+           const bool cannot_cancel = order.batch.cancel_requested || (book.bounds && !book.bounds->trades);
+           return cannot_cancel && sign(member.wish.close) != order.direction().value;
+         });
+}
+
 // Exits must bypass an order whose status is unknown ("in doubt"), and must not be crossed internally when they do.
 void check_bypass(ProductId product, const NettingBook::State& book, HistoryLog& log) {
   for (const Batch& batch : book.open) {
@@ -38,7 +47,8 @@ void check_bypass(ProductId product, const NettingBook::State& book, HistoryLog&
   }
   if (!shared_batch(book) || !std::ranges::all_of(book.open, &Batch::in_doubt) || (book.window && !book.window->over)) return;
   for (const Member& member : book.shared.waiting)
-    if (abs(member.wish.close) >= book.lot) violate("an order in doubt blocks no other exit", member.wish.intent.subscription);
+    if (abs(member.wish.close) >= book.lot && !waits_for_stop(book, member))
+      violate("an order in doubt blocks no other exit", member.wish.intent.subscription);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "tests/system/account_simulation/generators.hpp"
 
 #include "tests/system/account_simulation/plan_generators.hpp"
+#include "tests/system/account_simulation/stop_generators.hpp"
 
 namespace tally::account_simulation {
 
@@ -9,7 +10,7 @@ const std::vector<Generator>& generators() {
   static const std::vector<Generator> all = [] {
     std::vector<Generator> rows;
     for (const auto section : {investor_generators, trading_generators, operator_generators, broker_generators, entry_generators,
-                               placement_generators, plan_generators})
+                               placement_generators, plan_generators, stop_generators})
       for (Generator& generator : section()) rows.push_back(std::move(generator));
     return rows;
   }();

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "messages/order_obstacle.hpp"
+
 namespace tally::account_simulation {
 
 Quantity Balances::position(ProductId product) const {
@@ -51,9 +53,14 @@ ExecutionReported ModelBroker::report_on(const BrokerOrder& order, ExecutionType
   report.side = order.command.side;
   report.cumulative_quantity = order.filled;
   report.leaves_quantity = order.open() ? order.leaves() : Quantity{};
+  if (order.is_too_far) report.text = order_obstacle::text(order_obstacle::stop_too_far, "outside the price band");
   report.at = next_timestamp();
   report.account = universe().account;
   return report;
+}
+
+bool ModelBroker::is_within_stop_band(ProductId product, Price level) const {
+  return stop_band_percent_ == 0 || abs(level - price(product)) <= fraction_of(price(product), stop_band_percent_, 100);
 }
 
 void ModelBroker::place(const OrderCommanded& command, Random& random, bool reliable) {
@@ -65,8 +72,9 @@ void ModelBroker::place(const OrderCommanded& command, Random& random, bool reli
   outbox_.push_back({OrderSendReported{command.order, outcome, ""}});
   if (outcome == SendOutcome::refused_locally || percentile >= 98) return;
 
-  const BrokerOrder& order = orders_[command.order] = {command, {}, ExecutionType::accepted};
-  if (!reliable && random.chance(5)) return close(command.order, ExecutionType::rejected);
+  BrokerOrder& order = orders_[command.order] = {command, {}, ExecutionType::accepted};
+  order.is_too_far = command.batch.kind == BatchKind::stop && !is_within_stop_band(command.batch.product, command.stop);
+  if (order.is_too_far || (!reliable && random.chance(5))) return close(command.order, ExecutionType::rejected);
   outbox_.push_back({report_on(order, ExecutionType::accepted)});
   if (command.time_in_force != TimeInForce::immediate && command.time_in_force != TimeInForce::whole_or_none) return;
   fill(command.order, command.quantity, random);

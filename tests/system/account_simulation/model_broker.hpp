@@ -25,6 +25,7 @@ struct BrokerOrder {
   OrderCommanded command;
   Quantity filled;
   ExecutionType status = ExecutionType::accepted;  // `trade` once it is filled completely
+  bool is_too_far = false;                         // a protective stop that was rejected by the price band
 
   bool open() const { return status == ExecutionType::accepted; }
   Quantity leaves() const { return command.quantity - filled; }
@@ -66,6 +67,8 @@ class ModelBroker {
   // ---- the market
   Price price(ProductId product) const { return prices_.at(product); }
   void set_price(ProductId product, Price price) { prices_[product] = price; }
+  bool is_within_stop_band(ProductId product, Price level) const;
+  void remove_stop_band() { stop_band_percent_ = 0; }
 
   // ---- requests from the account, which fail at random unless `reliable` is set
   void place(const OrderCommanded& command, Random& random, bool reliable);
@@ -144,6 +147,7 @@ class ModelBroker {
 
   const Scenario& scenario_;
   Time& clock_;
+  std::int64_t stop_band_percent_ = scenario_.stop_band_percent;
   std::map<ProductId, Price> prices_;
   Balances balances_;
   Balances reported_;

@@ -83,6 +83,8 @@ void Oracle::on_event(const Message& event, Time at) {
   if (const auto* drift = std::get_if<DriftDetected>(&event)) drifts_[drift->drift] = *drift;
   if (const auto* intent = std::get_if<IntentCreated>(&event))
     intents_[intent->intent] = {intent->product, intent->close + intent->open};
+  if (const auto* stop = std::get_if<StopOrderPlanned>(&event))
+    for (const BatchRow& row : stop->rows) stop_rows_[stop->batch][row.intent] = {stop->batch.product, row.close};
   if (const auto* closed = std::get_if<LossLimitClosed>(&event))
     investors_[closed->investor].loss_limit_proceeds += closed->amount;
   if (const auto* adjusted = std::get_if<BufferAdjusted>(&event))
@@ -153,10 +155,11 @@ void Oracle::book(SubscriptionId subscription, ProductId product, Quantity quant
   if (quantity != Quantity{}) position_history_.push_back({at, subscription, product, quantity});
 }
 
-void Oracle::fill_intent(const SplitRow& row, ProductId product) {
+void Oracle::fill_intent(const SplitRow& row, const BatchId& batch, ProductId product) {
   constexpr std::string_view invariant = "a subscription trades only what it asked for";
-  const auto intent = intents_.find(row.intent);
-  if (intent == intents_.end() || intent->second.product != product || !owns(row.investor, row.intent.subscription))
+  auto& intents = batch.kind == BatchKind::stop ? stop_rows_[batch] : intents_;
+  const auto intent = intents.find(row.intent);
+  if (intent == intents.end() || intent->second.product != product || !owns(row.investor, row.intent.subscription))
     violate(invariant, text_of(row.intent), "is no intent of", row.investor, "in", product);
   Quantity& unfilled = intent->second.unfilled;
   if (sign(row.quantity) != sign(unfilled) || abs(row.quantity) > abs(unfilled))
@@ -182,7 +185,7 @@ void Oracle::on_fill(const FillSplit& split) {
   Money fees;
   BookedFill& fill = fills_[split.execution] = {product, price, {}};
   for (const SplitRow& row : split.rows) {
-    fill_intent(row, product);
+    fill_intent(row, split.batch, product);
     if (abs(row.fee - pro_rata_part(fee, row.quantity, net)) > fee_tolerance)
       violate(invariant, text_of(row.intent), "pays", row.fee, "of a fee of", fee);
     fees += row.fee;
@@ -200,7 +203,7 @@ void Oracle::on_internal_cross(const InternalNettingSettled& cross, Time at) {
     violate(invariant, "crossed at", cross.mid, "instead of", mids_[product]);
   Quantity net;
   for (const SplitRow& row : cross.rows) {
-    fill_intent(row, product);
+    fill_intent(row, cross.batch, product);
     net += row.quantity;
     book(row.intent.subscription, product, row.quantity, cross.mid, {}, at);
     subscriptions_.at(row.intent.subscription).last_trade_price = cross.mid;

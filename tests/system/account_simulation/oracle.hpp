@@ -85,7 +85,7 @@ class Oracle {
   void on_correction(const FillCorrected& corrected, Time at);
   void on_resolution(const DriftResolved& resolved);
   void check_pro_rata(const DriftDetected& drift, const ResolveDrift& command) const;
-  void fill_intent(const SplitRow& row, ProductId product);
+  void fill_intent(const SplitRow& row, const BatchId& batch, ProductId product);
   void book(SubscriptionId subscription, ProductId product, Quantity quantity, Price price, Money fee, Time at);
 
   const ModelBroker& broker_;
@@ -100,6 +100,7 @@ class Oracle {
   std::map<IdempotencyKey, ResolveDrift> resolutions_;
   std::optional<ResolveDrift> current_resolution_;  // the command whose shares are being booked
   std::map<IntentId, OpenIntent> intents_;
+  std::map<BatchId, std::map<IntentId, OpenIntent>> stop_rows_;  // the owners of each protective stop order
   std::map<ExecutionId, BookedFill> fills_;
   std::map<ProductId, Price> mids_;
   std::vector<PositionChange> position_history_;

@@ -28,12 +28,14 @@ struct Scenario {
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
   bool wire_fees = false;
-  bool confirms_early = false;   // the operator confirms each payout at once, even if it has not left
-  bool has_guarantor = false;    // the first investor covers the others' negative equity
-  bool closes_out = false;       // the margin close-out is enabled
-  bool checks_bookings = false;  // a reconciliation follows each step that books cash
-  bool plans = false;            // the steps include investment plans
-  int promptness = 100;          // percentage of steps after which the broker fills and reports everything
+  bool confirms_early = false;         // the operator confirms each payout at once, even if it has not left
+  bool has_guarantor = false;          // the first investor covers the others' negative equity
+  bool closes_out = false;             // the margin close-out is enabled
+  bool checks_bookings = false;        // a reconciliation follows each step that books cash
+  bool plans = false;                  // the steps include investment plans
+  bool has_stops = false;              // the steps include protective stops
+  int promptness = 100;                // percentage of steps after which the broker fills and reports everything
+  std::int64_t stop_band_percent = 0;  // the broker rejects a protective stop that is further from the price. Zero: no limit
   std::int64_t reconcile_every_ms = 0;
   std::int64_t reconcile_overlap_ms = 0;
   std::vector<Step> steps;

@@ -15,6 +15,7 @@
 #include "tests/system/account_simulation/exit_checks.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/plan_generators.hpp"
+#include "tests/system/account_simulation/stop_generators.hpp"
 
 namespace tally::account_simulation {
 
@@ -58,6 +59,7 @@ void World::run() {
   }
   end_faults_and_settle();
   finish_plans(*this);
+  finish_stops(*this);
   check_exports();
   if (scenario_.seed % 8 != 0) return;
   const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_);
@@ -305,6 +307,7 @@ void World::check_new_entries(const Message* input) {
     if (scenario_.closes_out) close_outs_.check_between_inputs();
     entry_checks_.check_between_inputs(node_);
     plans_.check_between_inputs();
+    if (scenario_.has_stops) stops_.check_between_inputs(node_);
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
     isolation_.check(input, events, current, tables_changed);
   } else {
@@ -331,6 +334,7 @@ void World::on_event(const Message& event, Time at) {
   transfers_.on_event(event);
   mandates_.on_event(event);
   if (scenario_.closes_out) close_outs_.on_event(event);
+  if (scenario_.has_stops) stops_.on_event(event);
   entry_checks_.on_event(event, at);
   balances_.on_event(event);
   solvency_.on_event(event);

@@ -11,6 +11,7 @@
 #include "tests/system/account_simulation/plan_checks.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 #include "tests/system/account_simulation/solvency_checks.hpp"
+#include "tests/system/account_simulation/stop_checks.hpp"
 #include "tests/system/account_simulation/view_checks.hpp"
 
 namespace tally::account_simulation {
@@ -47,6 +48,7 @@ class World {
   SimulatedNode& node() { return node_; }
   HistoryLog& log() { return log_; }
   const PlanChecks& plans() const { return plans_; }
+  const StopChecks& stops() const { return stops_; }
   const Oracle& oracle() const { return oracle_; }
   const MandateChecks& mandates() const { return mandates_; }
   const AccountStatement& statement() { return views_.statement(node_.marks()); }
@@ -85,6 +87,7 @@ class World {
   ViewChecks views_;
   EntryChecks entry_checks_{log_};
   PlanChecks plans_;
+  StopChecks stops_{oracle_, log_};
   CloseOutChecks close_outs_{broker_, oracle_};
 
   Offset checked_through_ = 0;
