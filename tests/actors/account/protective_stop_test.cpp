@@ -470,6 +470,39 @@ TEST_CASE_METHOD(LongWithStop, "A stop that has become too distant warns once, a
   CHECK(resting() == "sell 10 at 98");
 }
 
+TEST_CASE_METHOD(ProtectedAccount, "A distant stop that is rejected during its cancel holds back no exit and no other stop") {
+  join("a1", 70);
+  join("a2", 30);
+  join("b1", 10);
+  protect("b");
+  signal("b", 1, "0.02");
+  signal("a", 1);
+  rejects_stops = "the level is too far from the price";
+  input(instruction("a", "1"));
+  input(FlattenPositions{pool.key(), OperatorId("ada"), "test", {}, {SubscriptionId("a2")}});
+  REQUIRE_FALSE(rig.all<CancelRequested>().empty());
+  REQUIRE(rig.last<CancelRequested>().batch == rig.last<StopOrderPlanned>().batch);
+  REQUIRE(rig.all<OrderRejected>().empty());
+  settle();
+  CHECK(at_broker().text() == "80");
+  wait(60);
+  CHECK(rig.all<OrderRejected>().size() == 2);  // the cancelled order, and the one for the remaining position
+  CHECK(pool.alerts("STOP_REFUSED") == 0);
+  rejects_stops.clear();
+  submit(rig.venue.expire(stops().at(0).order, rig.now));
+  wait(20);
+  CHECK(resting() == "sell 10 at 98");
+  SECTION("it rests when the price is nearer") {
+    price("99");
+    CHECK(resting() == "sell 70 at 95, sell 10 at 98");
+  }
+  SECTION("it exits when its level is crossed") {
+    price("94");
+    wait(1'000);
+    CHECK(at_broker().text() + resting() == "0");
+  }
+}
+
 TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, unless the price is an unconfirmed jump") {
   submit(ShardStarted{"node", "test", rig.now, 0, newest_rules, true});
   price("10", 0);
