@@ -70,9 +70,10 @@ export class MockOkx extends MockExchange {
       "POST trade/cancel-order": () => [this.cancel(params)],
       "GET trade/order": () => [this.order(this.find(params) ?? refuse("51603", "Order does not exist"))],
       "GET trade/orders-pending": () => {
-        const open = this.account.orders.filter((order) => order.status === "open");
+        const open = this.account.orders.filter((order) => order.status === "open" && order.type !== "stop");
         return this.page(open, (order) => order.order_id, params).map((order) => this.order(order));
       },
+      "GET trade/orders-algo-pending": () => this.algoOrders(params),
       "GET trade/fills-history": () => this.fills(params),
     };
     const handler = routes[`${request.method} ${path}`];
@@ -205,6 +206,15 @@ export class MockOkx extends MockExchange {
       cTime: String(order.created),
       uTime: String(order.updated),
     };
+  }
+
+  private algoOrders(params: Params) {
+    const ordType = params.ordType ?? refuse("51000", "Parameter ordType error", 400);
+    const { id: instId, symbol } = this.market(params);
+    const stops = this.account.orders.filter((row) => row.symbol === symbol && row.status === "open" && row.type === "stop");
+    const common = { instType: "SPOT", instId, ordType, ordId: "", state: "live" };
+    const rows = stops.map((stop) => ({ ...common, algoId: stop.order_id, side: stop.side, sz: stop.quantity }));
+    return ordType === "conditional" ? rows : [];
   }
 
   /** A fee that the account pays is negative. */

@@ -130,6 +130,7 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(async () => {
       const symbols = this.knownSymbols();
       const orders = (await this.dialect.openOrders(symbols)).filter((order) => symbols.includes(order.symbol ?? ""));
+      if (withForeign) orders.push(...(await eachSymbol(symbols, (symbol) => this.dialect.conditionalOrders(symbol))));
       const stops = await eachSymbol(symbols, async (symbol) => this.dialect.separateStops?.resting(symbol, withForeign) ?? []);
       return [...orders.map((order) => toOrder(order, this.dialect.clientIdOf(order))), ...stops];
     });

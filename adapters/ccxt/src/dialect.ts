@@ -227,6 +227,11 @@ export class Dialect {
     return eachSymbol(symbols, (symbol) => this.exchange.fetchOpenOrders(symbol));
   }
 
+  /** The user's own conditional orders that neither `openOrders` nor `separateStops` lists. */
+  async conditionalOrders(_symbol: string): Promise<ccxt.Order[]> {
+    return [];
+  }
+
   /** The listing may include other symbols and older fills. */
   fills(symbols: string[]): Listing<Fill> {
     const { limit = 100, untilDays = 7 } = this.features("fetchMyTrades");

@@ -71,6 +71,14 @@ export class OkxDialect extends Dialect {
     });
   }
 
+  /** OKX lists each type separately, and without a filled quantity. Only the newest page of each is read. */
+  override async conditionalOrders(symbol: string): Promise<ccxt.Order[]> {
+    const orders: ccxt.Order[] = [];
+    for (const ordType of ["conditional", "oco", "trigger", "move_order_stop"])
+      orders.push(...(await this.exchange.fetchOpenOrders(symbol, undefined, limit, { trigger: true, ordType })));
+    return orders.map((order) => ({ ...order, filled: 0 }));
+  }
+
   /** One list covers all pairs, newest first. A block trade has no order id. */
   override fills(): Listing<Fill> {
     const fetch = async (range: Range) => {
