@@ -22,6 +22,9 @@ namespace {
 constexpr std::size_t named_suspects_max = 3;
 constexpr int deposit_working_days = 5;
 constexpr Int128 transfer_to_fee_ratio_min = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
+constexpr Int128 balance_to_opening_cost_ratio_min = 100;  // a larger deficit is more likely a wrong deposit
+constexpr const char* outdated_cash_remedy =
+    "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
 
 struct CashView {
   const TreasuryState& treasury;
@@ -29,10 +32,13 @@ struct CashView {
   const TransfersState& transfers;
   const CashRange& range;  // shows which pending transfers the broker's balance appears to include (`moved`)
   Time now;
+  Money opening_cost{};  // see find_opening_cost
 
   std::string display_amount(Money amount) const { return task_amount(treasury, amount); }
   std::string command_argument(Money amount) const { return task_argument(treasury, amount); }
   bool is_outdated() const { return reconciliation.request && awaited_cash_check(treasury, 0); }
+  bool was_compared() const { return reconciliation.pending.has_balance; }  // a position drift delays the first comparison
+  bool may_hide_loss() const { return suspense_of(treasury) > missing_cash(treasury); }
 };
 
 std::string pending_text(const CashView& cash, const PendingTransfer& transfer) {
@@ -50,6 +56,34 @@ bool is_overdue(const CashView& cash, Time recorded) {
     days += std::chrono::weekday(std::chrono::sys_days(std::chrono::days(recorded.ns / ns_per_day))).iso_encoding() <= 5 ? 1 : 0;
   }
   return cash.now >= recorded;
+}
+
+// Whether the broker's balance has yet to confirm the cash with which the account was created. A reconciliation counts as clean
+// while a pending deposit hides a deficit, so the first deposit must also have been matched.
+bool is_opening_unconfirmed(const CashView& cash) {
+  const std::optional<Time>& first_comparison = cash.reconciliation.remainder.rewarded_at;  // or a later cash reward
+  const auto is_opening = [&](const PendingTransfer& transfer) {
+    return transfer.number == first_automatic_transfer && transfer.kind == PendingKind::deposit &&
+           transfer.at <= first_comparison;
+  };
+  return cash.reconciliation.clean_to == Time{} || std::ranges::any_of(cash.range.pending, is_opening) ||
+         std::ranges::any_of(cash.reconciliation.pending.confirmed, is_opening);
+}
+
+// Returns a small deficit that may date from before the account's first start, or zero. Later investors have no part in it.
+Money find_opening_cost(const CashView& cash) {
+  const Money cost = -cash.range.residual, balance = cash.reconciliation.balance.value_or(Money{});
+  const bool is_small = cost >= std::max(cash.treasury.minimum_unit, cash.reconciliation.balance_rounding) &&
+                        cost.units() <= balance.units() / balance_to_opening_cost_ratio_min;
+  return is_small && !cash.treasury.accounts.empty() && is_opening_unconfirmed(cash) ? cost : Money{};
+}
+
+std::string opening_cost_remedy(const CashView& cash) {
+  if (awaited_cash_check(cash.treasury, 0)) return outdated_cash_remedy;
+  return fmt::format(
+      "If it was spent before the first start, for example by the broker self-test, charge it to the first investor with "
+      "`tally fact charge {} --investor {}`. Otherwise see docs/operations.md#missing-cash.",
+      cash.command_argument(cash.opening_cost), cash.treasury.accounts.front().investor.text());
 }
 
 // Returns the transfer whose bank fee may explain a low balance. Null unless exactly one transfer has been posted.
@@ -88,10 +122,9 @@ std::string deposit_reversal_command(const CashView& cash, std::uint64_t transfe
 
 std::string ambiguous_balance_text(const CashView& cash) {
   const std::string text = " The broker's balance does not show whether it has moved.";
-  const Money suspense = suspense_of(cash.treasury);
-  return text + (suspense > missing_cash(cash.treasury) ? " Up to " + cash.display_amount(suspense) +
-                                                              " may be missing, and is held back from all investors together."
-                                                        : "");
+  if (!cash.may_hide_loss()) return text;
+  return text + " Up to " + cash.display_amount(suspense_of(cash.treasury)) +
+         " may be missing, and is held back from all investors together.";
 }
 
 // Advises against sending a payout that is no longer covered, for example because income was reversed after it was booked.
@@ -117,14 +150,16 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
                      "Run `tally transfer approve " + number +
                          (transfer.status == TransferStatus::requested ? "` or `tally transfer reject " + number : "") + "`.");
   if (transfer.status == TransferStatus::approved) return;
-  const bool is_ambiguous = compared && cash.range.match != BalanceMatch::one;
+  const bool is_ambiguous = compared && cash.range.match != BalanceMatch::one && cash.was_compared();
   if (transfer.status == TransferStatus::collected)
     return tasks.add(Code::MONEY_TO_SEND, number,
                      name + ", is not marked as sent yet." + (is_ambiguous ? ambiguous_balance_text(cash) : ""),
                      sending_remedy(cash, transfer));
 
   const bool has_arrived = compared && compared->moved && !is_ambiguous;
-  if (transfer.is_recorded_deposit() && !is_ambiguous && !is_overdue(cash, transfer.requested_at)) return;
+  // Once an opening cost is booked, the balance confirms the deposits.
+  const bool needs_confirmation = is_ambiguous && cash.opening_cost == Money{};
+  if (transfer.is_recorded_deposit() && !needs_confirmation && !is_overdue(cash, transfer.requested_at)) return;
   if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // counted, but not listed
   std::string text = name + ", is not confirmed yet.";
   std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
@@ -152,7 +187,8 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_late || (is_announced && is_ambiguous)) remedy += " If it will not arrive, run " + cancel_command() + '.';
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
-  tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
+  const Severity severity = is_ambiguous && cash.may_hide_loss() ? Severity::warning : Severity::info;
+  tasks.add(problem_of(Code::TRANSFER_OPEN, severity, std::move(text), number, std::move(remedy)));
 }
 
 // Returns the only investor's name. With several investors, it returns a placeholder for the operator to fill in.
@@ -163,6 +199,29 @@ std::string sole_investor(const TreasuryState& treasury) {
         abs(account.cash) >= treasury.minimum_unit)
       present.push_back(account.investor);
   return std::string(present.size() == 1 ? present.front().text() : "INVESTOR");
+}
+
+// Whether a subscription may have held more than dust of the drift's product when the drift arose.
+bool may_have_had_holders(const TreasuryState& treasury, const UnassignedDrift& drift) {
+  const auto market = treasury.markets.find(drift.product);
+  return market != treasury.markets.end() && std::ranges::any_of(market->second.holders, [&](const auto& line) {
+           const ProductHolder& holder = line.second;
+           const bool has_only_dust =
+               holder.position > Quantity{} && std::max(holder.position, holder.peak) < market->second.terms.lot;
+           return holder.held_since(drift.origin.first_at) && !has_only_dust;
+         });
+}
+
+// Returns the option of `tally drift resolve` that names the owner of a cash drift. Only a subscription can take a fraction of
+// the minimum unit.
+std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrift& drift) {
+  if (may_have_had_holders(treasury, drift)) return "--pro-rata";
+  const std::string investor = sole_investor(treasury);
+  if (whole_units(drift.amount, treasury.minimum_unit).residual == Money{}) return "--investor " + investor;
+  for (const InvestorAccount& account : treasury.accounts)
+    if (account.investor.text() == investor && !account.subscriptions.empty())
+      return "--assign " + std::string(account.subscriptions.front().text());
+  return "--assign SUBSCRIPTION";
 }
 
 std::string backdated_withdrawal_command(const CashView& cash, std::string_view investor, Money amount,
@@ -209,10 +268,10 @@ std::string unposted_transfer_remedy(const CashView& cash, const UnassignedDrift
 
 // The remedy if a transfer may explain the difference from the broker's balance. Otherwise it is empty.
 std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
-  if (cash.is_outdated())
-    return "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
+  if (cash.is_outdated()) return outdated_cash_remedy;
   if (std::string remedy = unbooked_withdrawal_remedy(cash, drift); !remedy.empty()) return remedy;
   if (std::string remedy = unposted_transfer_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (cash.opening_cost > Money{}) return opening_cost_remedy(cash);
   if (const PendingTransfer* transfer = transfer_with_fee(cash))
     return fee_remedy(cash, *transfer) + " Otherwise see docs/operations.md#missing-cash.";
   if (cash.range.match != BalanceMatch::none || cash.range.pending.empty()) return "";
@@ -236,8 +295,8 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
   const std::string investor = sole_investor(cash.treasury);
   // The broker has reported this payment, so booking it by hand would count it twice.
   if (drift.origin.unexplained == Money{} && drift.product.empty())
-    return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + " --investor " +
-           investor + " --reason 'booked by the broker'`.";
+    return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + ' ' +
+           cash_drift_owner(cash.treasury, drift) + " --reason 'booked by the broker'`.";
   if (drift.origin.unexplained != Money{}) {
     const CashCheck& check = cash.treasury.cash_check;
     if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
@@ -252,8 +311,8 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
                   : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
                         cash.command_argument(drift.amount) + '`';
   }
-  return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) +
-         (!drift.product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
+  return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) + ' ' +
+         cash_drift_owner(cash.treasury, drift) + " --reason 'booked by the broker'`.";
 }
 
 void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
@@ -266,14 +325,27 @@ void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drif
                 drift.amount.text() + '.');
 }
 
-void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {
+// Reports cash that may be missing, unless the tasks of the pending transfers do that.
+void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
-  const Money missing = missing_cash(treasury);
-  if (const Money hidden = hidden_deficit(treasury); missing == Money{} && hidden > Money{})
+  if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
-  if (missing == Money{}) return;
+  else if (cash.opening_cost > Money{})
+    tasks.add(Code::CASH_MISSING, treasury.currency,
+              cash.display_amount(cash.opening_cost) +
+                  " of the opening cash may be missing at the broker. Deposits stay pending until it is booked.",
+              opening_cost_remedy(cash));
+  else if (cash.may_hide_loss() && (cash.range.pending.empty() || !cash.was_compared()))
+    tasks.add(Code::CASH_MISSING, treasury.currency,
+              "Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.", std::move(remedy));
+}
+
+void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {
+  const TreasuryState& treasury = cash.treasury;
+  const Money missing = missing_cash(treasury);
+  if (missing == Money{}) return add_possible_loss_task(cash, std::move(remedy), tasks);
   const bool blocks_payouts = missing_cash_stops_payouts(treasury), is_exact = cash.range.match != BalanceMatch::none;
   tasks.add(problem_of(Code::CASH_MISSING, blocks_payouts ? Severity::critical : Severity::warning,
                        (is_exact ? "" : "At least ") + cash.display_amount(missing) + " is missing at the broker" +
@@ -307,14 +379,16 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   static const CashRange empty_range;
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  const CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
-                      treasury.proof.doubt ? treasury.proof.doubt->range : empty_range, now};
+  CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
+                treasury.proof.doubt ? treasury.proof.doubt->range : empty_range, now};
+  cash.opening_cost = find_opening_cost(cash);
   add_difference_tasks(cash, tasks);
   add_overdraft_tasks(reading, account, now, tasks);
   std::map<std::uint64_t, const PendingTransfer*> compared;
   for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
   // Only one task mentions the fee.
-  const PendingTransfer* fee_candidate = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;
+  const PendingTransfer* fee_candidate =
+      missing_cash(treasury) + cash.opening_cost == Money{} ? transfer_with_fee(cash) : nullptr;
   for (const auto& [number, transfer] : cash.transfers.open)
     add_transfer_task(cash, transfer, compared[number], fee_candidate, tasks);
 }

@@ -49,10 +49,8 @@ class Printer:
         if report["dust"]:
             self.line(f"\nThe fee left {report['dust']}, which is less than one lot and cannot be sold.\n"
                       "The account denies entries until you assign this dust, so do that first after you start tallyd.\n"
-                      f"`tally status{where}` prints the command. Use the price {report['price']}, even if it finds no trade.")
+                      f"`tally status{where}` prints the command.")
         if report["cash_changes"]:
             changes = " and ".join(f"{amount} {currency}" for currency, amount in report["cash_changes"].items())
             self.line(f"\nThe broker's cash changed by {changes}. These trades are in no journal.\n"
-                      f"After you start tallyd, `tally status{where}` shows how to book the difference, "
-                      "and may call it a bank fee.\n"
-                      "Book it before you add investors. Until then, a cost is held back from the investors.")
+                      f"After you start tallyd, `tally status{where}` shows how to book the difference.")

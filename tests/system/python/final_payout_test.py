@@ -67,9 +67,11 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertIn("does not show which transfers", self.run_line("reconcile"))
         self.assertEqual(self.json("statement ann")["investors"][0]["suspense"], "10000")
         self.await_task("TRANSFER_OPEN")
+        self.assertEqual([task["severity"] for task in self.cash_tasks() if "may be missing" in task["text"]], ["warning"])
         self.run_line("transfer confirm 1000002")
-        self.refused("reconcile")
         self.await_task("CASH_MISSING")
+        self.refused("reconcile")
+        self.eventually(lambda: "12,000.00 USD is missing" in str(self.cash_tasks()))
 
     def test_suggested_commands_resolve_wire_fees_and_a_payout_sent_before_it_was_booked(self):
         self.book("investor deposit bob 10000", 9975)

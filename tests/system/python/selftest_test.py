@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import signal
 import socket
 import subprocess
@@ -68,7 +69,7 @@ class FlawedBrokerTest(SelftestCase):
 
     def test_every_assumption_holds_without_a_flaw(self):
         output = self.selftest(0, "--config", self.flawed("none"), "--price", "101").stdout
-        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s", "bank fee"):
+        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s", "tally status"):
             self.assertIn(text, output)
         self.assertRegex(output, r"\ncancel +[\d.]+ s +15 s")
 
@@ -225,11 +226,50 @@ class BundledAdapterTest(SelftestCase):
             self.assertLess(dust, Decimal("0.00001"))
         self.for_each(in_turn(MARKETS), test)
 
-    def test_a_foreign_conditional_order_in_a_perpetual_is_refused(self):
-        mock, config = self.paper("ccxt", PERPETUAL, exchange="binance")
-        mock("manual_order", symbol=PERPETUAL, side="buy", type="stop", quantity="0.01", stop_price="50000")
-        self.assertIn("has open orders (algo-", self.selftest(4, "--config", config).stderr)
-        self.assertEqual(len(mock("books")["orders"]), 1)
+    def test_a_foreign_conditional_order_is_refused(self):
+        def test(exchange, symbol):
+            mock, config = self.paper("ccxt", symbol, exchange=exchange)
+            mock("manual_order", symbol=symbol, side="buy", type="stop", quantity="0.01", stop_price="50000")
+            self.assertRegex(self.selftest(4, "--config", config).stderr, r"has open orders \((algo-)?\d+\)")
+            self.assertEqual(len(mock("books")["orders"]), 1)
+        self.for_each([("binance", PERPETUAL), ("okx", SPOT)], test)
+
+    def status_rows(self, data):
+        hosted = json.loads(self.run_tally("status", "--json", "--data", data).stdout)["accounts"][0]["hosted"]
+        return [row for row in hosted["problems"] + hosted["tasks"]
+                if row["code"].startswith(("CASH", "TRANSFER", "DRIFT", "NOT_RECONCILED")) and not row.get("is_alert")]
+
+    def paste(self, data, text):
+        """Runs the last command of the warning whose remedy has this text."""
+        [row] = self.eventually(lambda: [row for row in self.status_rows(data) if text in row["remedy"]])
+        self.assertEqual(row["severity"], "warning")
+        self.assertNotRegex(str(self.status_rows(data)), "bank|split|transfer confirm")
+        self.tally(*shlex.split(row["remedy"].split("`")[-2])[1:])
+
+    def test_the_status_books_dust_and_cost_to_the_first_investor(self):
+        def test(data, coins, arrived, has_run):
+            mock, config = self.paper("ccxt", SPOT, exchange="binance")
+            mock("credit", currency="BTC", amount=coins)
+            self.tally("init", "--broker", config, "--investor=zoe", "--yes", "--no-console", "--data", data)
+            if has_run:
+                node = self.start_node(data)
+                self.eventually(lambda: self.run_tally("reconcile", "--data", data).returncode == 0)
+                node.terminate()
+                node.wait()
+            self.selftest(0, "--keep-coins", "--data", data)
+            self.start_node(data)
+            if not has_run:
+                mock("credit", currency="USDT", amount=arrived)
+                self.tally("investor", "deposit", "bob", 5000, "--data", data)
+            self.eventually(lambda: "Reconciliation breaks" in self.run_tally("reconcile", "--data", data).stdout)
+            self.paste(data, "--assign zoe-P --price 4")
+            self.paste(data, "--assign zoe-P --reason" if has_run else "fact charge 0.01 --investor zoe")
+            self.eventually(lambda: not self.status_rows(data))
+            if not has_run:
+                [bob] = json.loads(self.tally("statement", "bob", "--json", "--data", data))["investors"]
+                self.assertEqual((bob["virtual_capital"], bob["suspense"]), ("5000", "0"))
+        self.for_each(in_turn([("pending", "0", "0", False), ("arrived", "0", "5000", False), ("imported", "1", "5000", False),
+                               ("restarted", "0", "0", True)]), test)
 
     def test_alpaca_and_a_replay_that_differs(self):
         mock, config = self.paper("alpaca", "SPY")
