@@ -316,8 +316,6 @@ constexpr bool hurries_blocking_entries(std::uint16_t rules) { return rules >= 9
 constexpr bool caps_spot_sales(std::uint16_t rules) { return rules >= 9; }
 // A reversal also exits a quantity that is booked during its exit.
 constexpr bool exits_late_additions(std::uint16_t rules) { return rules >= 9; }
-// New payment instructions can wait for a second operator.
-constexpr bool guards_bank_details(std::uint16_t rules) { return rules >= 9; }
 // A late entry adds to an open position.
 constexpr bool grows_open_positions(std::uint16_t rules) { return rules >= 9; }
 

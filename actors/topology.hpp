@@ -432,6 +432,7 @@ using AccountTopology = Topology<
         decides<NameInvestor, Treasury, keys::of_account>,
         // transfers and approvals
         decides<SetTransferPolicy, Transfers, keys::of_account>,
+        decides<PaymentInstructionsProposed, Transfers, keys::of_account>,
         decides<AnnounceDeposit, Transfers, keys::of_account>,
         decides<AdvanceTransfer, Transfers, keys::of_account>,
         decides<CancelTransfer, Transfers, keys::of_account>,

@@ -92,7 +92,7 @@ using AnyMessage = std::variant<
     SetFeeTerms, ChargeFees, FeeTermsSet, FeesAssessed, ClosePeriod, NameInvestor, PeriodClosed, InvestorNamed,
     // transfers and approvals
     SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, CommandApproved,
-    ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied,
+    ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied, PaymentInstructionsProposed,
     // pending entries
     EntryDeferred, EntriesUnblocked, EntriesDue, EntriesCancelled, EntryExpired, EnterLate, LateEntryRequested, LateEntryGranted,
     PendingEntryCancelled,

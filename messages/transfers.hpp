@@ -45,6 +45,15 @@ struct SetTransferPolicy {
 };
 BOOST_DESCRIBE_STRUCT(SetTransferPolicy, (), (key, by, policy))
 
+// The node's request to approve a configuration version with new payment instructions.
+struct PaymentInstructionsProposed {
+  static constexpr About about{630, 1, Layer::system, "system.bundle", "key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key;  // of the version's BundleRecorded
+  OperatorId by;
+  std::string description;  // the new text and the other changes, as the approver sees them
+};
+BOOST_DESCRIBE_STRUCT(PaymentInstructionsProposed, (), (key, by, description))
+
 // Announces a deposit that is on its way. It is booked when an operator confirms it.
 struct AnnounceDeposit {
   static constexpr About about{281, 1, Layer::command, "pnl.transfer", "investor key", 4, Speaker::person, 6};

@@ -6,7 +6,6 @@
 
 #include "actors/rule_changes.hpp"
 #include "actors/transfer_keys.hpp"
-#include "actors/transfers/payment_instructions_key.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
@@ -41,15 +40,6 @@ bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, T
   if (policy.enabled || !state.policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
   steps.deny(Code::TRANSFERS_OPEN, "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
   return false;
-}
-
-// The request carries no command. The node applies the configuration version when it sees the approval.
-void request_payment_instructions(const std::string& description, TransferSteps& steps) {
-  if (!steps.has_room({})) return;
-  Transfer request = steps.create(TransferKind::policy, {});
-  request.reference = description;
-  request.approval_reason = "it changes where investors send their deposits";
-  steps.submit(std::move(request));
 }
 
 const Transfer* known_transfer(const TransfersState& state, std::uint64_t number, InvestorId only, TransferSteps& steps) {
@@ -199,12 +189,20 @@ void Transfers::decide(const State& state, const SetTransferPolicy& command, con
   steps.submit(std::move(transfer));
 }
 
+// The request carries no command. The node applies the configuration version when it sees the approval.
+void Transfers::decide(const State& state, const PaymentInstructionsProposed& proposed, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  if (!steps.begin({}, proposed.key, proposed.by, proposed.description) || !steps.has_room({})) return;
+  Transfer request = steps.create(TransferKind::policy, {});
+  request.reference = proposed.description;
+  request.approval_reason = "it changes where investors send their deposits";
+  steps.submit(std::move(request));
+}
+
 void Transfers::decide(const State& state, const AnnounceDeposit& command, const Moment& moment, Out<Events>& out) {
   TransferSteps steps(state, moment, out);
   if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
     return;
-  if (guards_bank_details(moment.rules) && command.investor.empty() && !payment_instructions_version(command.key).empty())
-    return request_payment_instructions(command.reference, steps);
   // An investor's own announcement is tracked even without a policy, because no operator would know of it otherwise.
   const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)

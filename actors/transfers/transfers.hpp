@@ -75,11 +75,12 @@ struct Transfers {
   using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
                         ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
                         CashAttributed, DriftResolved, DeadlineReached, BookingHeld, BookingReleased, BookingReversed,
-                        InvestorClosingStarted, InvestorOpened, ReconciliationCompleted>;
+                        InvestorClosingStarted, InvestorOpened, ReconciliationCompleted, PaymentInstructionsProposed>;
   using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
   using State = TransfersState;
 
   static void decide(const State&, const SetTransferPolicy&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PaymentInstructionsProposed&, const Moment&, Out<Events>&);
   static void decide(const State&, const AnnounceDeposit&, const Moment&, Out<Events>&);
   static void decide(const State&, const AdvanceTransfer&, const Moment&, Out<Events>&);
   static void decide(const State&, const CancelTransfer&, const Moment&, Out<Events>&);

@@ -335,8 +335,8 @@ class SingleNode(ConfigTest):
         self.assertIn("the removal of the payment instructions", self.do(f"transfer cancel {request}"))
         self.eventually(lambda: self.history()[0]["status"] == "dropped")
         self.assertIn("Example Bank", self.do("config show"))
-        self.do("transfer policy --approval-above 100 --by ada --key payment-instructions:4")
-        self.assertIn("KEY_REUSED", self.refusal("config rollback 1 --by ada"))
+        self.do("transfer policy --approval-above 100 --by ada --key taken")
+        self.assertIn("KEY_REUSED", self.refusal("config rollback 1 --by ada --key taken"))
 
     def test_a_start_leaves_out_payment_instructions_that_need_an_approval(self) -> None:
         self.begin("transfers: {approvalAbove: 100}\n")

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/transfers/payment_instructions_key.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/cached_fold.hpp"
@@ -38,14 +37,10 @@ void fold_bundle_version(BundleLog& log, const BundleRecorded& record, Time at) 
 // A version that awaits approval shares its idempotency key with the command that needs the approval.
 void fold_bundle_approval(BundleLog& log, const Message& event) {
   BundleRecorded& record = log.versions.back().record;
-  const auto is_its_key = [&](const IdempotencyKey& key) {
-    return key == record.key || key == payment_instructions_key(record.version);
-  };
-  if (const auto* denied = std::get_if<CommandDenied>(&event); denied && is_its_key(denied->key) && record.transfer == 0)
+  if (const auto* denied = std::get_if<CommandDenied>(&event); denied && denied->key == record.key && record.transfer == 0)
     log.approval = TransferStatus::failed;
   const auto* step = std::get_if<TransferUpdated>(&event);
-  if (!step || !is_its_key(step->transfer.key) || !step->transfer.investor.empty()) return;
-  if (record.transfer != 0 && record.transfer != step->transfer.number) return;  // another command has used the other key
+  if (!step || step->transfer.key != record.key || !step->transfer.investor.empty()) return;
   record.transfer = step->transfer.number;
   record.approved_by = step->transfer.approved_by;
   log.approval = step->transfer.status;

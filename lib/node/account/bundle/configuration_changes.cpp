@@ -5,7 +5,6 @@
 #include <boost/json.hpp>
 
 #include "actors/risk_authority/risk_authority.hpp"
-#include "actors/transfers/payment_instructions_key.hpp"
 #include "files/wall_time.hpp"
 #include "messages/codes.hpp"
 #include "messages/utf8.hpp"
@@ -221,10 +220,9 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
     lock.unlock();
     if (needs_payment_approval(before, next.profile, *ports_.journal, ports_.account)) {
       if (trial.to_approve) throw two_approvals();
-      const Message request = AnnounceDeposit{
-          payment_instructions_key(record.version), record.by, {}, {}, payment_request_text(next.profile, record)};
+      const Message request = PaymentInstructionsProposed{record.key, record.by, payment_request_text(next.profile, record)};
       if (!waits_for_approval(request, ShardReading(*ports_.journal, ports_.account).try_out({request}, node_->time().now())))
-        throw Denied("KEY_REUSED: another command has used the key of this version's approval. Apply any other change first");
+        throw Denied("KEY_REUSED: another command has used this idempotency key. Choose a new one");
       trial.to_approve = request;
     }
   }
