@@ -105,6 +105,7 @@ struct Investor {
     std::optional<GroupId> group{};
     SlotStatus slot = SlotStatus::free;
     Boxed<PlanLink> plan{};
+    bool was_refunded = false;  // its addition was denied (see note_denied_addition())
 
     // Shares from a merger belong to the group until they are sold, but their subscription is no member and uses no slot.
     bool is_member_of(GroupId name) const { return group == name && source != delivery_source(); }
@@ -252,7 +253,7 @@ BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, a
 BOOST_DESCRIBE_STRUCT(Investor::Content, (), (what, subscription, source, product, amount, immediate, terms, entry, digest))
 BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
                       (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
-                       currency_differs, auto_convert, group, slot, plan))
+                       currency_differs, auto_convert, group, slot, plan, was_refunded))
 BOOST_DESCRIBE_STRUCT(Investor::PlanLink, (), (limits, retired, rolled_from))
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))

@@ -29,13 +29,10 @@ void note_chosen_terms(SubscriptionTerms& limits, const SubscriptionTerms& befor
     if (after.*flag != before.*flag) limits.*flag = after.*flag;
 }
 
-// The entry of State::released that marks a denied addition. No release has the same one, because those include a key.
-std::uint64_t denial_fingerprint(SubscriptionId subscription) { return fingerprint_of(subscription.text()); }
-
 // Before rules 5, an ordinary release could reuse the addition's key, so the holding must also be empty.
-bool is_denied_addition(const Investor::State& state, SubscriptionId subscription, const Investor::Holding& holding) {
-  return holding.allotted == Money{} && holding.stake.cash == Money{} && holding.stake.position == Quantity{} &&
-         state.released.find(denial_fingerprint(subscription));
+bool is_denied_addition(const Investor::Holding& holding) {
+  return holding.was_refunded && holding.allotted == Money{} && holding.stake.cash == Money{} &&
+         holding.stake.position == Quantity{};
 }
 
 // Matches each holding with at most one part.
@@ -94,7 +91,7 @@ class PartMatcher {
       const Investor::Holding& holding = at(i);
       if (is_taken_[i] || holding.source != planned.source || holding.group.has_value() != (planned.slots > 0)) continue;
       if (!holding.group && holding.product != product && !(holding.plan && holding.plan->rolled_from == product)) continue;
-      if (is_denied_addition(state_, state_.holdings.nth(i)->first, holding)) continue;
+      if (is_denied_addition(holding)) continue;
       if (!best || rank(i) > rank(*best)) best = i;
     }
     return best;
@@ -190,7 +187,7 @@ void note_in_link(Investor::Holding& holding, const SubscriptionUpdated& updated
 
 void note_denied_addition(Investor::State& state, const CapitalReleased& released) {
   const Investor::Content* command = state.answered.find({released.subscription.symbol(), released.key});
-  if (command && command->what == Investor::Asked::subscription) state.released.add(denial_fingerprint(released.subscription), 0);
+  if (command && command->what == Investor::Asked::subscription) state.holdings.at(released.subscription).was_refunded = true;
 }
 
 void Investor::evolve(State& state, const PlanFollowed& followed) {
