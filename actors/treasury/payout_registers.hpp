@@ -13,7 +13,7 @@ using InvestorAmounts = std::map<InvestorId, Money>;
 
 // The cash that may be missing at the broker, as of the last reconciliation. Used since rules version 9 (cash_doubt.hpp).
 struct CashDoubt {
-  CashRange range{};        // pending transfers, and the possible loss at the last exact reconciliation
+  CashRange range{};        // transfers that are still pending, and the possible loss at the last exact reconciliation
   Money beside_drifts{};    // the possible loss while positions differ from the broker's
   Money income{};           // income that operators booked since the broker's balance last matched
   InvestorAmounts flows{};  // net deposits since the possible loss was first held back from withdrawals
