@@ -2,11 +2,8 @@
 // is accumulated incrementally between calls.
 #include "node/operations/account_condition.hpp"
 
-#include <fmt/format.h>
-
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/netting_book/netting_book.hpp"
-#include "actors/netting_book/held_exits.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
@@ -117,53 +114,6 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
   }
 }
 
-// Whether the drift is a surplus that is too small to sell. Beside a position in shares, such a fraction may come from a split.
-bool is_dust_drift(ShardReading& reading, Symbol account, const OpenDrift& drift, Price price) {
-  const auto& positions = reading.state<Reconciliation>(account).positions;
-  const auto& products = reading.state<RiskAuthority>(account).products;
-  if (drift.difference < Quantity{} || !positions.contains(drift.product) || !products.contains(drift.product)) return false;
-  const ComparedPosition& position = positions.at(drift.product);
-  ProductRisk priced = products.at(drift.product);
-  priced.mark = price;
-  return (position.remainder.is_coin || position.ours == Quantity{}) && !priced.is_position(drift.difference);
-}
-
-// Returns the earliest investor's subscription in the product. An active one is preferred, because its next exit sells the dust.
-std::string dust_owner(ShardReading& reading, const TreasuryState& treasury, ProductId product) {
-  for (const InvestorAccount& investor : treasury.accounts) {
-    std::string owner;
-    for (const SubscriptionId name : investor.subscriptions) {
-      const Subscription::State& state = reading.state<Subscription>(name.symbol());
-      if (state.product == product && (state.terms.active || (owner.empty() && state.position != Quantity{})))
-        owner = name.text();
-    }
-    if (!owner.empty()) return owner;
-  }
-  return "SUBSCRIPTION";
-}
-
-// Replaces the general advice for a drift that is only dust. Its owner buys it at the price of its trades, or else at the mark.
-void explain_dust_drifts(ShardReading& reading, Symbol account, const MarketView& market, std::vector<HealthProblem>& problems) {
-  for (const auto& [number, drift] : reading.state<Reconciliation>(account).drifts) {
-    if (drift.kind != DriftKind::position) continue;
-    const auto mark = market.mark(drift.product);
-    Price price = mark ? mark->price : Price{};
-    if (!is_dust_drift(reading, account, drift, price)) continue;
-    const NettingBook::State& book = reading.state<NettingBook>(drift.product.symbol());
-    if (book.drift_cash && netting::price_of_drift(book) > Price{}) price = netting::price_of_drift(book);
-    for (HealthProblem& problem : problems) {
-      if (problem.code != Code::DRIFT_OPEN || problem.subject != drift.product.text()) continue;
-      problem.text = fmt::format(
-          "The broker holds {0} {1} more than the books. This is dust, which is too small to sell. Entries in {1} are denied "
-          "until it has an owner.",
-          drift.difference.text(), problem.subject);
-      problem.remedy = fmt::format("Run `tally drift resolve {} --assign {} --price {} --reason dust`.", number,
-                                   dust_owner(reading, reading.state<Treasury>(account), drift.product),
-                                   price == Price{} ? "PRICE" : price.text());
-    }
-  }
-}
-
 }  // namespace
 
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
@@ -201,8 +151,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.resizes = open_resizes(reading);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
-  add_drift_problems(reading, account, now, condition);
-  explain_dust_drifts(reading, account, market, condition.problems);
+  add_drift_problems(reading, account, market, now, condition);
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_protection(reading, account, market, condition);
   condition.crossed = crossed_positions(reading, fold.facts().stop_crossings);

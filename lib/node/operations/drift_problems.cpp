@@ -6,6 +6,7 @@
 
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/price_jump.hpp"
 #include "files/time_text.hpp"
@@ -99,9 +100,49 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
          "`.";
 }
 
+// Whether the drift is a surplus that is too small to sell. Beside a position in shares, such a fraction may come from a split.
+bool is_dust_drift(ShardReading& reading, Symbol account, const OpenDrift& drift, Price price) {
+  const auto& positions = reading.state<Reconciliation>(account).positions;
+  const auto& products = reading.state<RiskAuthority>(account).products;
+  if (drift.difference < Quantity{} || !positions.contains(drift.product) || !products.contains(drift.product)) return false;
+  const ComparedPosition& position = positions.at(drift.product);
+  ProductRisk priced = products.at(drift.product);
+  priced.mark = price;
+  return (position.remainder.is_coin || position.ours == Quantity{}) && !priced.is_position(drift.difference);
+}
+
+// Returns the earliest investor's subscription in the product. An active one is preferred, because its next exit sells the dust.
+std::string dust_owner(ShardReading& reading, const TreasuryState& treasury, ProductId product) {
+  for (const InvestorAccount& investor : treasury.accounts) {
+    std::string owner;
+    for (const SubscriptionId name : investor.subscriptions) {
+      const Subscription::State& state = reading.state<Subscription>(name.symbol());
+      if (state.product == product && (state.terms.active || (owner.empty() && state.position != Quantity{})))
+        owner = name.text();
+    }
+    if (!owner.empty()) return owner;
+  }
+  return "SUBSCRIPTION";
+}
+
+// The owner buys the dust at the price of its trades, or else at the mark.
+HealthProblem dust_problem(std::uint64_t number, const OpenDrift& drift, const NettingBook::State& book, const std::string& owner,
+                           Price mark) {
+  const std::string name(drift.product.text());
+  const Price price = book.drift_cash && netting::price_of_drift(book) > Price{} ? netting::price_of_drift(book) : mark;
+  return problem_of(
+      Code::DRIFT_OPEN,
+      fmt::format("The broker holds {0} {1} more than the books. This is dust, which is too small to sell. Entries in {1} "
+                  "are denied until it has an owner.",
+                  drift.difference.text(), name),
+      name,
+      fmt::format("Run `tally drift resolve {} --assign {} --price {} --reason dust`.", number, owner,
+                  price == Price{} ? "PRICE" : price.text()));
+}
+
 }  // namespace
 
-void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition) {
+void add_drift_problems(ShardReading& reading, Symbol account, const MarketView& market, Time now, AccountCondition& condition) {
   const ReconciliationState& reconciliation = reading.state<Reconciliation>(account);
   for (const auto& [number, drift] : reconciliation.drifts) {
     if (drift.kind != DriftKind::position) continue;
@@ -123,6 +164,12 @@ void add_drift_problems(ShardReading& reading, Symbol account, Time now, Account
       condition.failed_exits.erase(drift.product);
       for (PositionGap& gap : condition.gaps)
         if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;
+    }
+    if (const Price mark = market.mark(drift.product).value_or(MarkCaptured{}).price;
+        is_dust_drift(reading, account, drift, mark)) {
+      const std::string owner = dust_owner(reading, reading.state<Treasury>(account), drift.product);
+      condition.problems.push_back(dust_problem(number, drift, book, owner, mark));
+      continue;
     }
     condition.problems.push_back(problem_of(
         Code::DRIFT_OPEN,
