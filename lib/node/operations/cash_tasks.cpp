@@ -187,8 +187,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_late || (is_announced && is_ambiguous)) remedy += " If it will not arrive, run " + cancel_command() + '.';
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
-  const Severity severity = is_ambiguous && cash.may_hide_loss() ? Severity::warning : Severity::info;
-  tasks.add(problem_of(Code::TRANSFER_OPEN, severity, std::move(text), number, std::move(remedy)));
+  tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
 }
 
 // Returns the only investor's name. With several investors, it returns a placeholder for the operator to fill in.
@@ -328,18 +327,19 @@ void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drif
 // Reports cash that may be missing, unless the tasks of the pending transfers do that.
 void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
+  const auto add_notice = [&](std::string text, std::string advice) {  // a balance within the expected range is no warning
+    tasks.add(problem_of(Code::CASH_MISSING, Severity::info, std::move(text), treasury.currency, std::move(advice)));
+  };
   if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
   else if (cash.opening_cost > Money{})
-    tasks.add(Code::CASH_MISSING, treasury.currency,
-              cash.display_amount(cash.opening_cost) +
-                  " of the opening cash may be missing at the broker. Deposits stay pending until it is booked.",
-              opening_cost_remedy(cash));
+    add_notice(cash.display_amount(cash.opening_cost) +
+                   " of the opening cash may be missing at the broker. Deposits stay pending until it is booked.",
+               opening_cost_remedy(cash));
   else if (cash.may_hide_loss() && (cash.range.pending.empty() || !cash.was_compared()))
-    tasks.add(Code::CASH_MISSING, treasury.currency,
-              "Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.", std::move(remedy));
+    add_notice("Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.", std::move(remedy));
 }
 
 void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {

@@ -67,7 +67,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertIn("does not show which transfers", self.run_line("reconcile"))
         self.assertEqual(self.json("statement ann")["investors"][0]["suspense"], "10000")
         self.await_task("TRANSFER_OPEN")
-        self.assertEqual([task["severity"] for task in self.cash_tasks() if "may be missing" in task["text"]], ["warning"])
+        self.assertEqual([task["severity"] for task in self.cash_tasks() if "may be missing" in task["text"]], ["info"])
         self.run_line("transfer confirm 1000002")
         self.await_task("CASH_MISSING")
         self.refused("reconcile")

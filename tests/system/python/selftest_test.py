@@ -240,9 +240,8 @@ class BundledAdapterTest(SelftestCase):
                 if row["code"].startswith(("CASH", "TRANSFER", "DRIFT", "NOT_RECONCILED")) and not row.get("is_alert")]
 
     def paste(self, data, text):
-        """Runs the last command of the warning whose remedy has this text."""
+        """Runs the last command of the problem or task whose remedy has this text."""
         [row] = self.eventually(lambda: [row for row in self.status_rows(data) if text in row["remedy"]])
-        self.assertEqual(row["severity"], "warning")
         self.assertNotRegex(str(self.status_rows(data)), "bank|split|transfer confirm")
         self.tally(*shlex.split(row["remedy"].split("`")[-2])[1:])
 
