@@ -52,13 +52,7 @@ void EntryFileOut::append(const Entry& entry) {
   batch.envelopes.push_back(
       {entry.offset, entry.term, entry.causation, entry.correlation, entry.at, entry.recorded_at, entry.producer, {}});
   batch.event_counts.push_back(entry.events.size());
-  for (const Event& event : entry.events) {
-    constexpr std::size_t cache_line = 64, events_ahead = 4;
-    if (const std::size_t later = batch.events.size() + events_ahead; later < batch.events.capacity())
-      for (std::size_t offset = 0; offset < sizeof(Event); offset += cache_line)  // the other thread used this memory last
-        __builtin_prefetch(reinterpret_cast<const char*>(batch.events.data() + later) + offset, 1);
-    batch.events.push_back(event);
-  }
+  batch.events.insert(batch.events.end(), entry.events.begin(), entry.events.end());
   if (batch.events.size() >= events_per_batch) entries_.submit();
 }
 

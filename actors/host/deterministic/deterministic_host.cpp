@@ -77,19 +77,9 @@ std::vector<Message> DeterministicHost::reached() {
 
 void DeterministicHost::watches_were_asked() { set_watches(true); }
 
-// Starts to load an entity's state while an earlier entity runs. With many subscriptions, it is rarely still in the CPU's cache.
-[[gnu::always_inline]] inline void DeterministicHost::prefetch(const EntityRef& entity) {
-  constexpr std::uintptr_t cache_line = 64, usual_state_bytes = 1'024;
-  const auto address = reinterpret_cast<std::uintptr_t>(slot(entity).get());
-  if (address == 0) return;
-  for (std::uintptr_t offset = 0; offset < usual_state_bytes; offset += cache_line)
-    __builtin_prefetch(reinterpret_cast<const void*>(address + offset));  // NOLINT(performance-no-int-to-ptr)
-}
-
 void DeterministicHost::set_watches(bool were_asked) {
   bool same_prices = false;
   for (const EntityRef& entity : changed_) {
-    if (&entity != &changed_.back()) prefetch(*std::next(&entity));
     AnyCell& changed = cell(entity);
     PriceWatch watch;
     if (changed.watch(watch)) watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
@@ -143,10 +133,7 @@ void DeterministicHost::run_step() {
   if (!core_.state().stopped.empty()) return run_step_with_stopped();
   routing_->plan(*current_, plan_);
   const When moment = when();
-  for (const Task& task : plan_.tasks) {
-    if (&task != &plan_.tasks.back()) prefetch(std::next(&task)->entity);
-    run_task(task, moment);
-  }
+  for (const Task& task : plan_.tasks) run_task(task, moment);
 }
 
 void DeterministicHost::run_step_with_stopped() {

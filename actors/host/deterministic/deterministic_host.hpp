@@ -101,7 +101,6 @@ class DeterministicHost {
 
  private:
   Replayer replayer();
-  void prefetch(const EntityRef& entity);
   Offset run_input(Time now);
   void run_cascade();
   When when() const { return {current_->at, core_.state().resumed_at, core_.state().rules}; }
