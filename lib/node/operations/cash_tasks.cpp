@@ -64,13 +64,13 @@ bool is_opening_unconfirmed(const CashView& cash) {
   const std::optional<Time>& first_comparison = cash.reconciliation.remainder.rewarded_at;  // or a later cash reward
   const auto is_opening = [&](const PendingTransfer& transfer) {
     return transfer.number == first_automatic_transfer && transfer.kind == PendingKind::deposit &&
-           transfer.at <= first_comparison;
+           transfer.investor == cash.treasury.accounts.front().investor && transfer.at <= first_comparison;
   };
   return cash.reconciliation.clean_to == Time{} || std::ranges::any_of(cash.range.pending, is_opening) ||
          std::ranges::any_of(cash.reconciliation.pending.confirmed, is_opening);
 }
 
-// Returns a small deficit that may date from before the account's first start, or zero. Later investors have no part in it.
+// Returns a small deficit that may date from before the account's first start, or zero.
 Money find_opening_cost(const CashView& cash) {
   const Money cost = -cash.range.residual, balance = cash.reconciliation.balance.value_or(Money{});
   const bool is_small = cost >= std::max(cash.treasury.minimum_unit, cash.reconciliation.balance_rounding) &&
@@ -80,10 +80,16 @@ Money find_opening_cost(const CashView& cash) {
 
 std::string opening_cost_remedy(const CashView& cash) {
   if (awaited_cash_check(cash.treasury, 0)) return outdated_cash_remedy;
+  const InvestorId first = cash.treasury.accounts.front().investor;
+  const auto is_from_another = [&](const PendingTransfer& transfer) { return transfer.investor != first; };
+  const auto has_moved_for_another = [&](const PendingTransfer& transfer) { return transfer.moved && is_from_another(transfer); };
+  const bool may_include_fee = std::ranges::any_of(cash.range.pending, has_moved_for_another) ||
+                               std::ranges::any_of(cash.reconciliation.pending.confirmed, is_from_another);
   return fmt::format(
-      "If it was spent before the first start, for example by the broker self-test, charge it to the first investor with "
+      "{}If all of it was spent before the first start, for example by the broker self-test, run "
       "`tally fact charge {} --investor {}`. Otherwise see docs/operations.md#missing-cash.",
-      cash.command_argument(cash.opening_cost), cash.treasury.accounts.front().investor.text());
+      may_include_fee ? "First check whether another investor's transfer cost a fee, and charge that fee to them. " : "",
+      cash.command_argument(cash.opening_cost), first.text());
 }
 
 // Returns the transfer whose bank fee may explain a low balance. Null unless exactly one transfer has been posted.
@@ -217,9 +223,13 @@ std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrif
   if (may_have_had_holders(treasury, drift)) return "--pro-rata";
   const std::string investor = sole_investor(treasury);
   if (whole_units(drift.amount, treasury.minimum_unit).residual == Money{}) return "--investor " + investor;
-  for (const InvestorAccount& account : treasury.accounts)
-    if (account.investor.text() == investor && !account.subscriptions.empty())
-      return "--assign " + std::string(account.subscriptions.front().text());
+  const auto market = treasury.markets.find(drift.product);
+  for (const InvestorAccount& account : treasury.accounts) {
+    if (account.investor.text() != investor) continue;
+    for (const SubscriptionId name : account.subscriptions)
+      if (account.subscriptions.size() == 1 || (market != treasury.markets.end() && market->second.holders.contains(name)))
+        return "--assign " + std::string(name.text());
+  }
   return "--assign SUBSCRIPTION";
 }
 
@@ -336,7 +346,7 @@ void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& 
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
   else if (cash.opening_cost > Money{})
     add_notice(cash.display_amount(cash.opening_cost) +
-                   " of the opening cash may be missing at the broker. Deposits stay pending until it is booked.",
+                   " of the opening cash may be missing at the broker. Deposits stay pending until you book the difference.",
                opening_cost_remedy(cash));
   else if (cash.may_hide_loss() && (cash.range.pending.empty() || !cash.was_compared()))
     add_notice("Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.", std::move(remedy));

@@ -111,18 +111,17 @@ bool is_dust_drift(ShardReading& reading, Symbol account, const OpenDrift& drift
   return (position.remainder.is_coin || position.ours == Quantity{}) && !priced.is_position(drift.difference);
 }
 
-// Returns the earliest investor's subscription in the product. An active one is preferred, because its next exit sells the dust.
+// Returns the earliest subscription that holds the product, or else the earliest active one. Its next exit sells the dust.
 std::string dust_owner(ShardReading& reading, const TreasuryState& treasury, ProductId product) {
-  for (const InvestorAccount& investor : treasury.accounts) {
-    std::string owner;
+  std::optional<SubscriptionId> follower;
+  for (const InvestorAccount& investor : treasury.accounts)
     for (const SubscriptionId name : investor.subscriptions) {
       const Subscription::State& state = reading.state<Subscription>(name.symbol());
-      if (state.product == product && (state.terms.active || (owner.empty() && state.position != Quantity{})))
-        owner = name.text();
+      if (state.product != product) continue;
+      if (state.position > Quantity{}) return std::string(name.text());
+      if (state.terms.active && !follower) follower = name;
     }
-    if (!owner.empty()) return owner;
-  }
-  return "SUBSCRIPTION";
+  return std::string(follower ? follower->text() : "SUBSCRIPTION");
 }
 
 // The owner buys the dust at the price of its trades, or else at the mark.
@@ -166,7 +165,7 @@ void add_drift_problems(ShardReading& reading, Symbol account, const MarketView&
         if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;
     }
     if (const Price mark = market.mark(drift.product).value_or(MarkCaptured{}).price;
-        is_dust_drift(reading, account, drift, mark)) {
+        !blocks_exit && is_dust_drift(reading, account, drift, mark)) {
       const std::string owner = dust_owner(reading, reading.state<Treasury>(account), drift.product);
       condition.problems.push_back(dust_problem(number, drift, book, owner, mark));
       continue;

@@ -244,6 +244,7 @@ class BundledAdapterTest(SelftestCase):
         [row] = self.eventually(lambda: [row for row in self.status_rows(data) if text in row["remedy"]])
         self.assertNotRegex(str(self.status_rows(data)), "bank|split|transfer confirm")
         self.tally(*shlex.split(row["remedy"].split("`")[-2])[1:])
+        return row["remedy"]
 
     def test_the_status_books_dust_and_cost_to_the_first_investor(self):
         def test(data, coins, arrived, has_run):
@@ -262,7 +263,8 @@ class BundledAdapterTest(SelftestCase):
                 self.tally("investor", "deposit", "bob", 5000, "--data", data)
             self.eventually(lambda: "Reconciliation breaks" in self.run_tally("reconcile", "--data", data).stdout)
             self.paste(data, "--assign zoe-P --price 4")
-            self.paste(data, "--assign zoe-P --reason" if has_run else "fact charge 0.01 --investor zoe")
+            remedy = self.paste(data, "--assign zoe-P --reason" if has_run else "run `tally fact charge 0.01 --investor zoe")
+            self.assertEqual("another investor's transfer cost a fee" in remedy, arrived != "0")
             self.eventually(lambda: not self.status_rows(data))
             if not has_run:
                 [bob] = json.loads(self.tally("statement", "bob", "--json", "--data", data))["investors"]
