@@ -110,12 +110,12 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           options.note};
   if (options.another) command.key = another_payment_key(command.key);
   if (options.keep_cash) keep_transfer_as_cash(line, *node, options.transfer);
-  if (action == TransferAction::approve) {
-    const TransfersState state = transfers_of(*node->journal(), node->account());
-    const Transfer* transfer = state.find(options.transfer);
+  const TransfersState state = transfers_of(*node->journal(), node->account());
+  if (const Transfer* transfer = state.find(options.transfer)) {
     // --by is typed by hand, so Maria is the same operator as maria.
-    if (transfer && boost::iequals(command.by.text(), transfer->requested_by.text())) command.by = transfer->requested_by;
-    if (transfer && transfer->kind == TransferKind::withdrawal) {
+    for (const OperatorId earlier : {transfer->requested_by, transfer->approved_by})
+      if (boost::iequals(command.by.text(), earlier.text())) command.by = earlier;
+    if (action == TransferAction::approve && transfer->kind == TransferKind::withdrawal) {
       if (!command.amount)
         command.amount = transfer->command.withdrawal ? transfer->command.withdrawal->amount : transfer->amount;
       if (command.payee.empty()) command.payee = transfer->payee;
