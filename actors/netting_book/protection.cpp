@@ -72,7 +72,7 @@ const char* why_not_at_broker(const NettingBook::State& state, const SourceStop&
   const Direction direction = stop.terms.direction;
   if (stop.triggered) return "the stop was triggered, and the rest exits at market";
   if (book.unsupported) return "the broker takes no stop order, so the node watches the level";
-  if (stop.deferred) return "the level is too far from the price to rest at the broker, so the node must keep running";
+  if (stop.deferred) return "the level is too far from the price to rest at the broker, so only a running node watches it";
   if (order && order->batch.in_doubt) return "the state of the stop order is unknown";
   if (stop.refused && !(order && order->rests())) return "the broker refused the stop order";
   if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
