@@ -228,6 +228,10 @@ TEST_CASE("The rejection of a distant stop does not defer its source's stop in t
     run_without_failure({.first = seed, .scenario = stop_scenario_of}, "A distant stop*");
 }
 
+TEST_CASE("A stop whose cancellation is reported late is in doubt, and is then placed again") {
+  run_without_failure({.first = 7193, .scenario = stop_scenario_of}, "A distant stop*");
+}
+
 TEST_CASE("The reconciliation after a manual booking keeps every invariant, in random histories of a whole account") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = booking_scenario_of;

@@ -247,6 +247,7 @@ void ModelBroker::respond_to_query(bool complete, bool overtakes) {
     if (scenario_.reports_cash) state.cash = balances_.cash;
   }
   outbox_.push_back({std::move(state), std::nullopt, {}, changes_.size(), overtakes});
+  for (BrokerReport& end : std::exchange(lost_stop_ends_, {})) outbox_.push_back(std::move(end));
 }
 
 std::optional<std::size_t> ModelBroker::predecessor_of(std::size_t index) const {
@@ -285,6 +286,8 @@ BrokerReport ModelBroker::pop_report(std::size_t index) {
 void ModelBroker::lose_report(std::size_t index) {
   BrokerReport& report = outbox_[index];
   if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node generates this report itself
+  if (const auto* end = std::get_if<ExecutionReported>(&report.body); end && end->type == ExecutionType::canceled)
+    if (orders_.at(end->order).command.batch.kind == BatchKind::stop) lost_stop_ends_.push_back(report);
   if (!report.change)
     outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
   else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->is_from_account_order)

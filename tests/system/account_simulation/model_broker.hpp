@@ -160,6 +160,7 @@ class ModelBroker {
   std::map<BookingKey, Money> in_transit_;
   std::set<Money> silent_amounts_;
   std::vector<BrokerReport> outbox_;
+  std::vector<BrokerReport> lost_stop_ends_;  // reported again after the next account state, as an adapter's lookup does
   bool cause_for_drift_ = false;
 };
 
