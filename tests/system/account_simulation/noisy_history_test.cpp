@@ -78,8 +78,7 @@ class NoisyHistory {
       advance(7 * ns_per_day);
     }
     reconcile();
-    check_everything_is_owned();
-    check_losses_are_found();
+    check_losses_are_found(check_everything_is_owned());
     if (verify_replay(account_program(), node_.journal(), node_.shard(), checked_through_).first)
       violate("a replay makes the same decisions", "with remainders");
   }
@@ -236,7 +235,8 @@ class NoisyHistory {
         violate("a remainder goes to its owners", row.subscription, "has", row.after, "after", row.before);
   }
 
-  void check_everything_is_owned() {
+  // Returns the coins that are left from rounding, and have no owner yet.
+  Money check_everything_is_owned() {
     constexpr std::string_view invariant = "the investors own the broker's balances to within a cent";
     AccountMirror mirror(node_.journal(), node_.shard());
     mirror.follow(checked_through_);
@@ -245,14 +245,17 @@ class NoisyHistory {
     const Money coins = exchange_.coins - exactly(books.positions.at(0).subscriptions);
     if (coins < Money{} || coins > Money::parse("0.0000003")) violate(invariant, coins, "coins have no owner");
     ledger_balances(ledger_export(node_.journal(), node_.shard(), std::nullopt), invariant);
+    return coins;
   }
 
-  void check_losses_are_found() {
+  void check_losses_are_found(Money unowned_coins) {
     has_lost_ = true;
     exchange_.cash -= Money::parse("0.02");
     reconcile();
     if (drift_.amount > -one_cent) violate("a real loss is found", "two cents are missing");
     const Quantity lot = coin_universe().products.front().lot;
+    exchange_.coins -= unowned_coins;  // otherwise the loss could be just these, and leave the broker equal to the books
+    reconcile();
     exchange_.coins -= exactly(lot);
     reconcile();
     if (drift_.difference != -lot) violate("a real loss is found", "one lot is missing, but the drift is", drift_.difference);
