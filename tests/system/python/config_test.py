@@ -321,7 +321,7 @@ class SingleNode(ConfigTest):
         self.assertIn("SAME_OPERATOR", self.refusal(f"transfer approve {request} --by ada"))
         self.assertIn("SAME_OPERATOR", self.refusal(f"transfer approve {request} --by Ada"))
         self.assertIn(f"tally transfer approve {request}", self.do("config apply"))
-        self.do("transfer policy --approval-above 100 --by ada --key first")  # it needs no approval, and gives none
+        self.assertIn("KEY_REUSED", self.refusal("transfer policy --approval-above 100 --by ada --key first"))
         self.restart()
         self.assertNotIn("Example Bank", self.do("config show"))
         self.assertIn('"Example Bank" (configuration version 2)', self.do("transfer list"))
