@@ -127,7 +127,7 @@ std::string deposit_reversal_command(const CashView& cash, std::uint64_t transfe
 }
 
 std::string ambiguous_balance_text(const CashView& cash) {
-  const std::string text = " The broker's balance does not show whether it has moved.";
+  std::string text = " The broker's balance does not show whether it has moved.";
   if (!cash.may_hide_loss()) return text;
   return text + " Up to " + cash.display_amount(suspense_of(cash.treasury)) +
          " may be missing, and is held back from all investors together.";
