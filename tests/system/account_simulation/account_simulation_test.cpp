@@ -228,7 +228,7 @@ TEST_CASE("The rejection of a distant stop does not defer its source's stop in t
     run_without_failure({.first = seed, .scenario = stop_scenario_of}, "A distant stop*");
 }
 
-TEST_CASE("A stop whose cancellation is reported late is in doubt, and is then placed again") {
+TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") {
   run_without_failure({.first = 7193, .scenario = stop_scenario_of}, "A distant stop*");
 }
 

@@ -286,8 +286,11 @@ BrokerReport ModelBroker::pop_report(std::size_t index) {
 void ModelBroker::lose_report(std::size_t index) {
   BrokerReport& report = outbox_[index];
   if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node generates this report itself
-  if (const auto* end = std::get_if<ExecutionReported>(&report.body); end && end->type == ExecutionType::canceled)
-    if (orders_.at(end->order).command.batch.kind == BatchKind::stop) lost_stop_ends_.push_back(report);
+  if (const auto* end = std::get_if<ExecutionReported>(&report.body); end && !report.change && orders_.contains(end->order)) {
+    const BrokerOrder& order = orders_.at(end->order);
+    if (order.command.batch.kind == BatchKind::stop && !order.open() && end->type == order.status)
+      lost_stop_ends_.push_back(report);
+  }
   if (!report.change)
     outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
   else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->is_from_account_order)
