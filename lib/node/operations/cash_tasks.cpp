@@ -64,7 +64,7 @@ bool is_opening_unconfirmed(const CashView& cash) {
   const std::optional<Time>& first_comparison = cash.reconciliation.remainder.rewarded_at;  // or a later cash reward
   const auto is_opening = [&](const PendingTransfer& transfer) {
     return transfer.number == first_automatic_transfer && transfer.kind == PendingKind::deposit &&
-           transfer.investor == cash.treasury.accounts.front().investor && transfer.at <= first_comparison;
+           transfer.at <= first_comparison;
   };
   return cash.reconciliation.clean_to == Time{} || std::ranges::any_of(cash.range.pending, is_opening) ||
          std::ranges::any_of(cash.reconciliation.pending.confirmed, is_opening);

@@ -111,16 +111,20 @@ bool is_dust_drift(ShardReading& reading, Symbol account, const OpenDrift& drift
   return (position.remainder.is_coin || position.ours == Quantity{}) && !priced.is_position(drift.difference);
 }
 
-// Returns the earliest subscription that holds the product, or else the earliest active one. Its next exit sells the dust.
+// Returns a subscription of the earliest investor who holds the product, or else of the earliest who follows it. An active
+// subscription is preferred, because its next exit sells the dust.
 std::string dust_owner(ShardReading& reading, const TreasuryState& treasury, ProductId product) {
   std::optional<SubscriptionId> follower;
-  for (const InvestorAccount& investor : treasury.accounts)
+  for (const InvestorAccount& investor : treasury.accounts) {
+    std::optional<SubscriptionId> active, holder;
     for (const SubscriptionId name : investor.subscriptions) {
       const Subscription::State& state = reading.state<Subscription>(name.symbol());
-      if (state.product != product) continue;
-      if (state.position > Quantity{}) return std::string(name.text());
-      if (state.terms.active && !follower) follower = name;
+      if (state.product == product && state.terms.active) active = name;
+      if (state.product == product && state.position > Quantity{}) holder = name;
     }
+    if (holder) return std::string(active.value_or(*holder).text());
+    if (!follower) follower = active;
+  }
   return std::string(follower ? follower->text() : "SUBSCRIPTION");
 }
 
