@@ -267,7 +267,7 @@ class Figures(lifecycle_test.Fund):
         self.run_line("transfer policy --approval-above 100")
         text = "x" * 1980 + '\n"Bjørn" 8601'
         self.assertIn('"requested"', change("ada", text)[1])
-        shown = 'x' * 1980 + r'\n\"Bjørn\" 8601'
+        shown = 'x' * 1980 + r' / \"Bjørn\" 8601'
         self.eventually(lambda: any(shown in row["description"] for row in self.get("ada", "transfers")["rows"]))
         self.assertNotIn("Bjørn", str(self.get("anna", "transfers")))
 

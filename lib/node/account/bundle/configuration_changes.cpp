@@ -2,6 +2,7 @@
 // configuration. A request for a second operator's approval is tracked as a "transfer".
 #include <spdlog/spdlog.h>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json.hpp>
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -54,10 +55,10 @@ Denied two_approvals() {
 // shown only for the profile, because a child process's file may hold secrets.
 std::string payment_request_text(const Profile& profile, const BundleRecorded& record) {
   constexpr std::size_t named_max = 10;
-  std::string text =
-      profile.payment_instructions.empty()
-          ? "the removal of the payment instructions"
-          : "the payment instructions " + boost::json::serialize(boost::json::string(profile.payment_instructions));
+  const std::string one_line = boost::replace_all_copy(profile.payment_instructions, "\n", " / ");
+  std::string text = profile.payment_instructions.empty()
+                         ? "the removal of the payment instructions"
+                         : "the payment instructions " + boost::json::serialize(boost::json::string(one_line));
   const auto shown = [](const std::optional<std::string>& value) {
     constexpr std::size_t bytes_max = 60;
     return !value ? "(omitted)" : value->substr(0, bytes_max) + (value->size() > bytes_max ? "..." : "");
