@@ -20,7 +20,7 @@ json::object query_models(const CommandLine& line, const json::object& request) 
   return node.ask(request);
 }
 
-std::string text_at(const json::object& row, std::string_view key) {
+std::string cell_at(const json::object& row, std::string_view key) {
   const json::value* value = row.if_contains(key);
   return value ? std::string(value->as_string()) : "-";
 }
@@ -29,21 +29,21 @@ void print_models(const CommandLine& line, const json::object& response) {
   Table table({{"MODEL"}, {"FILE"}, {"LABEL"}, {"MODE"}, {"PRODUCT"}, {"CONFIDENCE", true}, {"SINCE"}, {"ADOPTED BY"}});
   for (const json::value& value : response.at("models").as_array()) {
     const json::object& row = value.as_object();
-    const std::string file = text_at(row, "hash").substr(0, 12) + (row.at("here").as_bool() ? "" : " (file missing)");
-    const std::string label = text_at(row, "label"), mode = text_at(row, "mode");
+    const std::string file = cell_at(row, "hash").substr(0, 12) + (row.at("here").as_bool() ? "" : " (file missing)");
+    const std::string label = cell_at(row, "label"), mode = cell_at(row, "mode");
     if (row.at("products").as_array().empty())
-      table.row({text_at(row, "model"), file, label, mode, "-", "-", "-", text_at(row, "by")});
+      table.row({cell_at(row, "model"), file, label, mode, "-", "-", "-", cell_at(row, "by")});
     for (const json::value& product : row.at("products").as_array()) {
       const json::value* since = product.as_object().if_contains("since");
-      table.row({text_at(row, "model"), file, label, mode, text_at(product.as_object(), "product"),
-                 text_at(product.as_object(), "confidence"), since ? iso_time(Time{since->to_number<std::int64_t>()}) : "-",
-                 text_at(row, "by")});
+      table.row({cell_at(row, "model"), file, label, mode, cell_at(product.as_object(), "product"),
+                 cell_at(product.as_object(), "confidence"), since ? iso_time(Time{since->to_number<std::int64_t>()}) : "-",
+                 cell_at(row, "by")});
     }
   }
   print(line, response.at("models"), table);
   if (line.json) return;
   for (const json::value& model : response.at("models").as_array()) {
-    std::cout << '\n' << text_at(model.as_object(), "model") << '\n';
+    std::cout << '\n' << cell_at(model.as_object(), "model") << '\n';
     for (const std::string& sentence : model_status_sentences(model.as_object())) std::cout << "  " << sentence << '\n';
   }
   if (const std::string problem(response.at("trouble").as_string()); !problem.empty())
