@@ -3,11 +3,11 @@ if(BUILDS_actors)
   tally_library(entities
     "-O3 programs.cpp"  # instantiates the whole topology
     # Entities in the same unity file must not both declare a private `State` or `Output`.
-    "-O3 *.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
+    "-O3 rules/*.cpp rules/keys/*.cpp rules/payments/*.cpp rules/tables/*.cpp signal/*.cpp investor/*.cpp"
     "-O3 subscription/*.cpp reconciliation/*.cpp"
     "-O3 broker_session/*.cpp risk_authority/*.cpp"
     "-O3 netting_book/*.cpp"
-    "treasury/*.cpp accounting/*.cpp"
+    "treasury/*.cpp rules/accounting/*.cpp"
     "-O3 */*.cpp host/shard/*.cpp host/deterministic/*.cpp")
   target_link_libraries(tally_entities PUBLIC tally_messages tally_calendar tally_market)
   if(TALLY_SANITIZE STREQUAL "address")  # UBSan needs the type information of Journal

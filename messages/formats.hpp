@@ -26,10 +26,10 @@ inline constexpr std::uint16_t newest_format = 9;
 //   3  format 3; a simulated venue of bars trades an order that arrives within a bar in that bar
 //   4  format 4: what a venue keeps as its fee, its balances and its bounds; other orders than those at the market
 //   5  format 4: what a venue tells twice, late or in part; what waits at a stop; sales for a withdrawal; shared keys
-//   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/wording.hpp)
+//   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/rules/wording.hpp)
 //   7  format 7: pending entries, order deadlines, market hours, closing marks, rounded fills
 //   8  format 8: limits as fractions of equity, entries capped by cash, typed causes, exits held back for unassigned trades
-//   9  format 9: see actors/rule_changes.hpp
+//   9  format 9: see actors/rules/rule_changes.hpp
 inline constexpr std::uint16_t newest_rules = 9;
 constexpr std::uint16_t rules_of_format(std::uint16_t format) {
   return format >= 6 ? std::min(format, newest_rules) : format >= 4 ? 5 : format == 3 ? 3 : 1;

@@ -38,7 +38,7 @@
 #include <set>
 
 #include "actors/broker_session/order.hpp"
-#include "actors/dedupe_window.hpp"
+#include "actors/rules/keys/dedupe_window.hpp"
 #include "actors/entity.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/broker_session/broker_session.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

@@ -3,7 +3,7 @@
 #include <ranges>
 #include <utility>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/rules.hpp"

@@ -7,7 +7,7 @@
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally::resting_stops {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
+#include "actors/rules/denial.hpp"
 
 namespace tally {
 namespace {

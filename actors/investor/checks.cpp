@@ -6,7 +6,7 @@
 
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/settings.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::investor_checks {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/investor/investor.hpp"
-#include "actors/term_checks.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/term_checks.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::investor_checks {

@@ -8,10 +8,10 @@
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/small_balance.hpp"
-#include "actors/unattended_withdrawals.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

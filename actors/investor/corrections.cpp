@@ -1,7 +1,7 @@
 // The investor's ledger entries for reversed bookings and for amendments of the books.
 #include "actors/investor/checks.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

@@ -5,7 +5,7 @@
 
 #include "actors/investor/closing.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {

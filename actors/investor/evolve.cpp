@@ -1,9 +1,9 @@
 // How an investor records what happened. Nothing here judges.
 #include "actors/investor/groups.hpp"
 #include "actors/investor/portfolio.hpp"
-#include "actors/plan_keys.hpp"
-#include "actors/stake_changes.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/stake_changes.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "messages/assert.hpp"
 #include "messages/codes.hpp"
 

@@ -2,9 +2,9 @@
 // already owns anything. So if two people are added under one id at once, the second deposit cannot be credited to the first.
 #pragma once
 
-#include "actors/first_deposit_key.hpp"
+#include "actors/rules/keys/first_deposit_key.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

@@ -8,8 +8,8 @@
 
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
-#include "actors/plan_keys.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

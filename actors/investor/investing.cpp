@@ -8,8 +8,8 @@
 #include "actors/investor/checks.hpp"
 #include "actors/investor/portfolio.hpp"
 #include "actors/investor/weights.hpp"
-#include "actors/plan_keys.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/proportion.hpp"
 
 namespace tally {
 namespace {

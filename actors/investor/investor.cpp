@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/currency_debt.hpp"
+#include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
 #include "actors/investor/first_deposit.hpp"
@@ -10,8 +10,8 @@
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

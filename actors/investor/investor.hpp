@@ -24,11 +24,11 @@
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
 
-#include "actors/permanent_dedupe_index.hpp"
-#include "actors/capital.hpp"
+#include "actors/rules/keys/permanent_dedupe_index.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/entity.hpp"
-#include "actors/price_watch.hpp"
-#include "actors/recent_deposits.hpp"
+#include "actors/rules/price_watch.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "actors/currency_debt.hpp"
+#include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/unattended_withdrawals.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/plan_keys.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/stake_changes.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include <boost/mp11/algorithm.hpp>
 
 #include "actors/investor/investor.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -11,8 +11,8 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/groups.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -1,7 +1,7 @@
 // An investor's equity, the part of it that can be withdrawn, and the prices at which it crosses zero.
 #include <algorithm>
 
-#include "actors/currency_debt.hpp"
+#include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/checks.hpp"
 
 namespace tally {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 
 namespace tally {
 

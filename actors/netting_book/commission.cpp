@@ -2,9 +2,9 @@
 // order, so a later fill can reallocate the fees of earlier fills.
 #include "actors/netting_book/commission.hpp"
 
-#include "actors/cash_rounding.hpp"
-#include "actors/proportion.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/cash_rounding.hpp"
+#include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally::netting {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/epoch.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/stop_folds.hpp"
 
 namespace tally {

@@ -1,7 +1,7 @@
 #include "actors/netting_book/correction.hpp"
 
 #include "actors/netting_book/legacy_wording.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/proportion.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 
 #include "messages/formats.hpp"
 #include "messages/orders.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/venue_operator.hpp"
 
 namespace tally {
 

@@ -1,7 +1,7 @@
 // The netting book's handling of "departed" subscriptions, which have rolled from its product to another contract.
 #include "actors/netting_book/departure.hpp"
 
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally::netting {
 

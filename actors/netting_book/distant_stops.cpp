@@ -6,7 +6,7 @@
 #include "actors/netting_book/protection.hpp"
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/netting_book/stop_orders.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 
 namespace tally::netting {
 namespace {

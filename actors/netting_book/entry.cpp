@@ -1,9 +1,9 @@
 // Chooses the type and price of the order for a batch of intents, and handles the timeout of limit and stop entry orders.
 #include "actors/netting_book/entry.hpp"
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
 #include "messages/codes.hpp"

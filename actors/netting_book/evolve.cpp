@@ -1,7 +1,7 @@
 // What the netting book records of its inputs and its own events. Nothing is judged here.
 #include <algorithm>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/commission.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/distant_stops.hpp"
@@ -11,7 +11,7 @@
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/netting_book/stop_orders.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "market/boundary/possible.hpp"
 #include "market/market_data/market_hours.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/legacy_wording.hpp"

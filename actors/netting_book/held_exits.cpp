@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/execution.hpp"
 #include "market/market_data/market_hours.hpp"
 

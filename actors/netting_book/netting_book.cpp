@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/conversion.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
@@ -15,8 +15,8 @@
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
 #include "actors/netting_book/stop_orders.hpp"
-#include "actors/resolved_order.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/resolved_order.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {

@@ -57,7 +57,7 @@
 #include "actors/netting_book/batch.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/netting_book/stop_state.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "messages/accounting.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/netting_book/stop_gate.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 
 namespace tally {
 namespace netting {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally::netting {

@@ -5,7 +5,7 @@
 
 #include "actors/netting_book/column.hpp"
 #include "actors/netting_book/commission.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/assert.hpp"
 #include "messages/fixed_divisor.hpp"
 

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/protection.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
 
 namespace tally {

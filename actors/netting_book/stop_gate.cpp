@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/stop_folds.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/stop_folds.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"

@@ -6,8 +6,8 @@
 #include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/transfer_match.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/transfer_match.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "actors/drift_facts.hpp"
+#include "actors/rules/drift_facts.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/unknown_result.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/unknown_result.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {

@@ -1,7 +1,7 @@
 // What reconciliation records of what happened. Nothing here judges.
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/legacy_transfers.hpp"

@@ -2,7 +2,7 @@
 // liquidation.
 #pragma once
 
-#include "actors/drift_facts.hpp"
+#include "actors/rules/drift_facts.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
-#include "actors/transfer_keys.hpp"
-#include "actors/wording.hpp"
-#include "actors/legacy_transfer_noise.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/rules/wording.hpp"
+#include "actors/rules/payments/legacy_transfer_noise.hpp"
 
 namespace tally::reconciling {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "actors/recent_deposits.hpp"
-#include "actors/transfer_keys.hpp"
-#include "actors/transfer_match.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/rules/payments/transfer_match.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {

@@ -8,7 +8,7 @@
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

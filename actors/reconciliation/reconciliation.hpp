@@ -30,7 +30,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/answered.hpp"
+#include "actors/rules/keys/answered.hpp"
 #include "actors/entity.hpp"
 #include "actors/reconciliation/cash_transit.hpp"
 #include "actors/reconciliation/pending_transfers.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::reconciling {

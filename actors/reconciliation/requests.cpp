@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::reconciling {

@@ -1,13 +1,13 @@
 // An operator's resolution of a drift (reconciliation break): its validation, and the events that assign it.
 #include <algorithm>
 
-#include "actors/capital.hpp"
-#include "actors/denial.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/denial.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {

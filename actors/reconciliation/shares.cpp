@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/risk_authority/exposure.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {

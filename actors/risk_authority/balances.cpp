@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
-#include "actors/epoch.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/epoch.hpp"
 #include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace risk_balances {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <span>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/risk_authority/arming.hpp"
 #include "actors/risk_authority/balances.hpp"

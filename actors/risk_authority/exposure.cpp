@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 
-#include "actors/capital.hpp"
-#include "actors/proportion.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

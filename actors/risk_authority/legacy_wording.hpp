@@ -1,7 +1,7 @@
 // Texts that the risk authority recorded under rules 5 and earlier. Replay compares them byte for byte: never edit them.
 #pragma once
 
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally::legacy {
 

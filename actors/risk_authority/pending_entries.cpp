@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/risk_authority/scopes.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 

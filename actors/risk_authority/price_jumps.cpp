@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
-#include "actors/price_jump.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/price_jump.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 #include "messages/codes.hpp"

@@ -6,8 +6,8 @@
 #include <limits>
 #include <stdexcept>
 
-#include "actors/denial.hpp"
-#include "actors/epoch.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/epoch.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
@@ -16,7 +16,7 @@
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {

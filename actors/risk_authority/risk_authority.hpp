@@ -32,7 +32,7 @@
 #include <array>
 
 #include "actors/entity.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "actors/risk_authority/state.hpp"
 #include "messages/accounting.hpp"
 #include "messages/instructions.hpp"

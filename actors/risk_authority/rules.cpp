@@ -5,7 +5,7 @@
 
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 

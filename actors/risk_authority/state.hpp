@@ -6,8 +6,8 @@
 #include <boost/container/flat_set.hpp>
 #include <map>
 
-#include "actors/key_fingerprints.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "messages/market.hpp"
 #include "messages/orders.hpp"
 

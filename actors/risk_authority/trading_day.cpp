@@ -2,9 +2,9 @@
 // daily-loss halt that ends with the day.
 #include "actors/risk_authority/trading_day.hpp"
 
-#include "actors/capital.hpp"
-#include "actors/epoch.hpp"
-#include "actors/price_jump.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/price_jump.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "messages/accounting.hpp"

@@ -4,7 +4,7 @@
 // the current price. A subscription that fails again registers again.
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
 #include "messages/codes.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/signal/legacy_wording.hpp"
 #include "actors/signal/stop_ratio.hpp"
 

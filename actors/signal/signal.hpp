@@ -10,9 +10,9 @@
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
 
-#include "actors/answered.hpp"
+#include "actors/rules/keys/answered.hpp"
 #include "actors/entity.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "messages/accounting.hpp"
 #include "messages/holdings.hpp"
 #include "messages/instructions.hpp"

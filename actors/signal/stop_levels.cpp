@@ -2,7 +2,7 @@
 // and price. It is kept even if the source has no stop instruction, so that a later instruction can protect the open positions.
 // For each source, `first` is the signal that began the position, and `latest` is the newest one.
 #include "actors/signal/signal.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 
 namespace tally {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/state.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/proportion.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/simulated_exchange/matching.hpp"
 
 namespace tally::matching {

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "actors/simulated_exchange/book_trading.hpp"
 #include "actors/simulated_exchange/draw.hpp"
 #include "actors/simulated_exchange/halts.hpp"

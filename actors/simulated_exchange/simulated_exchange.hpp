@@ -28,7 +28,7 @@
 // Bounds: closed orders are remembered for memory_ns of the venue's time, at most closed_orders_max.
 #pragma once
 
-#include "actors/dedupe_window.hpp"
+#include "actors/rules/keys/dedupe_window.hpp"
 #include "actors/entity.hpp"
 #include "actors/simulated_exchange/state.hpp"
 

@@ -1,9 +1,9 @@
 // What a subscription does about its capital: who may put it in, and what may leave.
 #include <algorithm>
 
-#include "actors/currency_debt.hpp"
-#include "actors/plan_keys.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/payments/currency_debt.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"

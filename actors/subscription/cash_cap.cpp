@@ -4,7 +4,7 @@
 // investors' cash. The quote can only reduce an entry, so an entry below the cap has the same size as in a backtest.
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"

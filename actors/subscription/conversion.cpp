@@ -3,10 +3,10 @@
 // product.
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/subscription/wishes.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace wishes {

@@ -1,7 +1,7 @@
 // Sizes a subscription's entry into a position for its latest signal (`state.heard`), or finds the reason for refusing the entry.
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/sizing.hpp"

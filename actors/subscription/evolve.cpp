@@ -1,11 +1,11 @@
 // How a subscription records what happened. Nothing here judges.
-#include "actors/entry_obstacles.hpp"
-#include "actors/plan_keys.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "market/lots/correction.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/wishes.hpp"

@@ -4,8 +4,8 @@
 // position does not match the latest signal.
 #include <utility>
 
-#include "actors/rule_changes.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 #include "messages/codes.hpp"

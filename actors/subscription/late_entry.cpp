@@ -5,8 +5,8 @@
 //
 // `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
 // position does not match the latest signal.
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 

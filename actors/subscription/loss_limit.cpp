@@ -6,10 +6,10 @@
 // Closing an investor's account and a margin close-out use the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
-#include "actors/unattended_withdrawals.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally::wishes {
 namespace {

@@ -9,10 +9,10 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/epoch.hpp"
-#include "actors/resolved_order.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/resolved_order.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"

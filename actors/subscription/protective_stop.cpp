@@ -4,7 +4,7 @@
 // position does not match the latest signal.
 //
 // After an outage, an entry signal and a fill of the stop may arrive out of order. Their timestamps decide which came first.
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
-#include "actors/plan_keys.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 
 namespace tally {
 namespace wishes {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/subscription/resize.hpp"
 
 namespace tally {

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"

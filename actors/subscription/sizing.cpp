@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {

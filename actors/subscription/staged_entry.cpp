@@ -8,7 +8,7 @@
 // intent (a requested trade) is open, and unwanted() is true if the position does not match the latest signal.
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 

@@ -2,7 +2,7 @@
 // The source may be about to exit at the same price, so the node decides whether a warning is needed (stop_distance_watch.hpp).
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 

@@ -39,11 +39,11 @@
 
 #include <boost/container/flat_map.hpp>
 
-#include "actors/capital.hpp"
-#include "actors/permanent_dedupe_index.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/keys/permanent_dedupe_index.hpp"
 #include "actors/entity.hpp"
 #include "market/lots/checkpoints.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"

@@ -1,8 +1,8 @@
 // What its decisions share: inside the subscription only.
 #pragma once
 
-#include "actors/rule_changes.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 

@@ -1,7 +1,7 @@
 // Creates transfers for deposits and withdrawals that were booked without an announcement or request. Confirms (posts) transfers
 // once the broker's balance shows them.
-#include "actors/rule_changes.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 
 namespace tally {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/transfers/transfer_steps.hpp"
-#include "actors/unattended_withdrawals.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -1,7 +1,7 @@
 // The state updates (`evolve`) of the transfers entity. Its decisions are in transfers.cpp.
 #include <algorithm>
 
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/transfers.hpp"
 
 namespace tally {

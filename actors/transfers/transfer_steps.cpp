@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

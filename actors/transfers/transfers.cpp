@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 #include "messages/shape.hpp"

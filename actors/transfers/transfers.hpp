@@ -13,8 +13,8 @@
 #include <set>
 
 #include "actors/entity.hpp"
-#include "actors/key_fingerprints.hpp"
-#include "actors/recent_deposits.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
 #include "messages/lifecycle.hpp"
 
 namespace tally {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/recent_deposits.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/treasury/accrued_days.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
@@ -17,7 +17,7 @@
 #include "actors/treasury/legacy_cash_holds.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/solvency.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/codes.hpp"

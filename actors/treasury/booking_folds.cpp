@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/amendments.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/instructions.hpp"
 #include "actors/treasury/plans.hpp"
 #include "actors/treasury/write_off.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/venue_operator.hpp"
 #include "actors/treasury/booking_edits.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

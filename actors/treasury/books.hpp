@@ -1,7 +1,7 @@
 // Mutators of the treasury's cash and position records, for use by its event handlers.
 #pragma once
 
-#include "actors/price_jump.hpp"
+#include "actors/rules/price_jump.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_announcements.hpp"
 #include "actors/treasury/fact_booking.hpp"
@@ -18,7 +18,7 @@
 #include "actors/treasury/leavers.hpp"
 #include "actors/treasury/plans.hpp"
 #include "actors/treasury/postings.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/calendar/civil_day.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/codes.hpp"

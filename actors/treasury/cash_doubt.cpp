@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
-#include "actors/proportion.hpp"
-#include "actors/transfer_match.hpp"
+#include "actors/rules/proportion.hpp"
+#include "actors/rules/payments/transfer_match.hpp"
 #include "actors/treasury/cash_proof.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capital.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/legacy_cash_holds.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/venue_operator.hpp"
 
 namespace tally {
 namespace {

@@ -3,11 +3,11 @@
 // no close-out until it is confirmed.
 #include "actors/treasury/close_out.hpp"
 
-#include "actors/price_jump.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/price_jump.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/valuation.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

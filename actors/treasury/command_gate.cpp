@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 
 namespace tally {

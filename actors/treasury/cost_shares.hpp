@@ -7,8 +7,8 @@
 
 #include <tuple>
 
-#include "actors/accounting/dated_changes.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {

@@ -3,8 +3,8 @@
 // day's assessment.
 #pragma once
 
-#include "actors/accounting/dated_changes.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/valuation.hpp"
 

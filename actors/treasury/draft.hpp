@@ -6,7 +6,7 @@
 
 #include <functional>
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 

@@ -4,9 +4,9 @@
 // price or the books as unverified until the reconciliation with its request number completes.
 #include <algorithm>
 
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -14,8 +14,8 @@
 #include "actors/treasury/leavers.hpp"
 #include "actors/treasury/plans.hpp"
 #include "actors/treasury/price_doubt.hpp"
-#include "actors/drift_facts.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/drift_facts.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/reserves.hpp"

@@ -1,6 +1,6 @@
 // The treasury's state updates for its own events: facts (corporate actions and non-trade payments) and fees.
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/cash_proof.hpp"

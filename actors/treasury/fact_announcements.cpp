@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "actors/announced_dividend.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/announced_dividend.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/lots/lots.hpp"
 #include "messages/codes.hpp"
 

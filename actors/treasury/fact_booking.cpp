@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fact_announcements.hpp"
 #include "actors/treasury/fact_transfer_fees.hpp"

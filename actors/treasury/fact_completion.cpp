@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "actors/accounting/exchange_terms.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/exchange_terms.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_announcements.hpp"
 #include "actors/treasury/fact_transfer_fees.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 
 namespace tally {
 namespace {

@@ -8,8 +8,8 @@
 #include <map>
 #include <set>
 
-#include "actors/accounting/drift_dates.hpp"
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/accounting/drift_dates.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "messages/accruals.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 // Broker adapters report such a fee as an account charge whose `symbol` holds the transferred amount.
 #include "actors/treasury/fact_transfer_fees.hpp"
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

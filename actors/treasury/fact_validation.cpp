@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/accounting/exchange_terms.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/exchange_terms.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 

@@ -2,7 +2,7 @@
 // earlier facts.
 #pragma once
 
-#include "actors/accounting/position_allocation.hpp"
+#include "actors/rules/accounting/position_allocation.hpp"
 #include "actors/treasury/payment_currency.hpp"
 #include "actors/treasury/valuation.hpp"
 

@@ -4,16 +4,16 @@
 #include <cstdlib>
 #include <utility>
 
-#include "actors/denial.hpp"
-#include "actors/epoch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_announcements.hpp"
 #include "actors/treasury/fact_transfer_fees.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/reversal.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/venue_operator.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/accounting/shares.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/shares.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/fee_history.hpp"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capital.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
 
 namespace tally {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "messages/delayed_fees.hpp"
 #include "messages/fees.hpp"
 

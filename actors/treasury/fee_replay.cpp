@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/fee_history.hpp"
 #include "actors/treasury/valuation.hpp"

@@ -4,7 +4,7 @@
 // between are already part of the recorded inputs.
 #pragma once
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {

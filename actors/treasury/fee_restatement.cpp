@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"

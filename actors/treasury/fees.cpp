@@ -1,13 +1,13 @@
 // The treasury's decisions on fees: their terms, and when they are assessed and charged. The amounts are in fee_assessment.cpp.
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/epoch.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/epoch.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/delayed_fees.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

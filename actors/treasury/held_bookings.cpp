@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/denial.hpp"
+#include "actors/rules/denial.hpp"
 #include "actors/treasury/amendments.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -13,7 +13,7 @@
 #include "actors/treasury/plans.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/write_off.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {

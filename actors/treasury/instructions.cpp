@@ -1,8 +1,8 @@
 // Validates and applies changes to the account's standing instructions: protective stops and the margin close-out.
 #include "actors/treasury/instructions.hpp"
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/reversal.hpp"
 

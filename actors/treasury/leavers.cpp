@@ -7,15 +7,15 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/rule_changes.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/plans.hpp"
 #include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
-#include "actors/unattended_withdrawals.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

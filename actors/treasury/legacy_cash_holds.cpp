@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/legacy_transfer_noise.hpp"
+#include "actors/rules/payments/legacy_transfer_noise.hpp"
 
 namespace tally {
 namespace {

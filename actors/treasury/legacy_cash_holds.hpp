@@ -2,7 +2,7 @@
 // journals can be replayed.
 #pragma once
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/solvency.hpp"
 
 namespace tally {

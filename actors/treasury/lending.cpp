@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "market/lots/lots.hpp"
 

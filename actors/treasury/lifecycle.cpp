@@ -10,7 +10,7 @@
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/reserves.hpp"
 #include "actors/treasury/reversal.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/proportion.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 #include "messages/holdings.hpp"

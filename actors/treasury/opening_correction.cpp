@@ -6,7 +6,7 @@
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_restatement.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 

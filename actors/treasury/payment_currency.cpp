@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "actors/accounting/cash_allocation.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/accounting/cash_allocation.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "messages/codes.hpp"
 

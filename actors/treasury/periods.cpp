@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/seal_check.hpp"

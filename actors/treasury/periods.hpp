@@ -3,7 +3,7 @@
 // Closed periods follow each other without a gap, and none is closed twice. Closing a period moves no money.
 #pragma once
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "messages/periods.hpp"
 
 namespace tally {

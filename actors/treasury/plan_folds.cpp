@@ -2,7 +2,7 @@
 // invested, and which rebalances are in progress.
 #include <algorithm>
 
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/plans.hpp"
 

@@ -5,16 +5,16 @@
 
 #include <algorithm>
 
-#include "actors/first_deposit_key.hpp"
-#include "actors/recent_deposits.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/term_checks.hpp"
+#include "actors/rules/keys/first_deposit_key.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/term_checks.hpp"
 #include "actors/treasury/amendments.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/reversal.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/stored.hpp"
 
 namespace tally {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/accounting/exchange_terms.hpp"
+#include "actors/rules/accounting/exchange_terms.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "market/lots/lots.hpp"
 

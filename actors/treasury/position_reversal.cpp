@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_validation.hpp"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/accounting/shares.hpp"
+#include "actors/rules/accounting/shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "messages/codes.hpp"

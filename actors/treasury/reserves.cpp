@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/leavers.hpp"

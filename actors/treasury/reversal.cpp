@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/denial.hpp"
+#include "actors/rules/denial.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -14,7 +14,7 @@
 #include "actors/treasury/position_reversal.hpp"
 #include "actors/treasury/postings.hpp"
 #include "actors/treasury/restatement.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

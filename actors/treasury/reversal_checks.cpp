@@ -2,14 +2,14 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/fee_restatement.hpp"
 #include "actors/treasury/position_reversal.hpp"
 #include "actors/treasury/reversal.hpp"
-#include "actors/unknown_result.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/unknown_result.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/legacy_cash_holds.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

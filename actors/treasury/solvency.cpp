@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <numeric>
 
-#include "actors/capital.hpp"
-#include "actors/proportion.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/treasury/booking_register.hpp"
 #include "actors/treasury/fact_register.hpp"
 #include "actors/treasury/fee_register.hpp"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/denial.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/cash_proof.hpp"
@@ -18,7 +18,7 @@
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/solvency.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

@@ -14,7 +14,7 @@
 #pragma once
 
 #include "actors/entity.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "actors/treasury/state.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/transfers.hpp"

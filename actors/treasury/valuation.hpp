@@ -23,7 +23,7 @@ Money equity_of(const TreasuryState& state, InvestorIndex investor);
 // The cash outside all subscriptions, excluding the rounding buffer and net of the payables that no subscription carries.
 Money unallotted_cash(const TreasuryState& state, const InvestorAccount& account);
 
-// The subscription's balances as a Stake, for the valuation functions in actors/capital.hpp.
+// The subscription's balances as a Stake, for the valuation functions in actors/rules/capital.hpp.
 Stake stake_of(const TreasuryState& state, const SubscriptionBook& book);
 Price mark_of(const TreasuryState& state, const SubscriptionBook& book);
 

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "actors/denial.hpp"
+#include "actors/rules/denial.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/treasury/solvency.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "files/html_text.hpp"
 #include "files/time_text.hpp"
 #include "market/calendar/civil_day.hpp"

@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "market/boundary/possible.hpp"
 #include "app/backtest/batched_bars.hpp"
 #include "app/backtest/held_bars.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/host/backtest/engine.hpp"
 #include "actors/simulated_exchange/open_bar.hpp"
 #include "app/backtest/bar_prefetch.hpp"

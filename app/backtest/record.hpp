@@ -12,7 +12,7 @@
 
 #include "market/bars/session_gaps.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
-#include "actors/tables/exit_reason.hpp"
+#include "actors/rules/tables/exit_reason.hpp"
 #include "app/backtest/benchmark.hpp"
 #include "app/backtest/config.hpp"
 #include "app/backtest/figures.hpp"

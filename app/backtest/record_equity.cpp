@@ -1,7 +1,7 @@
 // The part of the backtest's Recorder that values the account and samples its equity.
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "app/backtest/record.hpp"
 #include "app/backtest/trading_day.hpp"
 #include "files/time_text.hpp"

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <utility>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "market/lots/position_reversal.hpp"
 #include "strategy/engine/prefetch.hpp"
 

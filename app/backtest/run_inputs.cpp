@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "app/backtest/run.hpp"
 
 namespace tally::backtest {

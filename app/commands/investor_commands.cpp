@@ -1,4 +1,4 @@
-#include "actors/recent_deposits.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
 #include "app/commands/amendment_commands.hpp"
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"

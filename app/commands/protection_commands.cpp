@@ -2,7 +2,7 @@
 // equity falls below a fraction of their margin requirement.
 #include <iostream>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/row_table.hpp"

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "app/commands/currency_unit.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <thread>
 
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"

@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/plan_commands.hpp"

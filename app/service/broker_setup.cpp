@@ -4,7 +4,7 @@
 
 #include <boost/json.hpp>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "messages/json.hpp"

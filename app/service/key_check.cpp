@@ -6,7 +6,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "app/broker/adapters.hpp"
 #include "node/broker/external/external_checks.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/host/backtest/fast_path/waiting_intents.hpp"
 #include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"

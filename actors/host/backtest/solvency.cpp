@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 

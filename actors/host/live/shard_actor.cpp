@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"

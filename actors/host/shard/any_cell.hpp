@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/entity.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include <boost/container/flat_map.hpp>
 #include <map>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 
 namespace tally {
 namespace {

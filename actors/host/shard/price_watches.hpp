@@ -21,8 +21,8 @@
 #include <vector>
 
 #include "actors/host/shard/by_symbol.hpp"
-#include "actors/price_watch.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/price_watch.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/message.hpp"
 
 namespace tally {

@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "actors/host/shard/any_cell.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "messages/entry.hpp"
 
 namespace tally {

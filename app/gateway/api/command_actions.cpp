@@ -4,7 +4,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "files/facts/fact_file.hpp"
 #include "files/time_text.hpp"
 #include "app/gateway/api/command_response.hpp"

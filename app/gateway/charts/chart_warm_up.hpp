@@ -5,7 +5,7 @@
 #include <atomic>
 #include <filesystem>
 
-#include "actors/tables/split_history.hpp"
+#include "actors/rules/tables/split_history.hpp"
 #include "node/strategies/warm_up_sources.hpp"
 
 namespace tally {

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "actors/tables/split_history.hpp"
+#include "actors/rules/tables/split_history.hpp"
 #include "node/strategies/anchor_builder.hpp"
 
 namespace tally {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "node/storage/cached_fold.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/tables/account_tables.hpp"
+#include "actors/rules/tables/account_tables.hpp"
 #include "node/core/metric_family.hpp"
 #include "node/views/account_books.hpp"
 
@@ -16,7 +16,7 @@ namespace tally {
 class AccountMetrics {
  public:
   // `top_symbols`: how many (strategy, symbol) pairs are shown by themselves, those with the largest unrealized profit or loss.
-  // `lateness_ns`: how late a trade may come and still be taken in the order of the venue's times (actors/tables/account_tables.hpp).
+  // `lateness_ns`: how late a trade may come and still be taken in the order of the venue's times (actors/rules/tables/account_tables.hpp).
   explicit AccountMetrics(std::size_t top_symbols, std::int64_t lateness_ns = 0);
 
   // Before any other call: continues from the journal's cache. Returns the last entry of the account that it covers.

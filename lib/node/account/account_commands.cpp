@@ -1,6 +1,6 @@
 // The part of AccountNode that validates commands and venue reports before they are journaled (admission). The rules are in
 // node/account/admission. can_say() tests whether every cluster node can read a message's format.
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/source_directions.hpp"

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "actors/host/live/shifted_clock.hpp"
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "messages/json_codec.hpp"
 #include "node/broker/arrived_orders.hpp"
 #include "node/broker/broker_clock.hpp"

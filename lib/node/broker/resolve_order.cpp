@@ -2,7 +2,7 @@
 // say() records a report for the account.
 #include "node/broker/resolve_order.hpp"
 
-#include "actors/resolved_order.hpp"
+#include "actors/rules/resolved_order.hpp"
 #include "node/broker/broker_record.hpp"
 #include "node/core/failure.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "actors/treasury/instructions.hpp"
 #include "market/bars/timeframe.hpp"
-#include "actors/dedupe_window.hpp"
+#include "actors/rules/keys/dedupe_window.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/check_costs.hpp"

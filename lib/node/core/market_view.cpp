@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/epoch.hpp"
+#include "actors/rules/epoch.hpp"
 #include "actors/host/live/process_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "market/market_data/book_hash.hpp"

@@ -8,7 +8,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "actors/price_jump.hpp"
+#include "actors/rules/price_jump.hpp"
 #include "files/time_text.hpp"
 #include "messages/codes.hpp"
 #include "node/account/admission/pro_rata.hpp"

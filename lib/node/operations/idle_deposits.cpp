@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/plan_keys.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/treasury/plan_register.hpp"
 
 namespace tally {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/cash_doubt.hpp"
 #include "actors/treasury/leavers.hpp"
 #include "actors/treasury/plans.hpp"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/capital.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
 #include "actors/risk_authority/risk_authority.hpp"

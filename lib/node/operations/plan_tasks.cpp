@@ -7,8 +7,8 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/portfolio.hpp"
-#include "actors/rule_changes.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/fee_assessment.hpp"

@@ -3,7 +3,7 @@
 
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/signal/signal.hpp"
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/operations/health_assessment.hpp"

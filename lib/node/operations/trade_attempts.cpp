@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {

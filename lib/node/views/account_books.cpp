@@ -1,6 +1,6 @@
 #include "node/views/account_books.hpp"
 
-#include "actors/stake_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/core/market_view.hpp"
 #include "node/storage/cached_fold.hpp"

@@ -7,8 +7,8 @@
 
 #include <map>
 
-#include "actors/tables/income_lines.hpp"
-#include "actors/tables/split_history.hpp"
+#include "actors/rules/tables/income_lines.hpp"
+#include "actors/rules/tables/split_history.hpp"
 #include "messages/json_codec.hpp"
 #include "node/views/clock_history.hpp"
 #include "persistence/journal.hpp"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/accounting/drift_dates.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/accounting/drift_dates.hpp"
+#include "actors/rules/venue_operator.hpp"
 #include "node/account/admission/ledger_summary.hpp"
 #include "node/views/account_books.hpp"
 

@@ -1,7 +1,7 @@
 // Describes what caused an intent (the trade that a subscription requests), for the output of `tally trace`.
 #include "node/views/intent_cause.hpp"
 
-#include "actors/tables/exit_reason.hpp"
+#include "actors/rules/tables/exit_reason.hpp"
 
 namespace tally {
 namespace {

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <vector>
 
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/rows.hpp"
 
 namespace tally {
 

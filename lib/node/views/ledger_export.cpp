@@ -7,7 +7,7 @@
 #include "actors/investor/investor.hpp"
 #include "market/lots/ledger_changes.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/tables/income_lines.hpp"
+#include "actors/rules/tables/income_lines.hpp"
 #include "files/time_text.hpp"
 #include "messages/shape.hpp"
 #include "node/storage/shard_reading.hpp"

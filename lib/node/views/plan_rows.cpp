@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "actors/investor/portfolio.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/small_balance.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/plans.hpp"
 

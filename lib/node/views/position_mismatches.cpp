@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "actors/entry_obstacles.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/wishes.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/cash_doubt.hpp"

@@ -2,8 +2,8 @@
 // in_account() converts to the account's currency, and a drift is a reconciliation break.
 #include "node/views/statement_sums.hpp"
 
-#include "actors/capital.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
 
 namespace tally {
 namespace {

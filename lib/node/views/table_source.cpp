@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <boost/mp11.hpp>
 
-#include "actors/tables/account_tables.hpp"
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/account_tables.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "files/wall_time.hpp"
 #include "node/core/failure.hpp"
 #include "node/config/profile.hpp"

@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/rows.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/storage/cached_rows.hpp"
 

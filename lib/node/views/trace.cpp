@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "messages/json_codec.hpp"
 #include "node/views/orders.hpp"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capital.hpp"
-#include "actors/tables/exit_reason.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/tables/exit_reason.hpp"
 #include "actors/treasury/fee_register.hpp"
 #include "market/lots/position_reversal.hpp"
 #include "messages/shape.hpp"

@@ -1,5 +1,5 @@
 // Edge cases of margin, withdrawals and loss limits that random account histories rarely reach: refusals, bounds and rounding.
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/investor/investor.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 

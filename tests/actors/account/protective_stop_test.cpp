@@ -1,6 +1,6 @@
 // Tests of protective stops (stop-loss orders that rest at the broker), one for each rule. stop_history_test.cpp combines the
 // rules at random.
-#include "actors/stop_level.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "tests/actors/account/outside_trade.hpp"
 #include "tests/actors/account/protected_account.hpp"
 

@@ -3,8 +3,8 @@
 
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/tables/account_tables.hpp"
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/account_tables.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "tests/actors/account/history.hpp"
 #include "tests/support/catch.hpp"
 

@@ -1,7 +1,7 @@
 // Tests of the reconciliation before a payout or a seal (the close of an accounting period), and of the commands that the
 // treasury blocks while an entity is stopped.
 #include "actors/treasury/command_gate.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "tests/actors/accounting/leaving_account.hpp"
 
 using namespace tally;

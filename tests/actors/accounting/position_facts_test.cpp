@@ -2,7 +2,7 @@
 #include <random>
 
 #include "actors/treasury/fact_validation.hpp"
-#include "actors/accounting/position_allocation.hpp"
+#include "actors/rules/accounting/position_allocation.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

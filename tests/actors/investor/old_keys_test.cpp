@@ -1,5 +1,5 @@
 // Compares KeyFingerprints, the compact index of old idempotency keys, with a std::map.
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 
 #include <map>
 #include <random>

@@ -1,5 +1,5 @@
 // Tests of the search for the pending transfers that explain a difference in the broker's balance.
-#include "actors/transfer_match.hpp"
+#include "actors/rules/payments/transfer_match.hpp"
 
 #include <random>
 

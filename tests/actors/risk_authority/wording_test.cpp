@@ -1,6 +1,6 @@
 // Tests of the texts that the risk authority writes to the journal. Version 6 of the decision rules uses the current wording.
 // Version 5 must keep its exact bytes, so that old journals replay.
-#include "actors/wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 

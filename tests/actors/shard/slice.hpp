@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/host/shard/route.hpp"
-#include "actors/price_watch.hpp"
+#include "actors/rules/price_watch.hpp"
 
 namespace tally::slice {
 

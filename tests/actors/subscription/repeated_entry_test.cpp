@@ -1,5 +1,5 @@
 // An entry that the netting book returns so that other intents can proceed.
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 

@@ -2,7 +2,7 @@
 #include <boost/multiprecision/cpp_int.hpp>
 #include <rapidcheck.h>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "tests/support/catch.hpp"
 

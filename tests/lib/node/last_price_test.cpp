@@ -1,5 +1,5 @@
 // Tests that the tables value positions at the same mark as statements, risk checks and metrics.
-#include "actors/tables/account_tables.hpp"
+#include "actors/rules/tables/account_tables.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;

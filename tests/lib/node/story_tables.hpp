@@ -1,7 +1,7 @@
 // Test helpers that extract events and table rows from the journal of an AccountStory (a scripted in-process account).
 #pragma once
 
-#include "actors/tables/account_tables.hpp"
+#include "actors/rules/tables/account_tables.hpp"
 #include "tests/lib/node/account_story.hpp"
 
 namespace tally {

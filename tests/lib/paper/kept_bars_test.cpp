@@ -1,7 +1,7 @@
 // Tests of the cache for tables that are derived from bars. A later query reads only new entries, and gives the same result.
 #include <fstream>
 
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "files/time_text.hpp"
 #include "node/views/table_source.hpp"
 #include "persistence/atomic_file.hpp"

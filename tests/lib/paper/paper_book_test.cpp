@@ -1,7 +1,7 @@
 // Paper accounts: the same signals over the same bars as the live account, uncapped, each strategy by itself.
 #include <random>
 
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"

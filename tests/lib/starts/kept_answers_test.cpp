@@ -2,8 +2,8 @@
 #include <boost/json.hpp>
 #include <fstream>
 
-#include "actors/tables/account_tables.hpp"
-#include "actors/tables/row_text.hpp"
+#include "actors/rules/tables/account_tables.hpp"
+#include "actors/rules/tables/row_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
 #include "node/operations/entity_history.hpp"

@@ -41,7 +41,9 @@ bool under(const std::string& path, std::initializer_list<const char*> folders) 
 
 // The entity's folder of a path, e.g. "actors/signal/"; empty for hosts and what lies beside them.
 std::string entity_folder(const std::string& path) {
-  if (!under(path, {"actors/"}) || under(path, {"actors/host/"})) return "";
+  for (const char* restricted : {"actors/rules/accounting/", "actors/rules/tables/"})
+    if (under(path, {restricted})) return restricted;
+  if (!under(path, {"actors/"}) || under(path, {"actors/host/", "actors/rules/"})) return "";
   const auto slash = path.find('/', 7);
   return slash == std::string::npos ? "" : path.substr(0, slash + 1);
 }
@@ -125,18 +127,18 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("market/market_data/", {"messages/", "market/boundary/"});
     sees_only("strategy/indicators/", {"messages/nearest_name.hpp"});
     sees_only("persistence/", {"messages/"});
-    sees_only("actors/tables/", {"messages/", "market/", "actors/unattended_withdrawals.hpp"});
-    sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
-                                     "actors/capital.hpp", "actors/rule_changes.hpp"});
+    sees_only("actors/rules/tables/", {"messages/", "market/", "actors/rules/payments/unattended_withdrawals.hpp"});
+    sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/rules/price_watch.hpp",
+                                     "actors/rules/capital.hpp", "actors/rules/rule_changes.hpp"});
     sees_only("actors/host/deterministic/",
               {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/",
-                                    "actors/rule_changes.hpp"});
+                                    "actors/rules/rule_changes.hpp"});
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",
                                           "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp",
-                                          "actors/capital.hpp", "actors/entry_obstacles.hpp"});
+                                          "actors/rules/capital.hpp", "actors/rules/entry_obstacles.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
     sees_only("files/", {"messages/", "market/", "strategy/", "persistence/wall_time.hpp"});
     sees_only("app/training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
@@ -165,8 +167,8 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     if (own.empty() || !include.quoted) continue;
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
-    const bool shared_rule = (own == "actors/treasury/" && other == "actors/accounting/") ||
-                             (own == "actors/accounting/" && include.what == "actors/netting_book/split.hpp") ||
+    const bool shared_rule = (own == "actors/treasury/" && other == "actors/rules/accounting/") ||
+                             (own == "actors/rules/accounting/" && include.what == "actors/netting_book/split.hpp") ||
                              (own == "actors/reconciliation/" && include.what == "actors/transfers/in_transit.hpp");
     CHECK((other.empty() || other == own || shared_rule));
     CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "strategy/", "actors/topology", "actors/programs"}));

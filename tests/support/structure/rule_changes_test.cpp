@@ -1,4 +1,4 @@
-// A decision that changed with a rules version has a name in actors/rule_changes.hpp.
+// A decision that changed with a rules version has a name in actors/rules/rule_changes.hpp.
 #include <regex>
 
 #include "tests/support/catch.hpp"
@@ -33,10 +33,10 @@ TEST_CASE("Only rule_changes.hpp and formats.hpp compare a rules version with a 
     std::istringstream lines(file.text);
     for (std::string line; std::getline(lines, line);) {
       if (!compares_rules_with_number(line)) continue;
-      if (file.path == "actors/rule_changes.hpp" || file.path == "messages/formats.hpp")
+      if (file.path == "actors/rules/rule_changes.hpp" || file.path == "messages/formats.hpp")
         ++named;
       else
-        FAIL_CHECK(file.path << " needs a named function from actors/rule_changes.hpp: " << line);
+        FAIL_CHECK(file.path << " needs a named function from actors/rules/rule_changes.hpp: " << line);
     }
   }
   CHECK(named > 100);

@@ -2,7 +2,7 @@
 // simulation's independent ledger).
 #pragma once
 
-#include "actors/tables/account_tables.hpp"
+#include "actors/rules/tables/account_tables.hpp"
 #include "app/gateway/mirror/account_mirror.hpp"
 #include "tests/system/account_simulation/accounting_oracle.hpp"
 

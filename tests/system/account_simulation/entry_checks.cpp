@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/codes.hpp"

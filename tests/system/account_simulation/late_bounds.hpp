@@ -4,7 +4,7 @@
 // share.
 #pragma once
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally::account_simulation {

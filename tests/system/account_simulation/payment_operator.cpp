@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/recent_deposits.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
 #include "market/calendar/zone.hpp"
 
 namespace tally::account_simulation {

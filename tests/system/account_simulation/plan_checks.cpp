@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "actors/plan_keys.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/transfer_keys.hpp"
+#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally::account_simulation {

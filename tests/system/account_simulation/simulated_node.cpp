@@ -2,7 +2,7 @@
 // journal, and can crash, restart, or make an entity fail.
 #include "tests/system/account_simulation/simulated_node.hpp"
 
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/host/shard/replayer.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"

@@ -2,7 +2,7 @@
 // models all agree with the oracle, an independent ledger.
 #pragma once
 
-#include "actors/tables/account_tables.hpp"
+#include "actors/rules/tables/account_tables.hpp"
 #include "app/gateway/mirror/account_mirror.hpp"
 #include "node/views/topics/computed_rows.hpp"
 #include "tests/system/account_simulation/oracle.hpp"

@@ -14,8 +14,8 @@
 
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/tables/lot_ledger.hpp"
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/lot_ledger.hpp"
+#include "actors/rules/tables/rows.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/json_codec.hpp"
 #include "node/account/account_node.hpp"

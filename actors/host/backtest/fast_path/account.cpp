@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/host/backtest/fast_path/mutations.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/simulated_exchange/matching.hpp"

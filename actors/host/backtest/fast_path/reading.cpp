@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/broker_session/broker_session.hpp"
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/netting_book/netting_book.hpp"

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "actors/accounting/exchange_terms.hpp"
+#include "actors/rules/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"

@@ -5,8 +5,8 @@
 // needs, plus 1,024. A missing summary is rebuilt from the previous one, with the same result.
 #pragma once
 
-#include "actors/accounting/dated_changes.hpp"
-#include "actors/tables/split_history.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
+#include "actors/rules/tables/split_history.hpp"
 #include "node/account/admission/position_history.hpp"
 
 namespace tally {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/stake_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"

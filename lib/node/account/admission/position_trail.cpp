@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 
 namespace tally {
 namespace {

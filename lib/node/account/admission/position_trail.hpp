@@ -1,7 +1,7 @@
 // The changes of one product's positions, collected by reading the journal backwards. Undoing them gives the holders at a past
 // time.
 //
-// A change counts from the time that actors/accounting/dated_changes.hpp gives it. If two times are equal, the order in the
+// A change counts from the time that actors/rules/accounting/dated_changes.hpp gives it. If two times are equal, the order in the
 // journal decides. A busted fill never counts.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include <map>
 #include <set>
 
-#include "actors/accounting/drift_dates.hpp"
+#include "actors/rules/accounting/drift_dates.hpp"
 #include "node/account/admission/pro_rata.hpp"
 
 namespace tally {

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/drift_facts.hpp"
+#include "actors/rules/drift_facts.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/netting_book/split.hpp"
-#include "actors/proportion.hpp"
+#include "actors/rules/proportion.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/account/admission/drift_history.hpp"
 #include "node/storage/shard_reading.hpp"

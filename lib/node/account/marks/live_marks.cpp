@@ -5,14 +5,14 @@
 #include <algorithm>
 
 #include "actors/broker_session/broker_session.hpp"
-#include "actors/entry_obstacles.hpp"
+#include "actors/rules/entry_obstacles.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
-#include "actors/venue_operator.hpp"
+#include "actors/rules/venue_operator.hpp"
 #include "messages/codes.hpp"
 #include "messages/never_refused.hpp"
 #include "node/core/fresh_key.hpp"

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "actors/signal/signal.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/catalog.hpp"
 #include "messages/codes.hpp"
 #include "node/operations/answers/await_event.hpp"

@@ -2,7 +2,7 @@
 #include "actors/investor/investor.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/storage/shard_reading.hpp"

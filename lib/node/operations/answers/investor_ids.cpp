@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/rules/keys/key_fingerprints.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/state.hpp"
 #include "node/views/statements/period_ledger.hpp"

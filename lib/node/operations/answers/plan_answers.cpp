@@ -12,7 +12,7 @@
 #include "node/config/profile.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/plan_notes.hpp"
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
 
 namespace tally {

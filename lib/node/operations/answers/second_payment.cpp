@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/recent_deposits.hpp"
+#include "actors/rules/payments/recent_deposits.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "actors/broker_session/broker_session.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"

@@ -11,7 +11,7 @@
 #include "node/account/fact_history.hpp"
 #include "node/views/history/tables.hpp"
 #include "persistence/wire.hpp"
-#include "actors/given_back.hpp"
+#include "actors/rules/given_back.hpp"
 
 namespace tally {
 namespace {

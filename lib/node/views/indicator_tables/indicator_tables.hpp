@@ -6,7 +6,7 @@
 
 #include "market/bars/resampler.hpp"
 #include "strategy/indicators/spec.hpp"
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/rows.hpp"
 #include "messages/market.hpp"
 #include "node/config/indicator_setting.hpp"
 

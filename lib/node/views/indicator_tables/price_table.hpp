@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "market/bars/resampler.hpp"
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/rows.hpp"
 #include "messages/market.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/payment_currency.hpp"

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "actors/host/backtest/account_pair.hpp"
-#include "actors/tables/lot_ledger.hpp"
+#include "actors/rules/tables/lot_ledger.hpp"
 #include "messages/formats.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/paper_settings.hpp"

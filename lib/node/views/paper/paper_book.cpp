@@ -1,6 +1,6 @@
 #include "node/views/paper/paper_book.hpp"
 
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {

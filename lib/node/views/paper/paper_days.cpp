@@ -1,7 +1,7 @@
 // Restates a paper account's past end-of-day equity when a corporate action or payment is booked late or reversed.
 #include "node/views/paper/paper_days.hpp"
 
-#include "actors/accounting/dated_changes.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
 
 namespace tally {
 

@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "actors/tables/rows.hpp"
+#include "actors/rules/tables/rows.hpp"
 #include "node/config/paper_settings.hpp"
 #include "node/views/paper/paper_days.hpp"
 

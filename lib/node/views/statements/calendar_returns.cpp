@@ -1,7 +1,7 @@
 // Daily and monthly returns from the samples of an EquityHistory.
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "market/lots/ledger_changes.hpp"
 #include "node/views/statements/equity_history.hpp"
 

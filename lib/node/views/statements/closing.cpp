@@ -1,6 +1,6 @@
 // Closes (seals) an accounting period. Every statement file becomes a salted leaf of a Merkle tree whose root is published, so
 // that each investor can prove that their statement has not changed. A layout is a version of the statement format.
-#include "actors/rule_changes.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "node/views/statements/closing.hpp"
 
 #include <sys/random.h>

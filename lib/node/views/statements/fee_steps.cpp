@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "messages/money_text.hpp"
 

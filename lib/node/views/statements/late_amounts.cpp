@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/accounting/dated_changes.hpp"
-#include "actors/capital.hpp"
+#include "actors/rules/accounting/dated_changes.hpp"
+#include "actors/rules/capital.hpp"
 #include "market/lots/ledger_changes.hpp"
 #include "node/views/statements/period_ledger.hpp"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capital.hpp"
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/capital.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 
 namespace tally {
 namespace {

@@ -1,7 +1,7 @@
 // The part of PeriodLedger, the builder of investor statements, that applies each journal event to its books.
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/statements/fee_steps.hpp"
 #include "node/views/statements/period_ledger.hpp"

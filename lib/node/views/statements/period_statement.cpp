@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "messages/money_text.hpp"

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "actors/tables/income_lines.hpp"
+#include "actors/rules/tables/income_lines.hpp"
 #include "node/views/statements/returns.hpp"
 
 namespace tally {

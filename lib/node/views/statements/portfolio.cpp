@@ -1,7 +1,7 @@
 // Books ledger changes into a portfolio's cash and positions, and values it. An empty currency means the account's currency.
 #include "node/views/statements/portfolio.hpp"
 
-#include "actors/stake_changes.hpp"
+#include "actors/rules/stake_changes.hpp"
 
 namespace tally {
 

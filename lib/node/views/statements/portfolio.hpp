@@ -3,7 +3,7 @@
 
 #include <boost/container/flat_map.hpp>
 
-#include "actors/tables/lot_ledger.hpp"
+#include "actors/rules/tables/lot_ledger.hpp"
 #include "node/views/statements/valuation_prices.hpp"
 
 namespace tally {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/unattended_withdrawals.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 
 namespace tally {
 

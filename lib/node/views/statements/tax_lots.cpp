@@ -2,7 +2,7 @@
 // across their subscriptions.
 #include <algorithm>
 
-#include "actors/capital.hpp"
+#include "actors/rules/capital.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/statements/period_ledger.hpp"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/tables/income_lines.hpp"
-#include "actors/tables/split_history.hpp"
+#include "actors/rules/tables/income_lines.hpp"
+#include "actors/rules/tables/split_history.hpp"
 
 namespace tally {
 namespace {

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/tables/lot_ledger.hpp"
+#include "actors/rules/tables/lot_ledger.hpp"
 #include "messages/entry.hpp"
 #include "messages/topics.hpp"
 #include "node/views/indicator_tables/indicator_tables.hpp"

@@ -1,0 +1,58 @@
+// Validation of amounts and subscription settings. Each judge_ function returns an empty Denial if its input is valid.
+#include "actors/rules/term_checks.hpp"
+
+#include <cstdlib>
+
+#include "actors/investor/investor.hpp"
+#include "actors/investor/legacy_wording.hpp"
+
+namespace tally::investor_checks {
+
+Denial judge_amount(Money amount, Money unit, const Moment& moment) {
+  if (amount <= Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the amount must be above zero"};
+  if (amount > Investor::amount_max)
+    return {Code::AMOUNT_TOO_LARGE,
+            worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
+  if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
+    return {Code::AMOUNT_NOT_WHOLE_UNITS, "the amount is not a whole number of the currency's minimum units"};
+  return {};
+}
+
+Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
+  const auto refuse = [](const char* reason) { return Denial{Code::TERMS_OUT_OF_RANGE, reason}; };
+  if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
+    return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
+  if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
+    return refuse(worded(moment.rules, legacy::leverage_range, "leverage_max must be above 0 and at most 10000"));
+  if (terms.loss_max && *terms.loss_max <= Money{})
+    return refuse(worded(moment.rules, legacy::loss_max_range, "loss_max must be above 0"));
+  if (terms.notional_max && *terms.notional_max <= Money{})
+    return refuse(worded(moment.rules, legacy::notional_max_range, "notional_max must be above 0"));
+  return {};
+}
+
+Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
+  const auto refuse = [](const char* reason) { return Denial{Code::ENTRY_OUT_OF_RANGE, reason}; };
+  if (!entry) return {};
+  const auto is_too_far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
+  if (is_too_far(entry->ticks) || is_too_far(entry->limit_ticks))
+    return refuse(worded(moment.rules, legacy::entry_ticks_range,
+                         "an entry order's price must be within 1,000,000 ticks of the mark price"));
+  if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)
+    return refuse(worded(moment.rules, legacy::entry_timeout_range, "an entry order's timeout must be between zero and one day"));
+  const bool ends_by_itself = entry->type == OrderType::market || entry->time_in_force != TimeInForce::until_cancelled;
+  if (!ends_by_itself && entry->patience_ms == 0)
+    return refuse(
+        worded(moment.rules, legacy::entry_timeout_missing, "a GTC limit or stop entry order requires a timeout (patience_ms)"));
+  return {};
+}
+
+Denial judge_timing(const GroupTiming& timing) {
+  constexpr std::int64_t wait_ms_max = 30 * (ns_per_day / ns_per_ms);
+  for (const std::int64_t ms : {timing.window_ms, timing.exit_wait_ms})
+    if (ms < 0 || ms > wait_ms_max)
+      return {Code::GROUP_OUT_OF_RANGE, "the window and the wait for exits must be from 0 to 30 days"};
+  return {};
+}
+
+}  // namespace tally::investor_checks
