@@ -7,7 +7,7 @@ if(BUILDS_actors)
     "-O3 subscription/*.cpp reconciliation/*.cpp"
     "-O3 broker_session/*.cpp risk_authority/*.cpp"
     "-O3 netting_book/*.cpp"
-    "treasury/*.cpp rules/accounting/*.cpp"
+    "treasury/*.cpp treasury/*/*.cpp rules/accounting/*.cpp"
     "-O3 */*.cpp host/shard/*.cpp host/deterministic/*.cpp")
   target_link_libraries(tally_entities PUBLIC tally_messages tally_calendar tally_market)
   if(TALLY_SANITIZE STREQUAL "address")  # UBSan needs the type information of Journal

@@ -6,7 +6,7 @@
 
 #include "actors/rules/denial.hpp"
 #include "actors/rules/rule_changes.hpp"
-#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
 
 namespace tally {
 

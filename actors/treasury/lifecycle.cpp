@@ -3,13 +3,13 @@
 //   ImportBalances --> BalancesImported --each investor--> deposit, allotments, InvestorOpened --> lots, high-water mark
 //
 // Under second approval, BookingHeld comes first, and the table is valued when it is approved (held_bookings.cpp).
-#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/command_gate.hpp"
-#include "actors/treasury/fee_assessment.hpp"
-#include "actors/treasury/leavers.hpp"
-#include "actors/treasury/opening_balances.hpp"
-#include "actors/treasury/reserves.hpp"
-#include "actors/treasury/reversal.hpp"
+#include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/payouts/leavers.hpp"
+#include "actors/treasury/bookings/opening_balances.hpp"
+#include "actors/treasury/payouts/reserves.hpp"
+#include "actors/treasury/bookings/reversal.hpp"
 #include "actors/rules/wording.hpp"
 
 namespace tally {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/treasury/delayed_fees.hpp"
-#include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/fees/delayed_fees.hpp"
+#include "actors/treasury/fees/price_doubt.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 

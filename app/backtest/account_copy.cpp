@@ -5,7 +5,7 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/backtest/config_limits.hpp"
 #include "app/backtest/inputs.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/treasury/fact_register.hpp"
+#include "actors/treasury/facts/fact_register.hpp"
 #include "app/backtest/held_bars.hpp"
 #include "app/exit_code.hpp"
 #include "files/facts/ex_dates.hpp"

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <iostream>
 
-#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/facts/fact_questions.hpp"
 #include "app/commands/confirm_booking.hpp"
 #include "app/commands/fact_import.hpp"
 #include "app/commands/submit.hpp"

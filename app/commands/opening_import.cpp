@@ -1,7 +1,7 @@
 // `tally investor import`: previews the investors' opening balances, compares them with the broker, and books them.
 #include "app/commands/opening_import.hpp"
 
-#include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/bookings/opening_balances.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/commands/typed_yes.hpp"

@@ -1,7 +1,7 @@
 // `tally plan`: creates, changes and shows investment plans (model portfolios).
 #include "app/commands/plan_commands.hpp"
 
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/plan_file.hpp"

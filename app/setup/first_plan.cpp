@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/views/plan_rows.hpp"

@@ -3,7 +3,7 @@
 
 #include <iostream>
 
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/config/yaml_keys.hpp"

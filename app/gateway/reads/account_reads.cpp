@@ -3,7 +3,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/cash_doubt.hpp"
+#include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
 #include "node/core/health.hpp"

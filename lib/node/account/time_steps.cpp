@@ -8,7 +8,7 @@
 
 #include "actors/host/backtest/time_step.hpp"
 #include "actors/investor/groups.hpp"
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
 #include "messages/json_codec.hpp"
 
 namespace tally {

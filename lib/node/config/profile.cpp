@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "market/bars/timeframe.hpp"
 #include "actors/rules/keys/dedupe_window.hpp"
 #include "actors/risk_authority/rules.hpp"

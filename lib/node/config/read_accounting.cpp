@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "files/time_text.hpp"
 #include "market/calendar/zone.hpp"
 

@@ -8,11 +8,11 @@
 
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/calendar.hpp"
-#include "actors/treasury/cash_doubt.hpp"
-#include "actors/treasury/cash_proof.hpp"
-#include "actors/treasury/legacy_cash_holds.hpp"
-#include "actors/treasury/reversal.hpp"
+#include "actors/treasury/periods/calendar.hpp"
+#include "actors/treasury/payouts/cash_doubt.hpp"
+#include "actors/treasury/payouts/cash_proof.hpp"
+#include "actors/treasury/legacy/legacy_cash_holds.hpp"
+#include "actors/treasury/bookings/reversal.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/task_text.hpp"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/treasury/plan_register.hpp"
+#include "actors/treasury/plans/plan_register.hpp"
 
 namespace tally {
 namespace {

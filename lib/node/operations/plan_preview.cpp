@@ -10,7 +10,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"

@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/time_authority.hpp"

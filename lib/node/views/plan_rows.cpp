@@ -8,7 +8,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
 namespace {

@@ -6,7 +6,7 @@
 #include "actors/netting_book/protection.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/close_out.hpp"
+#include "actors/treasury/protection/close_out.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/views/account_books.hpp"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/treasury/booking_folds.hpp"
-#include "actors/treasury/reversal.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
+#include "actors/treasury/bookings/reversal.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 
 #include "actors/rules/capital.hpp"
 #include "actors/rules/tables/exit_reason.hpp"
-#include "actors/treasury/fee_register.hpp"
+#include "actors/treasury/fees/fee_register.hpp"
 #include "market/lots/position_reversal.hpp"
 #include "messages/shape.hpp"
 #include "strategy/statistics/ratio.hpp"

@@ -1,6 +1,6 @@
 // Tests of the margin close-out (forced liquidation), from the triggering price to the exit, and of the operator's standing
 // instructions that enable close-outs and protective stops.
-#include "actors/treasury/close_out.hpp"
+#include "actors/treasury/protection/close_out.hpp"
 
 #include <random>
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/topology.hpp"
-#include "actors/treasury/solvency.hpp"
+#include "actors/treasury/payouts/solvency.hpp"
 #include "app/job/scenarios/stage.hpp"
 #include "messages/formats.hpp"
 #include "tests/actors/account/laws.hpp"

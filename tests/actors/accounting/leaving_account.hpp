@@ -1,7 +1,7 @@
 // Fixtures for the tests of payouts, period closes ("seals") and departing investors.
 #pragma once
 
-#include "actors/treasury/seal_check.hpp"
+#include "actors/treasury/periods/seal_check.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 namespace tally::account {

@@ -1,9 +1,9 @@
 // Tests of pending bank transfers: the range of broker balances that they explain, and the amounts held back from payouts. A
 // transfer is "posted" once it is known to have reached or left the broker.
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/calendar.hpp"
-#include "actors/treasury/cash_doubt.hpp"
-#include "actors/treasury/seal_check.hpp"
+#include "actors/treasury/periods/calendar.hpp"
+#include "actors/treasury/payouts/cash_doubt.hpp"
+#include "actors/treasury/periods/seal_check.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

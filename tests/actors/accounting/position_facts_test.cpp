@@ -1,7 +1,7 @@
 // Tests of splits, deliveries and settlements. Labels such as S1 in the titles name the worked examples that give the numbers.
 #include <random>
 
-#include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/facts/fact_validation.hpp"
 #include "actors/rules/accounting/position_allocation.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 

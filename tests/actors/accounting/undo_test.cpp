@@ -1,5 +1,5 @@
 // Reversals of bookings: what they restore, when they are refused, and their approval by a second operator.
-#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/facts/fact_questions.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

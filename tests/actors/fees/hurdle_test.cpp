@@ -1,8 +1,8 @@
 // Tests of the performance fee's hurdle rate. tests/lib/node/value_dates_test.cpp covers backdated transfers.
-#include "actors/treasury/booking_folds.hpp"
-#include "actors/treasury/fee_history.hpp"
-#include "actors/treasury/fee_restatement.hpp"
-#include "actors/treasury/fee_revisions.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
+#include "actors/treasury/fees/fee_history.hpp"
+#include "actors/treasury/fees/fee_restatement.hpp"
+#include "actors/treasury/fees/fee_revisions.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

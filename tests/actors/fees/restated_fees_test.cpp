@@ -1,6 +1,6 @@
 // Tests of fees that are recalculated after late bookings and reversals.
-#include "actors/treasury/fee_history.hpp"
-#include "actors/treasury/fee_replay.hpp"
+#include "actors/treasury/fees/fee_history.hpp"
+#include "actors/treasury/fees/fee_replay.hpp"
 #include "tests/actors/accounting/fact_account.hpp"
 
 using namespace tally;

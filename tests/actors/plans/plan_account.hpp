@@ -2,7 +2,7 @@
 // in B. Its signal source is long in both.
 #pragma once
 
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "tests/actors/groups/multi_product_account.hpp"
 
 namespace tally::account {

@@ -3,7 +3,7 @@
 // journal.
 #pragma once
 
-#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fees/fee_formula.hpp"
 #include "market/lots/ledger_changes.hpp"
 #include "tests/system/account_simulation/accrual_oracle.hpp"
 

@@ -4,8 +4,8 @@
 // which changes those balances for some days, and thus each investor's share of a broker's posting.
 #include "tests/system/account_simulation/late_bounds.hpp"
 
-#include "actors/treasury/calendar.hpp"
-#include "actors/treasury/cost_shares.hpp"
+#include "actors/treasury/periods/calendar.hpp"
+#include "actors/treasury/interest/cost_shares.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {

@@ -5,7 +5,7 @@
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "market/calendar/zone.hpp"

@@ -9,7 +9,7 @@
 #include "actors/programs.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
 #include "tests/system/account_simulation/exit_checks.hpp"

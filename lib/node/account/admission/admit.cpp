@@ -8,7 +8,7 @@
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/rules/rule_changes.hpp"
-#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/account/admission/complete_command.hpp"

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "actors/treasury/amendments.hpp"
-#include "actors/treasury/calendar.hpp"
-#include "actors/treasury/cost_shares.hpp"
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/bookings/amendments.hpp"
+#include "actors/treasury/periods/calendar.hpp"
+#include "actors/treasury/interest/cost_shares.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
 #include "node/account/admission/ledger_summary.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/storage/shard_reading.hpp"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/treasury/cost_shares.hpp"
+#include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/account/admission/cost_period.hpp"
 #include "node/account/admission/position_history.hpp"

@@ -6,7 +6,7 @@
 #include <bit>
 #include <tuple>
 
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
 #include "node/storage/cached_fold.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/rules/stake_changes.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/bookings/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/account/admission/complete_command.hpp"
 #include "node/storage/shard_reading.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/protection/instructions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/shape.hpp"
 #include "node/account/profile_commands.hpp"

@@ -2,8 +2,8 @@
 // price.
 #include "node/account/marks/fact_prices.hpp"
 
-#include "actors/treasury/fact_booking.hpp"
-#include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
+#include "actors/treasury/facts/fact_validation.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/account/marks/broker_prices.hpp"

@@ -10,7 +10,7 @@
 #include "actors/reconciliation/requests.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/rules/venue_operator.hpp"
 #include "messages/codes.hpp"

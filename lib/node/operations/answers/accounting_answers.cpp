@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/transfers/transfer_steps.hpp"
-#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 #include "messages/shape.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/bookings/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "market/lots/lots.hpp"
 #include "messages/money_text.hpp"

@@ -7,7 +7,7 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/plans.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "messages/never_refused.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/failure.hpp"

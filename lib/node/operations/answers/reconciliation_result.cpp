@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/treasury/cash_doubt.hpp"
-#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/payouts/cash_doubt.hpp"
+#include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/answers/await_event.hpp"
 #include "node/operations/answers/command_result.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/rules/payments/recent_deposits.hpp"
-#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
 #include "node/storage/shard_reading.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/rules/accounting/dated_changes.hpp"
-#include "actors/treasury/fact_booking.hpp"
-#include "actors/treasury/fact_validation.hpp"
-#include "actors/treasury/payment_currency.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
+#include "actors/treasury/facts/fact_validation.hpp"
+#include "actors/treasury/facts/payment_currency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/account/admission/position_history.hpp"

@@ -7,7 +7,7 @@
 
 #include <bit>
 
-#include "actors/treasury/seal_check.hpp"
+#include "actors/treasury/periods/seal_check.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/capital.hpp"
-#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fees/fee_formula.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally {

@@ -16,7 +16,7 @@
 #include <set>
 
 #include "actors/rules/accounting/drift_dates.hpp"
-#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fees/fee_formula.hpp"
 #include "node/views/statements/past_prices.hpp"
 #include "node/views/statements/period_book.hpp"
 

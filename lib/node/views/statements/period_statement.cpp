@@ -6,7 +6,7 @@
 
 #include "actors/rules/capital.hpp"
 #include "actors/treasury/books.hpp"
-#include "actors/treasury/solvency.hpp"
+#include "actors/treasury/payouts/solvency.hpp"
 #include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/statements/fee_steps.hpp"

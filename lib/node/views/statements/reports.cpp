@@ -1,7 +1,7 @@
 // Entry points for investor statements and return reports, and the choice of the bars that value their positions.
 #include "node/views/statements/reports.hpp"
 
-#include "actors/treasury/solvency.hpp"
+#include "actors/treasury/payouts/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/shard_names.hpp"

@@ -3,7 +3,7 @@
 // It is after commissions and before the fees of the manager and the provider, so it does not depend on who follows the source.
 #include <algorithm>
 
-#include "actors/treasury/fee_register.hpp"
+#include "actors/treasury/fees/fee_register.hpp"
 #include "node/views/statements/equity_history.hpp"
 #include "strategy/statistics/drawdown.hpp"
 

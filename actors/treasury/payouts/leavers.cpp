@@ -1,0 +1,215 @@
+// Final payouts to leavers, meaning investors whose accounts are closed or being closed.
+//
+// A fraction of a lot cannot be sold, and a fraction of a cent cannot be paid, so the fractions of several leavers are pooled.
+// Money that becomes available after the closure is paid in a supplementary payout.
+#include "actors/treasury/payouts/leavers.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/payments/small_balance.hpp"
+#include "actors/treasury/payouts/cash_proof.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
+#include "actors/treasury/plans/plans.hpp"
+#include "actors/treasury/payouts/reserves.hpp"
+#include "actors/treasury/payouts/solvency.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
+#include "messages/codes.hpp"
+
+namespace tally {
+namespace {
+
+bool is_lot_fraction(const HeldMarket& market, Quantity position) {
+  return position != Quantity{} && abs(position) < market.terms.lot;
+}
+
+// `state.leavers` maps to true once the payout has ended. A payout is `due` once its sales are complete.
+bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor) {
+  const auto leaver = state.leavers.find(investor);
+  const auto payout = state.payouts.find(investor);
+  return leaver != state.leavers.end() && (payout == state.payouts.end() ? leaver->second : payout->second.due);
+}
+
+ConvertedRow fraction_transfer_row(const HeldMarket& market, const FactHolder& holder, Quantity after, Money cash) {
+  const WholeUnits parts = whole_units(cash, market.terms.minimum_unit);
+  return {holder.investor, holder.subscription, holder.position, after, {}, {}, parts.whole, parts.residual};
+}
+
+// The rows that transfer leavers' fractional lots to `buyer`. Empty unless the buyer ends up flat or with exactly one lot.
+std::vector<ConvertedRow> fraction_transfer_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
+  std::vector<ConvertedRow> rows;
+  Quantity position = buyer.position;
+  Money paid;
+  for (const FactHolder& seller : present_holders(state, market.terms.product)) {
+    if (seller.subscription == buyer.subscription || !is_lot_fraction(market, seller.position) ||
+        !is_leaver_without_orders(state, seller.investor))
+      continue;
+    const Quantity transferred = std::clamp(position + seller.position, -market.terms.lot, market.terms.lot) - position;
+    rows.push_back(fraction_transfer_row(market, seller, seller.position - transferred, market_value(market, transferred)));
+    position += transferred;
+    paid += market_value(market, transferred);
+    if (is_lot_fraction(market, position)) continue;
+    rows.push_back(fraction_transfer_row(market, buyer, position, -paid));
+    std::ranges::sort(rows, {}, [](const ConvertedRow& row) { return std::tuple(row.investor, row.subscription); });
+    return rows;
+  }
+  return {};
+}
+
+// Each leaver is left with less than one minimum unit of cash. The last investor receives these remainders if they add a whole
+// unit to the payout, which empties the account.
+void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
+  if (state.payouts.size() > 1) return;
+  std::vector<CashRow> rows;
+  Money sum;
+  for (const auto& [investor, index] : state.account_index) {
+    if (investor == departing) continue;
+    const Money equity = equity_of(state, index);
+    if (equity < Money{} || equity >= state.minimum_unit) return;
+    if (!is_leaver_without_orders(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
+    rows.emplace_back(CashRow{investor, {}}).cash = -equity;
+    sum += equity;
+  }
+  if (whole_units(equity_of(state, state.account_index.at(departing)), state.minimum_unit).residual + sum < state.minimum_unit)
+    return;
+  rows.insert(std::ranges::lower_bound(rows, departing, {}, &CashRow::investor), CashRow{departing, {}})->cash = sum;
+  emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
+}
+
+// The investor's cash, plus the foreign cash that can be converted in whole lots of the currency pair.
+Money payable_cash_balance(const TreasuryState& state, const InvestorAccount& account) {
+  Money cash = account.cash;
+  if (!pays_leavers(state.rules) || account.foreign.empty()) return cash;
+  for (const SubscriptionId subscription : account.subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    if (book.foreign.cash <= Money{} || !state.markets.contains(book.product)) continue;
+    const std::string& currency = state.markets.at(book.product).terms.currency;
+    const auto pair =
+        std::ranges::find(state.markets, currency, [](const auto& market) { return market.second.terms.base_currency; });
+    if (currency.empty() || pair == state.markets.end()) continue;
+    const Money lot = notional(Price::whole(1), pair->second.terms.lot, pair->second.multiplier);
+    cash += in_account_currency(whole_units(book.foreign.cash, lot).whole, rate_of(state, currency));
+  }
+  return cash;
+}
+
+}  // namespace
+
+// Lets the departing investor buy other leavers' fractions of one product to complete a lot. Returns true if positions moved.
+bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
+  const auto leaver = state.leavers.find(departing);
+  if (!pays_fractions_at_closing(draft.moment().rules) || leaver == state.leavers.end() || leaver->second) return false;
+  for (const SubscriptionId subscription : state.accounts[state.account_index.at(departing)].subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    const Quantity position = stake_of(state, book).position;
+    if (position == Quantity{}) continue;
+    const HeldMarket& market = state.markets.at(book.product);
+    if (!is_lot_fraction(market, position) || !market.price || market.ended || is_mark_stale(state, book.product, draft.now()))
+      continue;
+    PositionsConverted pooled;
+    pooled.rows = fraction_transfer_rows(state, market, {departing, subscription, position});
+    if (pooled.rows.empty()) continue;
+    pooled.sequence = draft.next_sequence();
+    pooled.kind = FactKind::cash_in_lieu;
+    pooled.product = book.product;
+    pooled.currency = market.terms.currency;
+    pooled.price = pooled.mark = *market.price;
+    pooled.effective_at = pooled.at = draft.now();
+    draft(std::move(pooled));
+    return true;
+  }
+  pool_cash_fractions(state, departing, draft);
+  return false;
+}
+
+bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
+  if (state.leavers.contains(investor)) return true;
+  const InvestorIndex index = state.account_index.at(investor);
+  if (!state.accounts[index].positions.empty()) return false;
+  return solvency_of(state, now)[index].available - std::max(state.accounts[index].unpaid, Money{}) < state.minimum_unit;
+}
+
+Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
+  const InvestorAccount& account = state.accounts[investor];
+  const Money cash = std::min(payable_cash_balance(state, account) + std::min(account.unpaid, Money{}),
+                              equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
+  return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
+}
+
+bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money shortfall) {
+  return pays_leavers(state.rules) && shortfall < small_balance_limit(state.minimum_unit) &&
+         state.accounts[investor].positions.empty();
+}
+
+// Pays closed investors who have received income, or whose held-back money was released. The held-back amount changes a little
+// every day, so the conditions below avoid a stream of small payouts.
+void start_supplementary_payouts(const TreasuryState& state, TreasuryDraft& draft) {
+  if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
+  const Money payout_min = small_balance_limit(state.minimum_unit);
+  std::uint64_t count = state.supplements.count;
+  Solvencies solvency;
+  for (const auto& [investor, last_payout] : state.supplements.awaited) {
+    const InvestorIndex index = state.account_index.at(investor);
+    if (!state.leavers.contains(investor) || state.payouts.contains(investor) ||
+        payable_to_leaver(state, index, {}) < payout_min || payout_hold(state, index, draft.now()))
+      continue;
+    if (solvency.empty()) solvency = solvency_of(state, draft.now());
+    const InvestorSolvency& funds = solvency[index];
+    const Money amount = payable_to_leaver(state, index, funds.held_back());
+    const bool has_income = payable_cash_balance(state, state.accounts[index]) - last_payout.cash >= payout_min;
+    const bool may_repeat = !last_payout.paid_nothing || draft.now() - last_payout.at >= ns_per_day;
+    const bool is_released = funds.reserve == Money{} && (last_payout.had_reserve || (may_repeat && amount > funds.held_back()));
+    if (amount >= payout_min && (has_income || is_released))
+      draft(LeaverPayoutDue{IdempotencyKey(std::string(supplement_key_prefix) + std::to_string(++count)), investor,
+                            state.minimum_unit});
+  }
+}
+
+// Alerts if a withdrawal still awaits the broker's confirmation, or if the reserve for a leaver's unbilled costs has expired.
+void handle_payout_deadline(std::string_view name, TreasuryDraft& draft) {
+  if (!name.starts_with(payout_deadline_prefix) && !name.starts_with(reserve_deadline_prefix)) return;
+  const TreasuryState& state = draft.state();
+  const std::string subject(name.substr(name.find(':') + 1));
+  const InvestorId investor(subject);
+  if (const auto payout = state.payouts.find(investor); payout != state.payouts.end()) {
+    if (payout->second.hold == payout_rule::reconciliation_pending)
+      draft.alert(Code::WITHDRAWAL_WAITING, Severity::warning, subject,
+                  "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
+                      " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
+                      "`tally reconcile`. It is then booked automatically, and you must send the money.");
+    const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
+    const WithdrawFunds withdrawal =
+        as_unattended_withdrawal({request.key, investor, request.amount, request.immediate, request.minimum_unit});
+    draft(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, draft.now()});
+    return;
+  }
+  if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor) || pays_leavers(draft.moment().rules))
+    return;
+  const InvestorIndex index = state.account_index.at(investor);
+  if (const Money amount = payable_to_leaver(state, index, solvency_of(state, draft.now())[index].held_back()); amount > Money{})
+    draft.alert(Code::RESERVE_RELEASED, Severity::info, subject,
+                "The reserve of " + subject + " is released. To pay out " + recorded_money_text(amount) +
+                    ", run `tally investor close " + subject + "`.");
+}
+
+void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
+  state.leavers[started.investor] = false;
+  if (!started.by.empty()) leave_plan(state.plans, started.investor);
+  state.payouts.erase(started.investor);  // pooling fractional lots may have restarted the closure
+  state.supplements.awaited.erase(started.investor);
+}
+
+void Treasury::evolve(State& state, const InvestorClosed& closed) {
+  state.supplements.awaited[closed.investor] = {
+      closed.at, payable_cash_balance(state, state.accounts[state.account_index.at(closed.investor)]),
+      reserves_of(state, closed.at).contains(closed.investor), closed.paid == Money{} && is_supplementary_payout(closed.key)};
+}
+
+void Treasury::evolve(State& state, const LeaverPayoutDue& due) {
+  ++state.supplements.count;
+  state.supplements.awaited.erase(due.investor);
+}
+
+}  // namespace tally
