@@ -18,7 +18,7 @@ target_link_libraries(tally_demo PUBLIC tally_arguments)
 
 # The sources in this folder that tallyd needs. They exclude CLI commands, failover drills and the backtest runner.
 tally_library(service
-  "COLD notify/*.cpp backtest/config_broker.cpp"
+  "COLD notify/*.cpp backtest/config/config_broker.cpp"
   "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
 target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
 
@@ -33,8 +33,8 @@ target_link_libraries(tally_demo_main PUBLIC tally_demo)
 tally_library(app
   "COLD commands/[a-l]*.cpp"
   "COLD commands/*.cpp"
-  "COLD backtest/config*.cpp"
-  "backtest/*.cpp"
+  "COLD backtest/config/config*.cpp"
+  "backtest/*.cpp backtest/*/*.cpp"
   "COLD drill/*.cpp"
   "COLD job/*.cpp job/scenarios/*.cpp"
   "COLD *.cpp */*.cpp"

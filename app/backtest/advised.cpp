@@ -9,8 +9,8 @@
 
 #include "strategy/advice/adviser.hpp"
 #include "strategy/engine/anchor_bars.hpp"
-#include "app/backtest/chart.hpp"
-#include "app/backtest/market_feed.hpp"
+#include "app/backtest/output/chart.hpp"
+#include "app/backtest/prices/market_feed.hpp"
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
 #include "node/config/models/model_files.hpp"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "strategy/advice/model.hpp"
-#include "app/backtest/run_outcome.hpp"
+#include "app/backtest/results/run_outcome.hpp"
 
 namespace tally::backtest {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "app/backtest/broker_model.hpp"
-#include "app/backtest/run_warnings.hpp"
+#include "app/backtest/config/broker_model.hpp"
+#include "app/backtest/results/run_warnings.hpp"
 #include "app/noun_count.hpp"
 #include "messages/codes.hpp"
 #include "messages/formats.hpp"

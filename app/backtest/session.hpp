@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "app/backtest/default_config.hpp"
+#include "app/backtest/config/default_config.hpp"
 #include "files/tables/table_options.hpp"
 #include "messages/order_terms.hpp"
 

@@ -8,7 +8,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "app/backtest/config_broker.hpp"
+#include "app/backtest/config/config_broker.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/health.hpp"

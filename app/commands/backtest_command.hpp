@@ -1,7 +1,7 @@
 // `tally backtest`.
 #pragma once
 
-#include "app/backtest/default_config.hpp"
+#include "app/backtest/config/default_config.hpp"
 #include "app/commands/command_line.hpp"
 
 namespace tally {

@@ -3,7 +3,7 @@
 #include <iostream>
 #include <thread>
 
-#include "app/backtest/entry_file.hpp"
+#include "app/backtest/output/entry_file.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/entry_out.hpp"
 #include "app/commands/submit.hpp"

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "app/backtest/config_entry.hpp"
+#include "app/backtest/config/config_entry.hpp"
 #include "app/exit_code.hpp"
 #include "files/yaml_document.hpp"
 

@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <iostream>
 
-#include "app/backtest/summary_text.hpp"
+#include "app/backtest/output/summary_text.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/other_file.hpp"
 #include "app/commands/parsed.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "app/backtest/config.hpp"
+#include "app/backtest/config/config.hpp"
 
 namespace tally::drill {
 

@@ -10,10 +10,10 @@
 #include <set>
 #include <sstream>
 
-#include "app/backtest/account_copy.hpp"
-#include "app/backtest/broker_model.hpp"
-#include "app/backtest/market_feed.hpp"
-#include "app/backtest/scheduled_inputs.hpp"
+#include "app/backtest/config/account_copy.hpp"
+#include "app/backtest/config/broker_model.hpp"
+#include "app/backtest/prices/market_feed.hpp"
+#include "app/backtest/inputs/scheduled_inputs.hpp"
 #include "app/drill/rehearsal_life.hpp"
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"

@@ -5,9 +5,9 @@
 
 #include "files/bars/bar_file.hpp"
 #include "files/bars/bar_generator.hpp"
-#include "app/backtest/bars_argument.hpp"
-#include "app/backtest/market_feed.hpp"
-#include "app/backtest/scheduled_inputs.hpp"
+#include "app/backtest/prices/bars_argument.hpp"
+#include "app/backtest/prices/market_feed.hpp"
+#include "app/backtest/inputs/scheduled_inputs.hpp"
 #include "app/exit_code.hpp"
 #include "market/market_data/step_assembler.hpp"
 #include "market/bars/timeframe.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "app/backtest/config_broker.hpp"
+#include "app/backtest/config/config_broker.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/exit_code.hpp"
 #include "node/broker/external/broker_products.hpp"

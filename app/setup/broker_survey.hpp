@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "app/backtest/config_broker.hpp"
+#include "app/backtest/config/config_broker.hpp"
 #include "node/broker/broker_config.hpp"
 
 namespace tally {

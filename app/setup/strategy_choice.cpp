@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "app/backtest/strategy_argument.hpp"
+#include "app/backtest/config/strategy_argument.hpp"
 #include "app/setup/broker_choice.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/data_directory.hpp"

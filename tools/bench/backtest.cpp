@@ -10,7 +10,7 @@
 #include <ctime>
 #include <vector>
 
-#include "app/backtest/entry_rows.hpp"
+#include "app/backtest/output/entry_rows.hpp"
 #include "app/backtest/run.hpp"
 #include "tools/bench/arena.hpp"
 #include "tools/bench/bars.hpp"

@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-#include "app/backtest/entry_file.hpp"
+#include "app/backtest/output/entry_file.hpp"
 #include "app/backtest/run.hpp"
 #include "tools/bench/arena.hpp"
 #include "tools/bench/bars.hpp"

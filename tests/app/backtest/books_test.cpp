@@ -4,8 +4,8 @@
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
-#include "app/backtest/book_feed.hpp"
-#include "app/backtest/inputs.hpp"
+#include "app/backtest/prices/book_feed.hpp"
+#include "app/backtest/inputs/inputs.hpp"
 #include "files/market/recording.hpp"
 #include "files/time_text.hpp"
 #include "node/views/statement.hpp"

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "app/backtest/entry_file.hpp"
+#include "app/backtest/output/entry_file.hpp"
 #include "messages/hex.hpp"
 #include "persistence/sha256.hpp"
 #include "tests/app/backtest/stage.hpp"

@@ -1,7 +1,7 @@
 // Backtests of one strategy on a few daily bars, with the default configuration.
 #pragma once
 
-#include "app/backtest/default_config.hpp"
+#include "app/backtest/config/default_config.hpp"
 #include "files/time_text.hpp"
 #include "tests/app/backtest/stage.hpp"
 

@@ -1,4 +1,4 @@
-#include "app/backtest/double_buffer.hpp"
+#include "app/backtest/output/double_buffer.hpp"
 
 #include <stdexcept>
 #include <string>

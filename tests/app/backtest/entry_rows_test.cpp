@@ -1,5 +1,5 @@
 // Tests of the compact row encoding of a backtest's journal entries.
-#include "app/backtest/entry_rows.hpp"
+#include "app/backtest/output/entry_rows.hpp"
 
 #include <random>
 

@@ -1,9 +1,9 @@
 // Figures of trades, and what the charts are made of.
 #include <cmath>
 
-#include "app/backtest/chart.hpp"
-#include "app/backtest/figures.hpp"
-#include "app/backtest/record.hpp"
+#include "app/backtest/output/chart.hpp"
+#include "app/backtest/results/figures.hpp"
+#include "app/backtest/results/record.hpp"
 #include "files/html_text.hpp"
 #include "files/shortest_text.hpp"
 #include "tests/support/catch.hpp"

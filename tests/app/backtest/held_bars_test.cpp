@@ -1,14 +1,14 @@
 // Bars that are read once and held in memory behave exactly like a streamed file.
-#include "app/backtest/held_bars.hpp"
+#include "app/backtest/prices/held_bars.hpp"
 
 #include <fstream>
 #include <random>
 #include <sstream>
 
-#include "app/backtest/batched_bars.hpp"
-#include "app/backtest/hashed_bytes.hpp"
-#include "app/backtest/market_feed.hpp"
-#include "app/backtest/price_files.hpp"
+#include "app/backtest/prices/batched_bars.hpp"
+#include "app/backtest/prices/hashed_bytes.hpp"
+#include "app/backtest/prices/market_feed.hpp"
+#include "app/backtest/prices/price_files.hpp"
 #include "files/bars/bars.hpp"
 #include "files/time_text.hpp"
 #include "messages/hex.hpp"

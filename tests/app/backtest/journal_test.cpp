@@ -1,7 +1,7 @@
 // A backtest's journal on disk: the entries that were appended, and an account like any other.
 #include <boost/json.hpp>
 
-#include "app/backtest/entry_file.hpp"
+#include "app/backtest/output/entry_file.hpp"
 #include "tests/app/backtest/stage.hpp"
 #include "tests/support/places.hpp"
 

@@ -2,8 +2,8 @@
 #include <boost/json.hpp>
 #include <cmath>
 
-#include "app/backtest/chart.hpp"
-#include "app/backtest/trading_day.hpp"
+#include "app/backtest/output/chart.hpp"
+#include "app/backtest/results/trading_day.hpp"
 #include "files/time_text.hpp"
 #include "tests/app/backtest/stage.hpp"
 #include "tests/support/places.hpp"

@@ -1,7 +1,7 @@
 // Tests of round trips and trading costs against worked examples.
-#include "app/backtest/price_costs.hpp"
-#include "app/backtest/round_trips.hpp"
-#include "app/backtest/run_files.hpp"
+#include "app/backtest/results/price_costs.hpp"
+#include "app/backtest/results/round_trips.hpp"
+#include "app/backtest/output/run_files.hpp"
 #include "tests/app/backtest/stage.hpp"
 
 using namespace tally;

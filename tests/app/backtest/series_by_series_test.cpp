@@ -1,7 +1,7 @@
 // A backtest processes bars in batches, one series at a time. These tests compare that with processing one bar at a time.
 #include <random>
 
-#include "app/backtest/record.hpp"
+#include "app/backtest/results/record.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;

@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "app/backtest/market_feed.hpp"
+#include "app/backtest/prices/market_feed.hpp"
 #include "app/backtest/run.hpp"
 #include "messages/stored.hpp"
 #include "persistence/memory_journal.hpp"

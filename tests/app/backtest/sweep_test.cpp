@@ -1,9 +1,9 @@
 // The indicators that the runs of a sweep share, the statistics that they keep, and the progress display.
 #include <random>
 
-#include "app/backtest/ranges.hpp"
+#include "app/backtest/sweeps/ranges.hpp"
 #include "app/backtest/run_progress.hpp"
-#include "app/backtest/trials.hpp"
+#include "app/backtest/sweeps/trials.hpp"
 #include "tests/app/backtest/daily_run.hpp"
 
 using namespace tally;

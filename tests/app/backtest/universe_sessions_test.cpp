@@ -1,5 +1,5 @@
 // Tests of universe files (daily contract chains). Each row describes the trading session before the file's date.
-#include "app/backtest/universe_sessions.hpp"
+#include "app/backtest/prices/universe_sessions.hpp"
 
 #include "tests/app/backtest/daily_run.hpp"
 

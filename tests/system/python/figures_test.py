@@ -287,7 +287,7 @@ class Figures(lifecycle_test.Fund):
 class PageSource(unittest.TestCase):
     def test_the_report_and_the_statement_have_the_consoles_colours(self) -> None:
         light, dark, *_ = re.findall(r"--gain: (#\w+);\s+--loss: (#\w+);", (ROOT / "app/console/src/style.css").read_text())
-        report = (ROOT / "app/backtest/report_style.hpp").read_text()
+        report = (ROOT / "app/backtest/output/report_style.hpp").read_text()
         self.assertEqual(re.findall(r"--up:(#\w+);\s*--down:(#\w+);", report), [light, dark])
         for colour in light:
             self.assertIn(colour, (ROOT / "lib/node/views/statements/statement_html.cpp").read_text())

@@ -1,0 +1,44 @@
+// Prints and saves the default configuration that a backtest generates (Config::made_up) if --config is not given.
+#include "app/backtest/config/assumptions.hpp"
+
+#include "app/noun_count.hpp"
+#include "messages/money_text.hpp"
+
+namespace tally::backtest {
+namespace {
+
+std::string exact_percent(Ratio ratio) { return Ratio::from_units(ratio.units() * 100).text() + " %"; }
+
+}  // namespace
+
+std::string assumptions_text(const Config& config) {
+  const Profile& profile = config.profile;
+  const Ratio risk = (config.groups.empty() ? config.subscriptions.front().terms : config.groups.front().terms).risk_fraction;
+  Money capital;
+  for (const InvestorChoice& investor : config.investors) capital += investor.deposit;
+  const std::string sizes = config.account            ? "the sizes of account " + std::string(profile.account.account.text())
+                            : risk == Ratio::whole(1) ? "fully invested"
+                                                      : "risk " + exact_percent(risk) + " per trade";
+  std::string text = "Assumed: capital " + money_text(capital, profile.account.minimum_unit) + ' ' + profile.account.currency +
+                     ", " + sizes + ", fee " + exact_percent(profile.venue.taker_fee) +
+                     (profile.venue.per_unit + profile.venue.per_order_min > Money{} ? " plus commission" : "") + ", spread " +
+                     noun_count(2 * static_cast<std::uint64_t>(profile.venue.half_spread_ticks), "tick") + ", slippage " +
+                     exact_percent(profile.venue.slippage);
+  if (!config.strategies.empty())
+    if (const auto& program = config.strategies.front().program->extensions.program)
+      text += ", lookback " + noun_count(program->lookback, "bar");
+  return text + '.';
+}
+
+void save_default_config(const Config& config, const OutputDirectory& directory) {
+  std::string path_prefix;
+  for (const char c : std::filesystem::relative(".", std::filesystem::absolute(directory.path())).string() + '/')
+    path_prefix.append(c == '\'' ? 2 : 1, c);
+  std::string text = config.made_up;
+  for (const std::string_view key : {"file: '", "tape: '"})
+    for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1))
+      if (text[at + key.size()] != '/') text.insert(at + key.size(), path_prefix);
+  directory.write("config.yaml", text);
+}
+
+}  // namespace tally::backtest

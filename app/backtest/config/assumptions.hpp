@@ -1,0 +1,15 @@
+// Prints and saves the default configuration of a backtest without --config.
+#pragma once
+
+#include "app/backtest/config/config.hpp"
+#include "app/backtest/output/output_directory.hpp"
+
+namespace tally::backtest {
+
+// One line with the capital, the position size and the costs.
+std::string assumptions_text(const Config& config);
+
+// Writes config.yaml. Relative input paths are rewritten to be relative to the output directory.
+void save_default_config(const Config& config, const OutputDirectory& directory);
+
+}  // namespace tally::backtest
