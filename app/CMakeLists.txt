@@ -8,11 +8,11 @@ target_link_libraries(tally_stage PUBLIC tally_entities tally_persistence)
 precompiled_header(messages tally_stage)
 
 # The argument parser and the exit codes of every program. command.cpp is the only source that includes CLI11.
-tally_library(arguments "COLD commands/command.cpp commands/command_text.cpp commands/completion.cpp commands/manual.cpp exit_code.cpp")
+tally_library(arguments "COLD commands/parser/*.cpp exit_code.cpp")
 target_link_libraries(tally_arguments PUBLIC tally_node)
 
 # The sources in this folder that `tally demo` needs.
-tally_library(demo "COLD commands/command_line.cpp commands/job_commands.cpp commands/stale_notice.cpp commands/table_options.cpp
+tally_library(demo "COLD commands/command_line.cpp commands/drills/job_commands.cpp commands/stale_notice.cpp commands/table_options.cpp
                     job/closing_note.cpp job/p*.cpp job/s*.cpp job/job.cpp")
 target_link_libraries(tally_demo PUBLIC tally_arguments)
 
@@ -31,8 +31,8 @@ tally_library(demo_main "COLD demo.cpp")
 target_link_libraries(tally_demo_main PUBLIC tally_demo)
 
 tally_library(app
-  "COLD commands/[a-l]*.cpp"
-  "COLD commands/*.cpp"
+  "COLD commands/[a-l]*.cpp commands/*/[a-l]*.cpp"
+  "COLD commands/*.cpp commands/*/*.cpp"
   "COLD backtest/config/config*.cpp"
   "backtest/*.cpp backtest/*/*.cpp"
   "COLD drill/*.cpp"

@@ -18,7 +18,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "app/cluster/conversion.hpp"
 #include "app/commands/account_notice.hpp"
-#include "app/commands/command.hpp"
+#include "app/commands/parser/command.hpp"
 #include "app/service/escalation.hpp"
 #include "app/service/heartbeat.hpp"
 #include "app/service/service.hpp"

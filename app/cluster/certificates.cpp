@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "node/cluster/certificates/authority.hpp"
-#include "app/commands/certificate_errors.hpp"
+#include "app/commands/cluster/certificate_errors.hpp"
 #include "app/exit_code.hpp"
 #include "node/cluster/certificates/drafting.hpp"
 #include "node/cluster/access_list.hpp"

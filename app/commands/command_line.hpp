@@ -4,7 +4,7 @@
 #include <boost/json/value.hpp>
 #include <string>
 
-#include "app/commands/command.hpp"
+#include "app/commands/parser/command.hpp"
 #include "files/table.hpp"
 #include "app/exit_code.hpp"
 #include "node/core/where.hpp"

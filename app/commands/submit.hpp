@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/command_line.hpp"
-#include "app/commands/parsed.hpp"
+#include "app/commands/parser/parsed.hpp"
 #include "node/operations/answers/command_result.hpp"
 
 namespace tally {

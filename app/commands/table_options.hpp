@@ -1,7 +1,7 @@
 // The options that resolve ambiguities in an input file, shared by all commands that read a table (docs/reference/csv.md).
 #pragma once
 
-#include "app/commands/command.hpp"
+#include "app/commands/parser/command.hpp"
 #include "files/tables/table_options.hpp"
 
 namespace tally {

@@ -9,9 +9,9 @@
 
 #include "actors/investor/investor.hpp"
 #include "app/broker/adapter_install.hpp"
-#include "app/commands/config_commands.hpp"
-#include "app/commands/opening_import.hpp"
-#include "app/commands/parsed.hpp"
+#include "app/commands/operations/config_commands.hpp"
+#include "app/commands/investors/opening_import.hpp"
+#include "app/commands/parser/parsed.hpp"
 #include "app/setup/account_draft.hpp"
 #include "app/setup/broker_access.hpp"
 #include "app/setup/broker_files.hpp"

@@ -7,7 +7,7 @@
 #include <boost/algorithm/string/trim.hpp>
 #include <iostream>
 
-#include "app/commands/password_prompt.hpp"
+#include "app/commands/operations/password_prompt.hpp"
 #include "app/exit_code.hpp"
 #include "app/notify/delivery.hpp"
 #include "app/setup/prompt.hpp"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "app/commands/command.hpp"
+#include "app/commands/parser/command.hpp"
 
 namespace tally {
 

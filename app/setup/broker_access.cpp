@@ -10,7 +10,7 @@
 #include <iostream>
 
 #include "app/broker/adapter_install.hpp"
-#include "app/commands/password_prompt.hpp"
+#include "app/commands/operations/password_prompt.hpp"
 #include "app/exit_code.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/broker/key_file.hpp"

@@ -4,7 +4,7 @@
 #include <iostream>
 
 #include "actors/treasury/protection/instructions.hpp"
-#include "app/commands/parsed.hpp"
+#include "app/commands/parser/parsed.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/config/yaml_keys.hpp"
 #include "node/core/failure.hpp"

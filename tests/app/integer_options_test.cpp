@@ -1,6 +1,6 @@
 #include <optional>
 
-#include "app/commands/command.hpp"
+#include "app/commands/parser/command.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;

@@ -1,0 +1,183 @@
+// `tally investor add`, `plan`, `keep-cash` and `rebalance`. They invest by a plan (a model portfolio). Previews run on an
+// AccountDryRun, which is an in-memory copy of the account.
+#include <boost/algorithm/string/trim.hpp>
+
+#include "actors/investor/first_deposit.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "app/commands/investors/plan_commands.hpp"
+#include "app/commands/investors/transfer_amount.hpp"
+#include "app/commands/typed_yes.hpp"
+#include "messages/json_codec.hpp"
+#include "messages/money_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/operations/answers/investor_ids.hpp"
+#include "node/operations/answers/plan_answers.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t printed_trades_max = 100;
+
+struct InvestingOptions {
+  std::string name, amount, investor, plan, key;
+  bool no_plan = false, yes = false, dry_run = false;
+};
+
+void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasury, std::ostream& out) {
+  const auto money = [&](Money amount) { return money_text(abs(amount), treasury.minimum_unit) + ' ' + treasury.currency; };
+  const auto trade_text = [](const auto& trade) {
+    return (trade.quantity < Quantity{} ? "sell " : "buy ") + abs(trade.quantity).text() + ' ' +
+           std::string(trade.product.text());
+  };
+  const std::span trades(preview.trades);
+  Table table({{"INVESTOR"}, {"SUBSCRIPTION"}, {"TRADE"}, {"PRICE", true}, {"VALUE", true}, {"NEW POSITION", true}});
+  for (const PreviewedTrade& trade : trades.first(std::min(trades.size(), printed_trades_max)))
+    table.row({std::string(trade.investor.text()), std::string(trade.subscription.text()), trade_text(trade), trade.price.text(),
+               money(trade.value), trade.position.text()});
+  out << (trades.empty() ? "No trades at the present prices.\n" : "Expected trades at the present prices:\n");
+  if (!trades.empty()) table.print(out, on_terminal());
+  if (trades.size() > printed_trades_max)
+    out << "and " << trades.size() - printed_trades_max << " more (use --json to see all)\n";
+  if (preview.orders.size() < trades.size())
+    for (const PreviewedOrder& order : preview.orders)
+      out << "Netted: " << trade_text(order) << " for " << money(order.value) << '\n';
+  if (!trades.empty()) out << "Estimated cost: " << (preview.estimated_cost ? money(*preview.estimated_cost) : "unknown") << '\n';
+  if (preview.fees_paid > Money{}) out << "Cash raised for unpaid fees: " << money(preview.fees_paid) << '\n';
+  for (const std::string& note : preview.notes) out << note << '\n';
+  out.flush();
+}
+
+// Prints the preview, and returns it as JSON. If a confirmation prompt follows, the user must see the preview even with --json.
+boost::json::value show_plan_preview(const CommandLine& line, AccountDryRun& trial, const Message& command, bool will_prompt) {
+  const PlanPreview preview = preview_plan_command(trial, line.where, command);
+  if (!line.json || will_prompt)
+    print_plan_preview(preview, trial.reading().state<Treasury>(trial.account()), line.json ? std::cerr : std::cout);
+  return state_json(preview);
+}
+
+void submit_previewed(const CommandLine& line, const Message& command, const boost::json::value& preview, bool dry_run) {
+  if (!dry_run) return submit_and_print(line, *open_account(line.where), command, {{"preview", preview}});
+  if (line.json) return print_json(boost::json::object{{"preview", preview}});
+  std::cout << "This was a dry run. Nothing was changed.\n";
+}
+
+PlanId only_plan(const TreasuryState& treasury) {
+  const auto& plans = treasury.plans.offered;
+  if (plans.size() > 1)
+    throw CommandFailed(exit_usage, "the account has several plans (see `tally plan list`). Pass --plan NAME or --no-plan.");
+  return plans.empty() ? PlanId{} : plans.begin()->first;
+}
+
+bool is_plan_retry(AccountDryRun& trial, const IdempotencyKey& key) {
+  return trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text())).has_value();
+}
+
+void run_investor_add(const CommandLine& line, const InvestingOptions& options) {
+  if (options.no_plan && !options.plan.empty()) throw CommandFailed(exit_usage, "pass either --plan or --no-plan.");
+  const std::string name = boost::trim_copy(options.name);
+  if (normalized_person_name(name).empty())
+    throw CommandFailed(exit_usage, "NAME: enter a name with at least one letter or digit.");
+  const std::string id = options.investor.empty() ? derived_investor_id(name) : options.investor;
+  FollowPlan command{key_or_fresh(options.key),
+                     parsed<OperatorId>(line.by, "--by"),
+                     parsed<InvestorId>(id, "--id"),
+                     parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{}),
+                     transfer_amount(options.amount, "AMOUNT"),
+                     name == id ? "" : name};
+  boost::json::value preview;
+  {
+    AccountDryRun trial = up_to_date_account_copy(line);
+    const TreasuryState& treasury = trial.reading().state<Treasury>(trial.account());
+    if (command.plan.empty() && !options.no_plan) command.plan = only_plan(treasury);
+    if (!is_plan_retry(trial, command.key)) {
+      if (const auto existing = conflicting_investor(treasury, account_books(trial.journal(), trial.account(), {}),
+                                                     command.investor, options.investor.empty() ? name : ""))
+        throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing) + " with --id");
+      if (!command.plan.empty() || options.dry_run) preview = show_plan_preview(line, trial, command, false);
+    }
+  }
+  submit_previewed(line, command, preview, options.dry_run);
+}
+
+void run_rebalance(const CommandLine& line, const InvestingOptions& options) {
+  if (options.investor.empty() == options.plan.empty()) throw CommandFailed(exit_usage, "pass either an INVESTOR or --plan.");
+  const RebalanceInvestors command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
+                                   parsed_if<InvestorId>(options.investor, "INVESTOR").value_or(InvestorId{}),
+                                   parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{})};
+  const bool will_prompt = !options.yes && !options.dry_run;
+  boost::json::value preview;
+  if (AccountDryRun trial = up_to_date_account_copy(line); !is_plan_retry(trial, command.key))
+    preview = show_plan_preview(line, trial, command, will_prompt);
+  if (will_prompt && !preview.is_null()) require_typed_yes("rebalance");
+  submit_previewed(line, command, preview, options.dry_run);
+}
+
+void run_investor_plan(const CommandLine& line, const InvestingOptions& options) {
+  if (options.plan.empty() != options.no_plan) throw CommandFailed(exit_usage, "pass either a PLAN or --none.");
+  submit_and_print(line, FollowPlan{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
+                                    parsed<InvestorId>(options.investor, "INVESTOR"),
+                                    parsed_if<PlanId>(options.plan, "PLAN").value_or(PlanId{})});
+}
+
+void run_keep_cash(const CommandLine& line, const InvestingOptions& options) {
+  submit_and_print(line, KeepCash{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
+                                  parsed<InvestorId>(options.investor, "INVESTOR")});
+}
+
+}  // namespace
+
+void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId investor, const IdempotencyKey& deposit) {
+  const IdempotencyKey key("keep-" + std::to_string(fingerprint_of(ScopedKey{investor.symbol(), deposit})));
+  const KeepCash command{key, parsed<OperatorId>(line.by, "--by"), investor, deposit};
+  try {
+    require_booked(node.submit(command, line.producer()), command);
+  } catch (const OutcomeUnknown&) {  // the derived key in that error would not help the user retry
+    throw TryAgain("the node did not confirm --keep-cash, so the deposit was not submitted. Repeat the command");
+  }
+}
+
+void add_investing_commands(Command investor_group, CommandLine& line) {
+  const auto options = std::make_shared<InvestingOptions>();
+  const auto add_one = [&](const char* name, auto run, const char* help) {
+    Command command = add_account_command(investor_group, name, help, line);
+    add_key(command, line, options->key);
+    command.callback([options, run, &line] { run(line, *options); });
+    return command;
+  };
+  Command add =
+      add_one("add", run_investor_add,
+              "Add an investor, and invest their first deposit by a plan. The money is invested after the broker shows it.");
+  add.example("tally investor add 'Bob Lee' 20000").example("tally investor add 'Bob Lee' 20000 --plan main --dry-run");
+  add.add_option("NAME", options->name, "Full name").required();
+  add.add_option("AMOUNT", options->amount, "First deposit in the account's currency, e.g. 2500.50").required();
+  add.add_option("--plan", options->plan, "Plan to follow (default: the account's only plan)");
+  add.add_flag("--no-plan", options->no_plan, "Follow no plan, and leave the deposit as free cash");
+  add.add_option("--id", options->investor, "The investor's name in commands (default: derived from NAME, such as bob-lee)");
+  add.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");
+
+  Command plan = add_one("plan", run_investor_plan,
+                         "Set the plan for an investor's new deposits. Their present positions change only in a rebalance.");
+  plan.example("tally investor plan bob-lee main").example("tally investor plan bob-lee --none");
+  plan.add_option("INVESTOR", options->investor, "Investor name").required();
+  plan.add_option("PLAN", options->plan, "Plan name");
+  plan.add_flag("--none", options->no_plan, "Leave the plan, and keep its subscriptions");
+
+  Command keep = add_one("keep-cash", run_keep_cash,
+                         "Leave an investor's uninvested deposits as free cash. This dismisses their task in `tally status`. A "
+                         "rebalance by a plan still invests them.");
+  keep.example("tally investor keep-cash bob-lee");
+  keep.add_option("INVESTOR", options->investor, "Investor name").required();
+
+  Command rebalance = add_one(
+      "rebalance", run_rebalance,
+      "Trade back to the plan's weights, and raise cash for unpaid fees. It also applies the plan's edits, and invests the free "
+      "cash. It shows the trades and their cost first. It sells, then buys, and nets the trades of all investors. Without a "
+      "plan, it sells only to pay fees or an overdraft, and buys with each subscription's idle cash.");
+  rebalance.example("tally investor rebalance bob-lee").example("tally investor rebalance --plan main --dry-run");
+  rebalance.add_option("INVESTOR", options->investor, "Investor name");
+  rebalance.add_option("--plan", options->plan, "Instead of INVESTOR: all investors of this plan");
+  rebalance.add_flag("--yes", options->yes, "Do not ask for confirmation");
+  rebalance.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");
+}
+
+}  // namespace tally

@@ -1,0 +1,130 @@
+// `tally plan`: creates, changes and shows investment plans (model portfolios).
+#include "app/commands/investors/plan_commands.hpp"
+
+#include "actors/treasury/plans/plans.hpp"
+#include "app/commands/current_reads.hpp"
+#include "app/commands/listing.hpp"
+#include "app/commands/investors/plan_file.hpp"
+#include "messages/json_codec.hpp"
+#include "node/operations/answers/copied_plan.hpp"
+#include "node/views/plan_rows.hpp"
+
+namespace tally {
+namespace {
+
+struct PlanOptions {
+  std::string name, like, key;
+  std::filesystem::path file;
+  bool waits = false, yaml = false;
+};
+
+std::string abridged_ids(const auto& ids) {
+  std::vector<std::string> names;
+  names.reserve(ids.size());
+  for (const auto& id : ids) names.emplace_back(id.text());
+  return abridged_names(names);
+}
+
+void print_plan_parts(const InvestmentPlan& plan) {
+  Table table({{"SOURCE"}, {"PRODUCTS"}, {"SLOTS", true}, {"WEIGHT", true}, {"RISK", true}, {"LEVERAGE", true}});
+  Ratio cash = Ratio::whole(1);
+  for (const PlanPart& part : plan.parts) {
+    table.row({std::string(part.source.text()), abridged_ids(part.products), part.slots > 0 ? std::to_string(part.slots) : "",
+               part.weight.text(), part.terms.risk_fraction.text(), part.terms.leverage_max.text()});
+    cash -= part.weight;
+  }
+  if (cash > Ratio{}) table.row({"(cash)", "", "", cash.text(), "", ""});
+  table.print(std::cout, on_terminal());
+  std::cout << (plan.waits_for_signal ? "New money waits for the next signal.\n" : "New money joins open positions.\n");
+}
+
+void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction action) {
+  if (action != PlanAction::remove && options.like.empty() == options.file.empty())
+    throw CommandFailed(exit_usage, "pass either --like INVESTOR or --file FILE.");
+  InvestmentPlan plan = options.file.empty() ? InvestmentPlan{} : read_plan_file(options.file);
+  plan.name = parsed<PlanId>(options.name, "NAME");
+  plan.waits_for_signal = plan.waits_for_signal || options.waits;
+  SetPlan command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), std::move(plan), action};
+  if (!options.like.empty()) {
+    AccountDryRun trial = up_to_date_account_copy(line);
+    command.plan = copied_plan(trial, command, parsed<InvestorId>(options.like, "--like"),
+                               options.waits ? std::optional(true) : std::nullopt);
+    if (!line.json) print_plan_parts(command.plan);
+  }
+  submit_and_print(line, command);
+}
+
+void list_plans(const CommandLine& line) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  Listing listing(line, {{"PLAN"}, {"PARTS", true}, {"CASH", true}, {"INVESTORS", true}, {"DIFFERING", true}});
+  for (const PlanRow& row : plan_rows(reading, opened.account))
+    listing.row([&] { return state_json(row); },
+                [&] {
+                  return std::vector{std::string(row.name.text()), std::to_string(row.parts.size()), row.cash_weight.text(),
+                                     std::to_string(row.investors.size()), std::to_string(row.differing.size())};
+                });
+  listing.end();
+}
+
+void show_plan(const CommandLine& line, const PlanOptions& options) {
+  const auto name = parsed<PlanId>(options.name, "NAME");
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const std::vector<PlanRow> rows = plan_rows(reading, opened.account);
+  const auto row = std::ranges::find(rows, name, &PlanRow::name);
+  if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
+  if (line.json) return print_json(state_json(*row));
+  if (options.yaml) return void(std::cout << plan_file_text(*row));
+  print_plan_parts(*row);
+  std::cout << "Investors: " << (row->investors.empty() ? "none" : abridged_ids(row->investors)) << '\n';
+  if (!row->differing.empty())
+    std::cout << "These differ from it until you run `tally investor rebalance --plan " << options.name
+              << "`: " << abridged_ids(row->differing) << '\n';
+}
+
+}  // namespace
+
+AccountDryRun up_to_date_account_copy(const CommandLine& line) {
+  await_current(ControlClient::connect(data_directory(line.where).socket()).has_value(), line.where);
+  return AccountDryRun(line.where);
+}
+
+void add_plan_commands(Command app, CommandLine& line) {
+  Command group = add_group(app, "plan", "Define the portfolios in which deposits are invested");
+  group.example("tally plan create main --like ann").example("tally plan show main");
+  const auto options = std::make_shared<PlanOptions>();
+  const auto add_edit = [&](const char* name, PlanAction action, const char* help) {
+    Command command = add_account_command(group, name, help, line);
+    command.add_option("NAME", options->name, "Plan name").required();
+    if (action != PlanAction::remove) {
+      command.add_option("--like", options->like,
+                         "Copy this investor's active subscriptions and groups, weighted by their present equity");
+      command.add_option("--file", options->file,
+                         "YAML or JSON file, such as `parts: [{source: trend, product: SPY, weight: 0.6}]`");
+      command.add_flag("--wait-for-signal", options->waits,
+                       "New money waits for the next signal, instead of joining open positions");
+    }
+    add_key(command, line, options->key);
+    command.callback([options, action, &line] { submit_plan(line, *options, action); });
+    return command;
+  };
+  add_edit("create", PlanAction::create,
+           "Create a plan. It lists signal sources with their products, weights and sizing terms. The weights add up to at most "
+           "1, and the rest stays cash.")
+      .example("tally plan create main --like ann")
+      .example("tally plan create balanced --file balanced.yaml");
+  add_edit("change", PlanAction::change,
+           "Replace a plan. Nothing is traded until the next deposit or `tally investor rebalance`.")
+      .example("tally plan change main --file main.yaml");
+  add_edit("remove", PlanAction::remove, "Remove a plan that no investor follows").example("tally plan remove balanced");
+  add_account_command(group, "list", "List the plans", line).example("tally plan list").callback([&line] { list_plans(line); });
+
+  Command show = add_account_command(group, "show", "Show a plan's parts and investors", line);
+  show.example("tally plan show main").example("tally plan show main --yaml");
+  show.add_option("NAME", options->name, "Plan name").required();
+  show.add_flag("--yaml", options->yaml, "Print it as a file that you can edit and pass to `tally plan change`");
+  show.callback([options, &line] { show_plan(line, *options); });
+}
+
+}  // namespace tally

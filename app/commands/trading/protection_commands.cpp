@@ -1,0 +1,127 @@
+// `tally protection`: the standing instructions for protective stops, and for the close-out, which liquidates an investor whose
+// equity falls below a fraction of their margin requirement.
+#include <iostream>
+
+#include "actors/rules/capital.hpp"
+#include "app/commands/current_reads.hpp"
+#include "app/commands/parser/parsed.hpp"
+#include "app/commands/row_table.hpp"
+#include "app/commands/submit.hpp"
+#include "app/setup/prompt.hpp"
+#include "messages/money_text.hpp"
+#include "node/views/protection.hpp"
+#include "node/views/statement.hpp"
+
+namespace tally {
+namespace {
+
+struct ProtectionOptions {
+  std::string source, multiple, level, warning_level, key;
+  bool off = false;
+};
+
+void show_protection(const CommandLine& line) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const AccountBooks books = present_books(opened, line.where, reading);
+  const ProtectionView view = protection_view(reading, books);
+  if (line.json) return print_json(state_json(view));
+  for (const std::string& sentence : instruction_sentences(view.instructions)) std::cout << sentence << ".\n";
+  if (view.instructions.stops.empty()) std::cout << "No source has a protective stop.\n";
+  if (!view.instructions.close_out.enabled) std::cout << "The close-out is off.\n";
+  const Money unit = books.account.minimum_unit;
+  const ListColumns<PositionStop> positions{
+      {{"SUBSCRIPTION"}, &PositionStop::subscription},
+      {{"PRODUCT"}, &PositionStop::product},
+      {{"POSITION", true}, &PositionStop::quantity},
+      {{"PRICE", true}, &PositionStop::price},
+      {{"STOP", true}, [](const auto& row) { return row.level ? row.level->text() : "none"; }},
+      {{"DISTANCE", true}, [](const auto& row) { return row.distance ? ratio_as_percent(*row.distance) : "-"; }},
+      {{"LOSS", true}, [unit](const auto& row) { return row.loss ? money_text(*row.loss, unit) : "-"; }},
+      {{"RESTING", true}, &PositionStop::resting},
+      {{"WATCHED", true}, &PositionStop::watched},
+      {{"NOTE"}, &PositionStop::note}};
+  const ListColumns<MarginRow> margins{
+      {{"INVESTOR"}, &MarginRow::investor},
+      {{"EQUITY", true}, [unit](const auto& row) { return money_text(row.equity, unit); }},
+      {{"REQUIREMENT", true}, [unit](const auto& row) { return money_text(row.requirement, unit); }},
+      {{"STATUS"}, &MarginRow::status}};
+  if (!view.positions.empty()) row_table(view.positions, positions).print(std::cout << '\n', on_terminal());
+  if (!view.margins.empty()) row_table(view.margins, margins).print(std::cout << '\n', on_terminal());
+}
+
+void set_protective_stop(const CommandLine& line, const ProtectionOptions& options) {
+  if (options.off && !options.multiple.empty()) throw CommandFailed(exit_usage, "--off cannot be combined with --multiple.");
+  const Ratio multiple = options.multiple.empty() ? Ratio::whole(1) : parsed<Ratio>(options.multiple, "--multiple");
+  if (multiple <= Ratio{}) throw CommandFailed(exit_usage, "--multiple must be above 0. To remove the stop, pass --off.");
+  submit_and_print(line, SetInstructions{key_or_fresh(options.key),
+                                         parsed<OperatorId>(line.by, "--by"),
+                                         {{parsed<SignalSourceId>(options.source, "SOURCE"), options.off ? Ratio{} : multiple}}});
+}
+
+// Prompts for confirmation if an investor is already below the close-out level, as can happen with an imported futures position.
+void confirm_immediate_close_out(const CommandLine& line, const SetInstructions& command) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const ProtectionView view = protection_view(reading, present_books(opened, line.where, reading));
+  const Ratio level = std::max(command.close_out_level.value_or(view.instructions.close_out.level), Ratio{});
+  std::string names;
+  for (const MarginRow& row : view.margins)
+    if (row.equity < scaled(row.requirement, level, Ratio::whole(1), Rounding::up))
+      names.append(names.empty() ? "" : ", ").append(row.investor.text());
+  if (names.empty()) return;
+  bool confirmed = false;
+  answer_question({"", "This closes out " + names + " at once. Continue (yes or no)", "no"}, "", true,
+                  [&](const std::string& answer) { confirmed = answer == "yes"; });
+  if (!confirmed) throw CommandFailed(exit_failed, "nothing was changed. `tally protection show` lists the requirements.");
+}
+
+void set_close_out(const CommandLine& line, const ProtectionOptions& options) {
+  SetInstructions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}, !options.off};
+  if (!options.level.empty()) command.close_out_level = parsed<Ratio>(options.level, "--level");
+  if (!options.warning_level.empty()) command.warning_level = parsed<Ratio>(options.warning_level, "--warning-level");
+  if (!options.off && can_prompt() && data_directory(line.where).has_journal()) confirm_immediate_close_out(line, command);
+  submit_and_print(line, command);
+}
+
+}  // namespace
+
+void add_protection_commands(Command app, CommandLine& line) {
+  Command group = add_group(app, "protection",
+                            "Record standing instructions that close positions in your name: protective stops and the close-out");
+  group.example("tally protection stop trend").example("tally protection show");
+  const auto options = std::make_shared<ProtectionOptions>();
+
+  Command show = add_account_command(group, "show", "Show the instructions, each position's stop, and margin requirements", line);
+  show.example("tally protection show");
+  show.callback([current = add_current(show), &line] {
+    await_current(*current, line.where);
+    show_protection(line);
+  });
+
+  Command stop = add_account_command(group, "stop",
+                                     "Protect a source's positions with stop orders. They rest at the broker if it supports "
+                                     "that, and otherwise the node watches the level. A gap can still lose more.",
+                                     line);
+  stop.example("tally protection stop trend --multiple 2 --by maria").example("tally protection stop trend --off");
+  stop.add_option("SOURCE", options->source, "Signal source or strategy").required();
+  stop.add_option("--multiple", options->multiple,
+                  "Distance from the entry signal's price, as a multiple of its stop ratio (default: 1)");
+  stop.add_flag("--off", options->off, "Remove the instruction, and cancel its orders");
+  add_key(stop, line, options->key);
+  stop.callback([options, &line] { set_protective_stop(line, *options); });
+
+  Command close_out = add_account_command(group, "close-out",
+                                          "Close an investor's short, leveraged and margined positions before their loss reaches "
+                                          "other investors. It works only while a node runs.",
+                                          line);
+  close_out.example("tally protection close-out --by maria").example("tally protection close-out --level 0.6");
+  close_out.add_option("--level", options->level,
+                       "Close if the equity falls below this fraction of the margin requirement (at first 0.5)");
+  close_out.add_option("--warning-level", options->warning_level, "Raise an alert below this fraction (at first 0.75)");
+  close_out.add_flag("--off", options->off, "Turn the close-out off");
+  add_key(close_out, line, options->key);
+  close_out.callback([options, &line] { set_close_out(line, *options); });
+}
+
+}  // namespace tally
