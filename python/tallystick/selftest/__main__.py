@@ -1,4 +1,4 @@
-"""The entry point. Its argument is a file descriptor with the setup that app/commands/brokers/selftest_command.cpp has written."""
+"""The entry point. Its argument is a file descriptor with the setup that `tally broker selftest` has written."""
 
 import json
 import os
