@@ -6,9 +6,11 @@ namespace tally {
 namespace {
 
 // The constructors start with an empty Opaque and replace it, because emplace() compiles far faster than variant's constructor.
+constexpr std::size_t opaque_index = alternative_of<Opaque>;  // g++ 14 rejects this expression inside move_into()
+
 template <class M>
 [[gnu::flatten]] void move_into(AnyMessage& empty, void* body) {
-  if (empty.index() != alternative_of<Opaque>) __builtin_unreachable();  // saves the dispatch to a destructor
+  if (empty.index() != opaque_index) __builtin_unreachable();  // saves the dispatch to a destructor
   const void* held = &empty.emplace<alternative_of<M>>(std::move(*static_cast<M*>(body)));
   TALLY_ASSERT(held == &empty);  // for Message::address(); the optimizer proves it
 }
