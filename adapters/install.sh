@@ -43,5 +43,7 @@ node='$quoted_node'
 exec "\$node" "\$(dirname -- "\$0")/$name"
 END
 chmod 755 "$staging/new/run"
+sync -f "$staging" # a power cut must not leave empty files under the final name
 [ ! -e "$2/$name" ] || mv "$2/$name" "$staging/old"
 mv "$staging/new" "$2/$name"
+sync "$2"

@@ -32,7 +32,7 @@ std::filesystem::path FeatureStore::folder_of(const advice::FeatureSet& features
 
 std::filesystem::path FeatureStore::add(const advice::FeatureSet& features, const std::string& text) const {
   std::filesystem::path file = folder_of(features) / stored_definition_name;
-  std::filesystem::create_directories(file.parent_path());
+  create_durable_directories(file.parent_path());
   if (!std::filesystem::exists(file)) write_file_atomically(file, text);
   return file;
 }

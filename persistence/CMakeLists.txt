@@ -1,3 +1,6 @@
+# Atomic and durable writes, which lib/files uses too.
+tally_library(atomic_file "atomic_file.cpp open_file.cpp")
+
 # The consensus library is pure: it uses no RocksDB, CAF or threads.
 if(BUILDS_consensus)
   tally_library(consensus "consensus/*.cpp" sha256.cpp)
@@ -13,7 +16,7 @@ set(persistence_sources_with_defects ${sources_with_defects} PARENT_SCOPE)
 if(BUILDS_persistence)
   tally_library(persistence "*.cpp" "replication/*.cpp tape/*.cpp" EXCEPT ${sources_with_defects})
   add_library_unit(tally_persistence replaceable "${sources_with_defects}" "")
-  target_link_libraries(tally_persistence PUBLIC tally_messages tally_consensus RocksDB::rocksdb OpenSSL::Crypto spdlog::spdlog
-                                                 ${ZSTD_LIBRARY} Threads::Threads)
+  target_link_libraries(tally_persistence PUBLIC tally_messages tally_atomic_file tally_consensus RocksDB::rocksdb OpenSSL::Crypto
+                                                 spdlog::spdlog ${ZSTD_LIBRARY} Threads::Threads)
   precompiled_header(messages tally_persistence)
 endif()

@@ -1,8 +1,11 @@
 #include "persistence/atomic_file.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <array>
+#include <set>
 #include <system_error>
 
 #include "persistence/open_file.hpp"
@@ -11,17 +14,48 @@ namespace tally {
 namespace {
 
 void replace(const std::filesystem::path& file, std::string_view text, int flags, unsigned mode) {
-  const std::filesystem::path beside = file.string() + ".new";
-  {
-    const OpenFile out(beside, O_WRONLY | O_CREAT | flags, mode);
-    out.write(text);
-    out.sync();
+  const FileReplacement replacement{file.string() + ".new", file};
+  OpenFile(replacement.staged, O_WRONLY | O_CREAT | flags, mode).write(text);
+  replace_files({&replacement, 1});
+}
+
+void sync_file_systems(std::span<const FileReplacement> files, std::filesystem::path FileReplacement::*name) {
+  std::set<dev_t> synced;
+  for (const FileReplacement& file : files) {
+    const OpenFile opened(file.*name, O_RDONLY);
+    struct stat status {};
+    if (::fstat(opened.number(), &status) != 0 || (synced.insert(status.st_dev).second && ::syncfs(opened.number()) != 0))
+      throw std::system_error(errno, std::generic_category(), file.target.string());
   }
-  std::filesystem::rename(beside, file);
-  sync_directory(file.parent_path());
 }
 
 }  // namespace
+
+void replace_files(std::span<const FileReplacement> files) {
+  // A sync of the file system also waits for other programs' data, so it pays only for many files.
+  constexpr std::size_t separate_syncs_max = 200;
+  const bool in_bulk = files.size() > separate_syncs_max;
+  if (in_bulk)
+    sync_file_systems(files, &FileReplacement::staged);
+  else
+    for (const FileReplacement& file : files) OpenFile(file.staged, O_RDONLY).sync();
+  std::set<std::filesystem::path> directories;
+  for (const FileReplacement& file : files) {
+    std::filesystem::rename(file.staged, file.target);
+    directories.insert(file.target.parent_path());
+  }
+  if (in_bulk) return sync_file_systems(files, &FileReplacement::target);
+  for (const std::filesystem::path& directory : directories) sync_directory(directory);
+}
+
+bool create_durable_directories(const std::filesystem::path& directory) {
+  std::filesystem::path existing = directory;
+  while (!existing.empty() && !std::filesystem::exists(existing)) existing = existing.parent_path();
+  if (!std::filesystem::create_directories(directory)) return false;
+  for (auto created = directory; created != existing; created = created.parent_path())
+    sync_directory(created.parent_path());
+  return true;
+}
 
 void write_file_atomically(const std::filesystem::path& file, std::string_view text) { replace(file, text, O_TRUNC, 0644); }
 
@@ -46,8 +80,11 @@ std::optional<std::string> read_if_there(const std::filesystem::path& file) {
   }
 }
 
-void sync_directory(const std::filesystem::path& directory) {
+void sync_directory(const std::filesystem::path& directory) try {
   OpenFile(directory.empty() ? std::filesystem::path(".") : directory, O_RDONLY | O_DIRECTORY).sync();
+} catch (const std::system_error& error) {
+  // Users also write results to network shares that cannot sync a directory, and to folders that they may not list.
+  if (error.code() != std::errc::invalid_argument && error.code() != std::errc::permission_denied) throw;
 }
 
 }  // namespace tally

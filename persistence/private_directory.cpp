@@ -5,11 +5,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "persistence/atomic_file.hpp"
+
 namespace tally {
 namespace fs = std::filesystem;
 
 void make_private_directory(const fs::path& directory) {
-  fs::create_directories(directory);
+  create_durable_directories(directory);
   struct stat info {};
   if (::stat(directory.c_str(), &info) != 0 || info.st_uid != ::geteuid() || (info.st_mode & 077) == 0) return;
   fs::permissions(directory, fs::perms::owner_all, fs::perm_options::replace);

@@ -43,7 +43,8 @@ void StagedDirectory::make_part(bool shared) {
     take();
     fs::remove_all(part_);
   }
-  fs::create_directories(part_);
+  create_durable_directories(part_.parent_path());
+  fs::create_directory(part_);
   if (!shared) fs::permissions(part_, fs::perms::owner_all, fs::perm_options::replace);
   take();
 }

@@ -7,6 +7,7 @@
 #include "files/time_text.hpp"
 #include "node/broker/external/adapter_wire.hpp"
 #include "node/venue/history_progress.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -94,7 +95,7 @@ class BarDownloader {
 
 BarDownloadResult download_bars(HistoryClient& history, const BarDownload& download,
                                 const std::function<void(std::size_t, Time)>& progress) {
-  if (download.file.has_parent_path()) std::filesystem::create_directories(download.file.parent_path());
+  if (download.file.has_parent_path()) create_durable_directories(download.file.parent_path());
   return BarDownloader(history, download, progress).run();
 }
 

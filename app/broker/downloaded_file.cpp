@@ -10,6 +10,7 @@
 #include "files/staged_file.hpp"
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -91,6 +92,8 @@ void DownloadedFile::append(std::span<const BarObserved> bars) {
     rows.append(1, ',').append(bar.volume.text()).append(1, '\n');
   }
   file_.write(rows);
+  file_.sync();
+  if (!first_) sync_directory(path_.parent_path());
   if (!first_) first_ = bars.front();
   last_ = bars.back();
 }

@@ -63,7 +63,7 @@ void make_certificate(ClusterSettings& settings, const DataDirectory& data, cons
 
 // Copies the certificate authority to this node, so that new nodes can still join after any one node is removed.
 void copy_authority_to_node(const DataDirectory& data, const fs::path& from) {
-  fs::create_directories(data.authority());
+  create_durable_directories(data.authority());
   write_private_file_atomically(data.authority() / authority_key_file, read_file(from / authority_key_file));
   write_file_atomically(data.authority() / cluster::authority_file, read_file(from / cluster::authority_file));
 }

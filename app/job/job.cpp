@@ -23,6 +23,7 @@
 #include "node/views/topics/topic_files.hpp"
 #include "node/views/topics/topic_access.hpp"
 #include "node/views/topics/topic_server.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -47,7 +48,7 @@ void prepare(const DataDirectory& data, bool keep) {
                                         ": the directory holds other data. Pass another --data. For a real account, use tallyd.");
   if (used && !keep) fs::remove_all(data.path);
   make_directory(data);
-  std::ofstream(data.path / marker) << "Created by `tally demo`. The next demo run deletes this directory.\n";
+  write_file_atomically(data.path / marker, "Created by `tally demo`. The next demo run deletes this directory.\n");
 }
 
 std::optional<Series> recorded_series(const RunOptions& options, const ProductDefined& product) {

@@ -41,7 +41,7 @@ void AccountDraft::write(const std::string& name, const std::string& content) co
   const std::filesystem::path file = path() / name;
   if (read_if_there(file).value_or(content) != content)
     throw BadRequest("two different files would be stored as " + name + ". Rename one of them");
-  std::filesystem::create_directories(file.parent_path());
+  create_durable_directories(file.parent_path());
   write_file_atomically(file, content);
 }
 

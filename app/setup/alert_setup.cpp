@@ -61,7 +61,7 @@ bool store_if_it_works(NotifyDestination destination, const std::string& secret)
   const std::filesystem::path file = std::filesystem::absolute(secret_file_of(destination));
   const std::filesystem::path test_file = file.parent_path() / ("new-" + file.filename().string());
   (destination.command.empty() ? destination.webhook_file : destination.command.back()) = test_file.string();
-  std::filesystem::create_directories(file.parent_path());
+  create_durable_directories(file.parent_path());
   write_private_file_atomically(test_file, secret + '\n');
   const bool works = passes_delivery_test(destination);
   std::filesystem::remove(test_file);

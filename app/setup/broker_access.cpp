@@ -90,7 +90,7 @@ void prepare_broker_access(const BrokerConfig& config, const std::optional<std::
     const std::filesystem::path file = std::filesystem::absolute(config.folder / name);
     if (!keys && std::filesystem::exists(file)) continue;
     const std::string content = key_file_content(config, name, keys);
-    std::filesystem::create_directories(file.parent_path());
+    create_durable_directories(file.parent_path());
     write_private_file_atomically(file, content);
   }
 }

@@ -2,11 +2,13 @@
 // of its first 1,000 bars. Repeating an identical attempt does not increase the count.
 #include "app/training/attempts.hpp"
 
+#include <fcntl.h>
+
 #include <bit>
 #include <fstream>
-#include <system_error>
 
 #include "messages/hex.hpp"
+#include "persistence/open_file.hpp"
 #include "persistence/sha256.hpp"
 
 namespace tally::training {
@@ -37,9 +39,9 @@ std::uint64_t count_attempt(const std::filesystem::path& directory, const std::s
     if (line == attempt_line) return earlier_attempts + 1;
     earlier_attempts += line.starts_with(series + ' ') ? 1 : 0;
   }
-  std::ofstream out(file, std::ios::app);
-  out << attempt_line + '\n' << std::flush;
-  if (!out) throw std::system_error(errno, std::generic_category(), file.string());
+  const OpenFile out(file, O_WRONLY | O_CREAT | O_APPEND, 0666);
+  out.write(attempt_line + '\n');
+  out.sync();
   return earlier_attempts + 1;
 }
 

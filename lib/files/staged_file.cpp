@@ -1,7 +1,11 @@
 #include "files/staged_file.hpp"
 
+#include <array>
 #include <cerrno>
 #include <system_error>
+#include <vector>
+
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace fs = std::filesystem;
@@ -31,10 +35,14 @@ void StagedFile::finish() {
   if (!out_) throw std::system_error(errno != 0 ? errno : EIO, std::generic_category(), "cannot write " + file_.string());
 }
 
-void StagedFile::commit() {
-  if (beside_.empty()) return;
-  fs::rename(beside_, file_);
-  beside_.clear();
+void StagedFile::commit() { commit_all(std::array{this}); }
+
+void StagedFile::commit_all(std::span<StagedFile* const> files) {
+  std::vector<FileReplacement> replacements;
+  for (const StagedFile* file : files)
+    if (!file->beside_.empty()) replacements.push_back({file->beside_, file->file_});
+  replace_files(replacements);
+  for (StagedFile* file : files) file->beside_.clear();
 }
 
 }  // namespace tally

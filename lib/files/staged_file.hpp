@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <span>
 #include <string_view>
 
 namespace tally {
@@ -19,7 +20,8 @@ class StagedFile {
   std::ostream& stream() { return out_; }
   void line(std::string_view text);  // a newline is added
   void finish();                     // everything is written, still beside it; throws std::system_error
-  void commit();                     // after finish(); replaces what was there
+  void commit();                     // after finish(); replaces what was there, durably
+  static void commit_all(std::span<StagedFile* const> files);  // faster than committing each
 
  private:
   std::filesystem::path file_;

@@ -12,7 +12,8 @@ foreach(move ${moves})
   file(CONFIGURE OUTPUT ${forwarding_headers_dir}/${old} CONTENT "// This header has moved.\n#pragma once\n\n#include \"${new}\"\n")
 endforeach()
 
-foreach(part messages calendar market strategy entities actors consensus persistence venues files fix fix_engine live session cluster node)
+foreach(part messages calendar market strategy entities actors atomic_file consensus persistence venues files fix fix_engine
+             live session cluster node)
   if(NOT TARGET tally_${part})
     continue()
   endif()

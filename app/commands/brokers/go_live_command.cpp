@@ -14,6 +14,7 @@
 #include "node/core/checksummed_file.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/subscription_copies.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -89,9 +90,10 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   const GoLivePlan plan = plan_go_live(line, options);
   make_directory(live);
   for (const auto& [name, source] : plan.files) {
-    std::filesystem::create_directories((live.path / name).parent_path());
-    std::filesystem::copy_file(source, live.path / name);
-    std::filesystem::permissions(live.path / name, std::filesystem::perms::owner_write, std::filesystem::perm_options::add);
+    create_durable_directories((live.path / name).parent_path());
+    write_private_file_atomically(live.path / name, read_file(source));
+    std::filesystem::permissions(live.path / name, std::filesystem::status(source).permissions(),
+                                 std::filesystem::perm_options::add);
   }
   keep_file(live.profile(), plan.profile);
   const auto node = open_node({live.path, {}});

@@ -162,7 +162,7 @@ void export_config(const Where& where, const ConfigListing& listing, const std::
     if (file.hash.empty()) continue;
     const auto content = read_config<ConfigFileContent>(where, {{"version", listing.version}, {"file", file.name}});
     const fs::path path = exported_file(folder, file.name);
-    fs::create_directories(path.parent_path());
+    create_durable_directories(path.parent_path());
     write_private_file_atomically(path, from_base64(content.base64));
     if (file.executable) fs::permissions(path, fs::perms::owner_all);
   }

@@ -9,6 +9,7 @@
 #include "files/lots/statement_books.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -135,7 +136,7 @@ void write_statement_books(BrokerStatement& statement, const std::filesystem::pa
                            const StatementOutput& output, BookFilesReport& report) {
   for (const ImportedTrade& imported : statement.trades)
     if (!imported.fee_asset.empty()) report.other_fees[imported.fee_asset] += imported.asset_fee;
-  std::filesystem::create_directories(output.directory);
+  create_durable_directories(output.directory);
   BookFileSet files(output.directory, output.owner_columns, output.owner_cells);
   TradeBooks books;
   book_statement(statement, file.string(), books, [&](const Trade& trade) { files.add(trade, books.book(trade), report); });
@@ -173,7 +174,7 @@ BookFilesReport write_book_files(const std::filesystem::path& fills, const std::
     write_statement_books(statement, fills, words, {directory, file.owner_columns(), owner, ignore_mismatches}, report);
     return report;
   }
-  std::filesystem::create_directories(directory);
+  create_durable_directories(directory);
   BookFileSet files(directory, file.owner_columns(), [&](const BookKey& key) { return file.owner_cells(key); });
   TradeBooks books;
   RowProblems problems;

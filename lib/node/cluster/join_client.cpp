@@ -116,8 +116,8 @@ JoinedCluster join_by_invitation(const DataDirectory& data, const InvitationToke
   settings.listen = own->address;
   if (options.listen.empty()) use_default_address(settings, own->address);
   if (!options.announce.empty()) use_announced_address(settings, options.listen, options.announce);
-  fs::create_directories(data.certificates());
-  fs::create_directories(data.journal());
+  create_durable_directories(data.certificates());
+  create_durable_directories(data.journal());
   write_file_atomically(data.journal() / "NODE", read_file(staged.journal() / "NODE"));
   write_private_file_atomically(data.certificates() / cluster::node_file, read_file(identity));
   write_file_atomically(data.certificates() / cluster::authority_file, text_at(response, "authority"));

@@ -1,6 +1,7 @@
 """A recording as JSON lines: a header, and then each call of the adapter with its HTTP exchanges and its response."""
 
 import json
+import os
 from typing import TextIO
 
 from .errors import USAGE, Stopped
@@ -26,6 +27,8 @@ def write_recording(file: TextIO, adapter: str, report: Json, calls: list[Json],
             redaction.mask_exchange(exchange)
     for line in [{"format": FORMAT, "adapter": adapter, "calls": len(calls), "report": report}, *calls]:
         print(json.dumps(redaction.mask_values(line)), file=file)
+    file.flush()
+    os.fsync(file.fileno())
 
 
 def read_recording(path: str) -> tuple[str, list[Json]]:

@@ -140,8 +140,8 @@ TEST_CASE("Some folders see less than their layer allows") {
                                           "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp",
                                           "actors/rules/capital.hpp", "actors/rules/entry_obstacles.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
-    sees_only("files/", {"messages/", "market/", "strategy/", "persistence/wall_time.hpp"});
-    sees_only("app/training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
+    sees_only("files/", {"messages/", "market/", "strategy/", "persistence/wall_time.hpp", "persistence/atomic_file.hpp"});
+    sees_only("app/training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp", "persistence/open_file.hpp"});
   }
 }
 

@@ -97,7 +97,7 @@ std::string link_certificates(const std::string& old_pem, const std::string& new
 }
 
 void write_node(const Authority& authority, const fs::path& out, const std::string& pem) {
-  fs::create_directories(out);
+  create_durable_directories(out);
   write_file_atomically(out / cluster::authority_file, authority.pem);
   write_private_file_atomically(out / cluster::node_file, pem);
 }
@@ -125,7 +125,7 @@ void create_authority(const fs::path& directory, const std::string& cluster, Val
   add_extension(self, self, NID_subject_key_identifier, "hash");
   add_extension(self, self, NID_authority_key_identifier, "keyid:always");
   sign(self, key.get());
-  fs::create_directories(directory);
+  create_durable_directories(directory);
   // The key first: an authority without its key could be taken for one.
   write_private_file_atomically(directory / authority_key_file, pem_of(key.get()));
   write_file_atomically(directory / cluster::authority_file, pem_of(self));
@@ -160,7 +160,7 @@ fs::path rotate_certificate(const fs::path& from, const fs::path& out, Validity 
 }
 
 void create_self_signed(const std::string& cluster, cluster::NodeId node, const fs::path& out, Validity validity) {
-  fs::create_directories(out);
+  create_durable_directories(out);
   write_private_file_atomically(out / cluster::node_file, self_signed_pem(cluster, node, validity));
 }
 

@@ -39,7 +39,7 @@ advice::ModelPtr load_model(const std::filesystem::path& directory, const ModelH
 ModelHash keep_model(const std::filesystem::path& directory, const std::string& bytes) {
   const ModelHash hash = hash_of(bytes);
   const std::filesystem::path file = file_of(directory, hash);
-  std::filesystem::create_directories(directory);
+  create_durable_directories(directory);
   if (!std::filesystem::exists(file)) write_file_atomically(file, bytes);
   return hash;
 }
