@@ -19,6 +19,14 @@ void replace(const std::filesystem::path& file, std::string_view text, int flags
   replace_files({&replacement, 1});
 }
 
+std::string read_until_beyond(const std::filesystem::path& file, std::size_t bytes_max) {
+  const OpenFile in(file, O_RDONLY);
+  std::string text;
+  std::array<char, std::size_t{1} << 16> piece;
+  while (const std::size_t size = text.size() > bytes_max ? 0 : in.read(piece)) text.append(piece.data(), size);
+  return text;
+}
+
 void sync_file_systems(std::span<const FileReplacement> files, std::filesystem::path FileReplacement::*name) {
   std::set<dev_t> synced;
   for (const FileReplacement& file : files) {
@@ -64,17 +72,13 @@ void write_private_file_atomically(const std::filesystem::path& file, std::strin
   replace(file, text, O_EXCL, 0600);
 }
 
-std::string read_file(const std::filesystem::path& file) {
-  const OpenFile in(file, O_RDONLY);
-  std::string text;
-  std::array<char, std::size_t{1} << 16> piece;
-  while (const std::size_t size = in.read(piece)) text.append(piece.data(), size);
-  return text;
-}
+std::string read_file(const std::filesystem::path& file) { return read_until_beyond(file, std::string::npos); }
 
-std::optional<std::string> read_if_there(const std::filesystem::path& file) {
+std::optional<std::string> read_if_there(const std::filesystem::path& file) { return read_if_there(file, std::string::npos); }
+
+std::optional<std::string> read_if_there(const std::filesystem::path& file, std::size_t bytes_max) {
   try {
-    return read_file(file);
+    return read_until_beyond(file, bytes_max);
   } catch (const std::system_error&) {
     return std::nullopt;
   }

@@ -23,6 +23,8 @@ void write_file_atomically(const std::filesystem::path& file, std::string_view t
 void write_private_file_atomically(const std::filesystem::path& file, std::string_view text);
 std::string read_file(const std::filesystem::path& file);
 std::optional<std::string> read_if_there(const std::filesystem::path& file);   // nothing where it cannot be read
+// Stops soon after `bytes_max`, so that the caller can refuse a longer result without having read the whole file.
+std::optional<std::string> read_if_there(const std::filesystem::path& file, std::size_t bytes_max);
 
 // Makes renames and new files in `directory` durable.
 void sync_directory(const std::filesystem::path& directory);

@@ -41,7 +41,7 @@ LiveFiles live_account_files(const DataDirectory& paper, Symbol paper_account, P
       add_files_named_in(files, yaml_root(yaml_text_of(source), source.string()), is_broker ? source.parent_path() : paper.path);
     if (kind != BundleFileKind::strategy) return;
     std::vector<std::string> inputs;
-    load_strategy(read_file(source), source.string(), {}, inputs);
+    load_strategy(yaml_text_of(source), source.string(), {}, inputs);
     for (const std::string& input : inputs)
       add_live_file(files, fs::path(name).parent_path() / fs::relative(input, source.parent_path()), input);
   });

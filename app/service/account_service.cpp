@@ -69,7 +69,7 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
   const auto cached = std::exchange(interpreters_, {});
   std::string missing;
   for (const StrategySetting& strategy : profile.strategies) {
-    const std::string text = read_if_there(strategy.file).value_or("");
+    const std::string text = strategy_file_text(strategy.file).value_or("");
     try {
       if (cached.contains(text)) {
         interpreters_[text] = cached.at(text);

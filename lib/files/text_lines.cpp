@@ -79,9 +79,9 @@ std::string_view TextLines::peek() {
   return rest_;
 }
 
-std::string TextLines::read_all() {
+std::string TextLines::read_all(std::size_t bytes_max) {
   std::string all(rest_);
-  while (more()) all += rest_;
+  while (all.size() <= bytes_max && more()) all += rest_;
   return all;
 }
 

@@ -45,7 +45,8 @@ class TextLines {
   }
   // Before the first line only: the beginning of the text, which stays unread, and the whole text, however long its lines are.
   std::string_view peek();
-  std::string read_all();
+  std::string read_all() { return read_all(std::string::npos); }
+  std::string read_all(std::size_t bytes_max);  // stops once the result is longer
   std::string where() const;  // "bars.csv.gz line 17"
   std::size_t number() const { return number_; }  // of the line read last, from 1
   const Utf8Text& text() const { return *text_; }

@@ -14,6 +14,7 @@ bool is_python_file(const std::filesystem::path& file) { return file.extension()
 
 strategy::ProgramPtr python_strategy(const std::filesystem::path& file, const std::vector<std::string>& roles,
                                      const std::string& anchor, std::uint32_t lookback, const ParameterChoices& parameters) {
+  require_strategy_size(strategy_file_text(file).value_or(""), file);
   using boost::json::array, boost::json::object;
   constexpr std::int64_t value_max = 9'000'000'000;
   object declared;

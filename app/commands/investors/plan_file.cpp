@@ -1,7 +1,6 @@
 // Reads and writes an investment plan (model portfolio) as a YAML file.
 #include "app/commands/investors/plan_file.hpp"
 
-#include <fstream>
 #include <sstream>
 
 #include "app/backtest/config/config_entry.hpp"
@@ -59,10 +58,7 @@ void write_plan_part(const PlanPart& part, std::ostream& out) {
 }  // namespace
 
 InvestmentPlan read_plan_file(const std::filesystem::path& file) try {
-  std::ostringstream text;
-  if (!(text << std::ifstream(file).rdbuf()))
-    throw CommandFailed(exit_usage, "the plan file " + file.string() + " is missing, empty or unreadable. Check the path.");
-  YamlSection top(file.string(), "", yaml_root(text.str(), file.string()));
+  YamlSection top(file.string(), "", yaml_root(yaml_text_of(file), file.string()));
   InvestmentPlan plan;
   top.optional("waitForSignal", plan.waits_for_signal);
   for (YamlSection& part : top.list("parts")) plan.parts.push_back(read_plan_part(part));

@@ -13,6 +13,9 @@
 
 namespace tally {
 
+// A JSON table is parsed in memory. Ten years of minute bars take about 320 MiB in the format of freqtrade.
+inline constexpr std::size_t json_table_bytes_max = std::size_t{512} << 20;
+
 bool starts_like_json(std::string_view text);
 
 // Passes each row to `emit`, the header first if there is one. Throws TextFileError, with `file` in its message, if the text is

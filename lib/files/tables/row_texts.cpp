@@ -25,13 +25,20 @@ bool is_quote_open_after(std::string_view line, bool in_quotes) {
   return in_quotes;
 }
 
+std::string whole_json_text(const FileBytes& file, TextLines& lines) {
+  if (file.size().value_or(0) <= json_table_bytes_max)  // the size of a pipe or of compressed text shows only while it is read
+    if (std::string text = lines.read_all(json_table_bytes_max); text.size() <= json_table_bytes_max) return text;
+  throw TextFileError(file.path().filename().string() + ": the JSON exceeds the limit of " +
+                      std::to_string(json_table_bytes_max >> 20) + " MiB. Save it as CSV, which has no size limit");
+}
+
 }  // namespace
 
 RowTexts::RowTexts(const std::filesystem::path& file) : RowTexts(std::make_shared<FileBytes>(file)) {}
 
 RowTexts::RowTexts(const std::shared_ptr<FileBytes>& file) : file_(file), lines_(file) {
   if (!starts_like_json(lines_.peek())) return;
-  convert_json_table(lines_.read_all(), file->path().filename().string(), [&](std::string_view row) {
+  convert_json_table(whole_json_text(*file, lines_), file->path().filename().string(), [&](std::string_view row) {
     held_.push_back({held_text_.size(), row.size(), held_.size() + 1});
     held_text_ += row;
   });

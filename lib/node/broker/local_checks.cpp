@@ -14,6 +14,7 @@
 #include "node/storage/cached_fold.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
+#include "files/yaml_document.hpp"
 
 namespace tally {
 namespace {
@@ -127,7 +128,7 @@ BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& pro
   if (strategy.contracts.empty() && std::ranges::none_of(strategy.bind, is_listed))
     return {check_name, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
   try {
-    const std::string anchor = read_strategy(read_file(strategy.file), strategy.file).anchor;
+    const std::string anchor = read_strategy(yaml_text_of(strategy.file), strategy.file).anchor;
     for (const StrategyBinding& binding : strategy.bind) {
       if (!strategy.contracts.empty() && !is_listed(binding)) continue;  // an underlying may have only its contracts' bars
       if (std::string why = missing_bars(config, profile, binding.product, anchor); !why.empty())

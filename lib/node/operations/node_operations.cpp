@@ -23,6 +23,7 @@
 #include "node/views/present_prices.hpp"
 #include "persistence/atomic_file.hpp"
 #include "strategy/engine/default_sizing.hpp"
+#include "node/strategies/strategy_file.hpp"
 
 namespace tally {
 namespace {
@@ -134,7 +135,7 @@ json::object strategy_source(AccountNode& node, const json::object& request) {
   const std::vector<StrategyStatus> all = strategies_of(node).status();
   const auto status = std::ranges::find(all, name, [](const StrategyStatus& one) { return one.strategy.text(); });
   if (status == all.end()) throw NotFound("strategy '" + name + "' is not running on this node. See tally strategy list");
-  const std::optional<std::string> text = read_if_there(status->file);
+  const std::optional<std::string> text = strategy_file_text(status->file);
   if (!text) throw NotFound(status->file + " can no longer be read. The version already loaded keeps running");
   json::object lines;
   for (const auto& [role, rules] : rule_lines(*text)) {

@@ -9,6 +9,7 @@
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/role_copies.hpp"
 #include "strategy/engine/trading_calendar.hpp"
+#include "files/yaml_document.hpp"
 #include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/config/scalar_place.hpp"
@@ -355,6 +356,7 @@ class Reader {
 };
 
 YAML::Node parsed_yaml(const std::string& text, const std::string& file) {
+  require_strategy_size(text, file);
   try {
     const YAML::Node root = load_yaml(text);
     if (!root.IsMap()) throw StrategyFileError(file, {{1, 1, "a strategy must be a mapping of keys to values", {}}});
@@ -421,8 +423,16 @@ strategy::ProgramPtr load_strategy(const std::string& text, const std::string& f
   }
 }
 
+std::optional<std::string> strategy_file_text(const std::string& file) { return read_if_there(file, yaml_bytes_max); }
+
+void require_strategy_size(const std::string& text, const std::string& file) {
+  if (text.size() <= yaml_bytes_max) return;
+  const std::string limit = std::to_string(yaml_bytes_max >> 20) + " MiB";
+  throw StrategyFileError(file, {{1, 1, "exceeds the limit of " + limit + " for a strategy. Check that it is the right file", {}}});
+}
+
 strategy::ProgramPtr load_strategy_file(const std::string& file, const ParameterChoices& choices) {
-  const auto text = read_if_there(file);
+  const auto text = strategy_file_text(file);
   if (!text) throw StrategyFileError(file, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
   return load_strategy(*text, file, choices);
 }

@@ -39,6 +39,10 @@ strategy::ProgramPtr load_strategy(const std::string& text, const std::string& f
 // The same of a file on disk; one that cannot be read is a mistake of line 1.
 strategy::ProgramPtr load_strategy_file(const std::string& file, const ParameterChoices& choices = {});
 
+// Nothing if the file cannot be read. An oversized file is read only as far as require_strategy_size() needs to refuse it.
+std::optional<std::string> strategy_file_text(const std::string& file);
+void require_strategy_size(const std::string& text, const std::string& file);  // throws StrategyFileError
+
 // JSON Schema (draft 2020-12) of the file, as text. What it accepts has the right form; load_strategy reads names and
 // expressions.
 std::string strategy_schema();

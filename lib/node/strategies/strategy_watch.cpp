@@ -3,7 +3,6 @@
 #include <filesystem>
 
 #include "messages/hex.hpp"
-#include "persistence/atomic_file.hpp"
 #include "persistence/sha256.hpp"
 #include "strategy/engine/role_copies.hpp"
 
@@ -27,14 +26,14 @@ std::string stamps_of(const std::vector<std::string>& files) {
 
 StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices, std::vector<StrategyBinding> bindings)
     : file_(std::move(file)), choices_(std::move(choices)), bindings_(std::move(bindings)) {
-  const auto content = read_if_there(file_);
+  const auto content = strategy_file_text(file_);
   if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
   program_ = strategy::with_role_copies(load_strategy(*content, file_, choices_, inputs_), bindings_);
   seen_ = hash_of(content);
 }
 
 std::optional<StrategyWatch::Change> StrategyWatch::poll() {
-  const auto content = read_if_there(file_);
+  const auto content = strategy_file_text(file_);
   const std::string hash = hash_of(content);
   const std::string stamps = stamps_of(inputs_);
   const bool same_inputs = std::exchange(inputs_seen_, stamps) == stamps;
