@@ -100,7 +100,8 @@ class AccountSetup {
     else
       import_balances();
     FirstSubscriptions subscriptions = subscribe();
-    std::string plan_summary = record_first_plan(draft_command_line_, plan_.investor, interactive_);
+    // A script that gives every answer must get the same account, whether or not it was started from a terminal.
+    std::string plan_summary = record_first_plan(draft_command_line_, plan_.investor, has_asked_question());
     draft_.publish();
     return {plan_, std::move(subscriptions), std::move(plan_summary)};
   }
@@ -413,7 +414,7 @@ class AccountSetup {
     ShardReading reading(*journal, node->account());
     const Money capital = ask_for_capital(std::max(reading.state<Investor>(plan_.investor.symbol()).unallotted, Money{}));
     for (ChosenStrategy& strategy : plan_.strategies)
-      if (interactive_ && !strategy.risk && !strategy.slots) ask_for_entry_size(strategy, capital);
+      if ((asks_details() || has_asked_question()) && !strategy.risk && !strategy.slots) ask_for_entry_size(strategy, capital);
     FirstSubscriptions first = first_subscriptions(plan_, capital);
     for (const AddSubscription& subscription : first.single) book(*node, subscription);
     for (const AddGroup& group : first.groups) book(*node, group);

@@ -10,7 +10,10 @@
 namespace tally {
 namespace {
 
+bool question_was_asked = false;
+
 std::string typed_answer(const SetupQuestion& question) {
+  question_was_asked = true;
   std::cerr << question.text << (question.default_answer.empty() ? "" : " [" + question.default_answer + ']') << ": "
             << std::flush;
   std::string line;
@@ -22,6 +25,8 @@ std::string typed_answer(const SetupQuestion& question) {
 }  // namespace
 
 bool can_prompt() { return ::isatty(STDIN_FILENO) == 1; }
+
+bool has_asked_question() { return question_was_asked; }
 
 void answer_question(const SetupQuestion& question, const std::string& given, bool interactive,
                      const std::function<void(const std::string&)>& accept_answer) {

@@ -8,7 +8,8 @@ namespace tally {
 
 inline constexpr int typed_attempts_max = 50;  // stops a script that repeats a wrong answer forever
 
-bool can_prompt();  // standard input is a terminal
+bool can_prompt();          // standard input is a terminal
+bool has_asked_question();  // answer_question() has prompted in this process
 
 struct SetupQuestion {
   std::string option;

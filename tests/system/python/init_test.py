@@ -111,6 +111,15 @@ class WithoutBroker(InitTest):
         self.assertEqual(self.tally("protection", "show"), "No source has a protective stop.\nThe close-out is off.\n")
         self.assertCountEqual(json.loads(scripted)["subscriptions"], ["me-SPY", "me-QQQ", "me-EEM"])
 
+    def test_a_script_gets_the_same_account_if_it_is_started_from_a_terminal(self):
+        command = "init --broker none --product DEMO --strategy breakout --deposit 10000 --capital all --data".split()
+        terminal = Terminal(self, *command, "terminal")
+        terminal.expect("tally investor plan me main")
+        self.assertEqual(terminal.process.wait(), 0)
+        self.tally(*command, "script", "--yes")
+        for read in (("plan", "show", "main"), ("plan", "list")):
+            self.assertEqual(self.tally(*read, "--data", "terminal"), self.tally(*read, "--data", "script"))
+
     def test_an_old_node_js_is_reported_before_the_first_question(self):
         self.write("node", "#!/bin/sh\necho v16.0.0\n").chmod(0o755)
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}",
