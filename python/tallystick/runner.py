@@ -71,10 +71,12 @@ class ClockAudit:
 class Session:
     """One run of a strategy, from the host's `init` on."""
 
-    def __init__(self, decide: Decide, init: Mapping[str, Any]) -> None:
+    def __init__(self, decide: Decide, init: Mapping[str, Any], timed: bool = False) -> None:
+        """If `timed`, a step that takes too long ends the process with SIGALRM."""
         if init["protocol"] != PROTOCOL:
             raise StrategyError("this package is from another version of Tallystick. Install the one from your checkout")
         self.decide = decide
+        self.timed = timed
         self.parameters: dict[str, float] = {name: float(text) if "." in text else int(text)
                                              for name, text in init["parameters"].items()}
         self.window = Window(init["roles"], init["lookback"])
@@ -102,7 +104,7 @@ class Session:
         signals: list[dict[str, object]] = []
         rearm_at = 0.0
         for step in steps:
-            if time.monotonic() >= rearm_at:  # a system call for every step would be too slow
+            if self.timed and time.monotonic() >= rearm_at:  # a system call for every step would be too slow
                 signal.setitimer(signal.ITIMER_REAL, STEP_SECONDS_MAX + 0.1)
                 rearm_at = time.monotonic() + 0.1
             for action in step.get("actions", ()):
@@ -112,7 +114,8 @@ class Session:
                 decided = self.decide(self.bars, self.parameters.copy(), self.state)
                 if decided is not None:
                     self.collect(step["at"], decided, signals)
-        signal.setitimer(signal.ITIMER_REAL, 0)
+        if self.timed:
+            signal.setitimer(signal.ITIMER_REAL, 0)
         return signals
 
     def collect(self, at: str, decided: object, signals: list[dict[str, object]]) -> None:
@@ -152,7 +155,7 @@ def serve(file: Path) -> None:
         print(json.dumps(response, separators=(",", ":")), file=responses, flush=True)
 
     init = json.loads(requests.readline())
-    session = Session(load_decide(file), init)
+    session = Session(load_decide(file), init, timed=True)
     respond({"op": "ready", "runtime": runtime_text()})
     audit = ClockAudit(file.parent)
     for line in requests:

@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[3]
 TALLY = Path(os.environ.setdefault("TALLY", str(ROOT / "build/release/tally")))
 SHARED = ROOT.parent / "shared"
 sys.path.insert(0, str(ROOT / "python"))
+os.environ["TALLY_IGNORE_SERVICE"] = "1"  # no test may reach the account of a service on this machine
 os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
 
 
@@ -45,6 +46,24 @@ def children_of(process):
     return [int(pid) for task in tasks for pid in contents(task / "children").split()]
 
 
+def run_with_progress(command, folder, stall_seconds=120, periods_max=10):
+    """Runs a command for as long as it gets processor time, however busy the machine is. `periods_max` ends an endless loop."""
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        before = None
+        for _ in range(periods_max):
+            try:
+                output = process.communicate(timeout=stall_seconds)
+                return subprocess.CompletedProcess(command, process.returncode, *output)
+            except subprocess.TimeoutExpired:
+                tasks = Path(f"/proc/{process.pid}/task").iterdir()
+                switches = [line for task in tasks for line in contents(task / "status").splitlines() if b"ctxt_switches" in line]
+                if switches == before:
+                    break
+                before = switches
+        process.kill()
+        raise AssertionError(f"{command} hangs")
+
+
 class ProgramTest(unittest.TestCase):
     def setUp(self):
         # The child of a killed process may still create a file while the folder is being removed.
@@ -57,7 +76,7 @@ class ProgramTest(unittest.TestCase):
         return self.folder / name
 
     def run_tally(self, *arguments):
-        return subprocess.run([TALLY, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=120)
+        return run_with_progress([TALLY, *map(str, arguments)], self.folder)
 
     def tally(self, *arguments):
         finished = self.run_tally(*arguments)
