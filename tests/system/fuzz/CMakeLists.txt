@@ -1,5 +1,9 @@
 # The fuzz targets. tests/system/readers runs them on damaged samples, and tools/fuzz runs them under libFuzzer.
-tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp HEADERS node LIBRARIES tally_node)
+# The parsers of app/ are compiled here, so that the instrumented build does not need the rest of that folder.
+set(app_parsers backtest/config/config_entry.cpp backtest/sweeps/ranges.cpp commands/investors/plan_file.cpp
+                gateway/api/webhook_alert.cpp)
+list(TRANSFORM app_parsers PREPEND ${PROJECT_SOURCE_DIR}/app/)
+tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp ${app_parsers} HEADERS node LIBRARIES tally_node)
 
 # Every test build links the fuzzer, so that a change cannot break it unnoticed. Only its main() differs.
 add_executable(fuzz)

@@ -16,6 +16,9 @@ bool check_facts(std::string_view input);
 bool check_signals(std::string_view input);
 bool check_opening_balances(std::string_view input);
 
+bool check_plan_file(std::string_view input);
+bool check_webhook(std::string_view input);
+
 bool check_invitation(std::string_view input);
 std::vector<std::string> invitation_samples();
 
