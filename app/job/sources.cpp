@@ -1,14 +1,14 @@
 #include "app/job/sources.hpp"
 
 #include <algorithm>
-#include <numeric>
 #include <stdexcept>
 
 namespace tally::job {
 namespace {
 
 Price mean_of(auto first, auto last) {
-  const Int128 sum = std::accumulate(first, last, Int128{0}, [](Int128 total, Price price) { return total + price.units(); });
+  Int128 sum = 0;
+  for (auto price = first; price != last; ++price) sum += price->units();
   return Price::from_units(static_cast<std::int64_t>(sum / std::distance(first, last)));
 }
 
