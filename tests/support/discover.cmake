@@ -1,16 +1,25 @@
 # Registers each test case of a Catch2 program with ctest, whatever its title: cmake -DPROGRAM= -DPREFIX= -DLABEL= -DFILE= -DSLOTS= -P.
 # Catch2's own script splits titles at semicolons, and the resulting names match no test.
-execute_process(COMMAND ${PROGRAM} --list-test-names-only OUTPUT_VARIABLE titles ERROR_VARIABLE complaint RESULT_VARIABLE count)
-set(unmatched "--warn NoTests")
-if(NOT complaint STREQUAL "")  # Catch2 v3
-  execute_process(COMMAND ${PROGRAM} --list-tests --verbosity quiet OUTPUT_VARIABLE titles COMMAND_ERROR_IS_FATAL ANY)
-  set(unmatched "")
-endif()
-string(REPLACE "\\" "<backslash>" titles "${titles}")
-string(REPLACE ";" "<semicolon>" titles "${titles}")
-string(REPLACE "[" "<open>" titles "${titles}")  # CMake does not split a list inside brackets
-string(REPLACE "]" "<close>" titles "${titles}")
-string(REPLACE "\n" ";" titles "${titles}")
+cmake_minimum_required(VERSION 3.25)
+
+# list_titles(VARIABLE [TAG]) also sets `unmatched`, the option with which a program fails if no test matches.
+function(list_titles variable)
+  execute_process(COMMAND ${PROGRAM} ${ARGN} --list-test-names-only OUTPUT_VARIABLE titles ERROR_VARIABLE complaint)
+  set(unmatched "--warn NoTests" PARENT_SCOPE)
+  if(NOT complaint STREQUAL "")  # Catch2 v3
+    execute_process(COMMAND ${PROGRAM} ${ARGN} --list-tests --verbosity quiet OUTPUT_VARIABLE titles COMMAND_ERROR_IS_FATAL ANY)
+    set(unmatched "" PARENT_SCOPE)
+  endif()
+  string(REPLACE "\\" "<backslash>" titles "${titles}")
+  string(REPLACE ";" "<semicolon>" titles "${titles}")
+  string(REPLACE "[" "<open>" titles "${titles}")  # CMake does not split a list inside brackets
+  string(REPLACE "]" "<close>" titles "${titles}")
+  string(REPLACE "\n" ";" titles "${titles}")
+  set(${variable} "${titles}" PARENT_SCOPE)
+endfunction()
+
+list_titles(titles)
+list_titles(histories "[histories]")
 set(script "")
 set(launcher "")
 if(LABEL STREQUAL "pure")
@@ -20,12 +29,16 @@ foreach(title IN LISTS titles)
   if(title STREQUAL "")
     continue()
   endif()
+  set(labels ${LABEL})
+  if(title IN_LIST histories)
+    string(APPEND labels "<semicolon>histories")
+  endif()
   string(REPLACE "," "<backslash>," pattern "${title}")
   string(REPLACE "\"" "<backslash>\"" pattern "${pattern}")
   string(REPLACE "<open>" "<backslash><open>" pattern "${pattern}")
   string(REPLACE "<close>" "<backslash><close>" pattern "${pattern}")
   string(APPEND script "add_test([==[${PREFIX}: ${title}]==] ${launcher} [==[${PROGRAM}]==] [==[${pattern}]==] ${unmatched})\n"
-                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS ${LABEL} SKIP_RETURN_CODE 77"
+                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS [[${labels}]] SKIP_RETURN_CODE 77"
                        " PROCESSORS ${SLOTS})\n")
 endforeach()
 string(REPLACE "<open>" "[" script "${script}")

@@ -7,6 +7,7 @@
 #include <iostream>
 #include <thread>
 
+#include "tests/support/seed_rotation.hpp"
 #include "tests/support/skip.hpp"
 
 #if __has_include(<catch2/catch_all.hpp>)
@@ -17,6 +18,9 @@ using Listener = Catch::TestEventListenerBase;
 
 // Properties are tried with the same values each time. RC_PARAMS="seed=..." tries others.
 static const int properties_seeded = setenv("RC_PARAMS", "seed=1", 0);
+
+// No test may reach the account of a service on this machine.
+static const int service_ignored = setenv("TALLY_IGNORE_SERVICE", "1", 1);
 
 static bool skipped = false;
 
@@ -37,6 +41,21 @@ struct MainThreadOnly : Listener {
   }
 };
 CATCH_REGISTER_LISTENER(MainThreadOnly)
+
+struct HistoriesAreTagged : Listener {
+  using Listener::Listener;
+  void testCaseStarting(const Catch::TestCaseInfo& test) override {
+    tagged = test.tagsAsString().find("[histories]") != std::string::npos;
+    tally::seed_rotation::first_seed_was_read = false;
+  }
+  void testCaseEnded(const Catch::TestCaseStats& stats) override {
+    if (tagged == tally::seed_rotation::first_seed_was_read || stats.totals.assertions.failed > 0) return;
+    std::cerr << "A test must have the tag [histories] if and only if it calls seed_rotation::first_seed().\n";
+    std::_Exit(EXIT_FAILURE);
+  }
+  bool tagged = false;
+};
+CATCH_REGISTER_LISTENER(HistoriesAreTagged)
 
 int main(int argc, char** argv) {
   constexpr int exit_skipped = 77;  // SKIP_RETURN_CODE in discover.cmake

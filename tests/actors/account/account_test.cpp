@@ -31,11 +31,7 @@ void keep_journal(Stage& rig) {
 
 // TALLY_SEED=n runs that one history alone.
 void run_histories(std::uint64_t first, std::uint64_t count, int steps, HistoryOptions options, Totals& totals) {
-  if (const char* seed = std::getenv("TALLY_SEED")) {
-    first = std::strtoull(seed, nullptr, 10);
-    count = 1;
-  }
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(count, first)) {
     if (!seed_rotation::includes(seed)) continue;
     const auto where = [&](int step) { return "TALLY_SEED=" + std::to_string(seed) + ", step " + std::to_string(step) + ": "; };
     int step = 0;
@@ -69,7 +65,8 @@ void run_histories(std::uint64_t first, std::uint64_t count, int steps, HistoryO
 
 }  // namespace
 
-TEST_CASE("Over random lives of an account every unit stays in one place, every position has its fills, and replay is exact") {
+TEST_CASE("Over random lives of an account every unit stays in one place, every position has its fills, and replay is exact",
+          "[histories]") {
   Totals totals;
   HistoryOptions options;
   options.contrarians = true;
@@ -81,7 +78,7 @@ TEST_CASE("Over random lives of an account every unit stays in one place, every 
   CHECK(totals.entries > 900'000 / seed_rotation::shares());
 }
 
-TEST_CASE("Whatever the provider does that nobody ordered has an owner or is drift, at every step") {
+TEST_CASE("Whatever the provider does that nobody ordered has an owner or is drift, at every step", "[histories]") {
   Totals totals;
   HistoryOptions options;
   options.odd_facts = true;
@@ -89,7 +86,7 @@ TEST_CASE("Whatever the provider does that nobody ordered has an owner or is dri
   CHECK(totals.fills > 3'000 / seed_rotation::shares());
 }
 
-TEST_CASE("A venue that keeps parts of what is bought, and orders that wait, leave every unit with its owner") {
+TEST_CASE("A venue that keeps parts of what is bought, and orders that wait, leave every unit with its owner", "[histories]") {
   Totals totals;
   HistoryOptions options;
   options.spot = true;
@@ -99,7 +96,7 @@ TEST_CASE("A venue that keeps parts of what is bought, and orders that wait, lea
   run_histories(600'001, 60, 500, options, totals);
 }
 
-TEST_CASE("The same holds where entities stop, and go on without what they failed on") {
+TEST_CASE("The same holds where entities stop, and go on without what they failed on", "[histories]") {
   Totals totals;
   HistoryOptions options;
   options.odd_facts = options.stops = true;
@@ -107,10 +104,8 @@ TEST_CASE("The same holds where entities stop, and go on without what they faile
   CHECK(totals.fills > 1'000 / seed_rotation::shares());
 }
 
-TEST_CASE("An account that goes on from a copy without its end finds what it lost as drift") {
-  const char* only = std::getenv("TALLY_SEED");
-  const std::uint64_t first = only ? std::strtoull(only, nullptr, 10) : 400'001, count = only ? 1 : 60;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+TEST_CASE("An account that goes on from a copy without its end finds what it lost as drift", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(60, 400'001)) {
     INFO("TALLY_SEED=" << seed);
     HistoryOptions options;
     options.odd_facts = true;
@@ -128,7 +123,8 @@ TEST_CASE("An account that goes on from a copy without its end finds what it los
   }
 }
 
-TEST_CASE("The same holds while entities fail and are rebuilt in the middle of it, and their failures leave no trace") {
+TEST_CASE("The same holds while entities fail and are rebuilt in the middle of it, and their failures leave no trace",
+          "[histories]") {
   Totals totals;
   HistoryOptions options;
   options.entity_failures = true;

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "tests/actors/account/pooled_account.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::account;
@@ -310,8 +311,9 @@ TEST_CASE("Standing instructions need an operator and valid levels, and loosenin
   account.check_replay();
 }
 
-TEST_CASE("With a leverage up to 3, bars up to 10 % and a fill within 5 %, a close-out leaves no negative equity") {
-  for (unsigned seed = 1; seed <= 150; ++seed) {
+TEST_CASE("With a leverage up to 3, bars up to 10 % and a fill within 5 %, a close-out leaves no negative equity",
+          "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(150)) {
     INFO("seed " << seed);
     std::mt19937 random(seed);
     const auto draw = [&](unsigned count) { return static_cast<std::int64_t>(random() % count); };

@@ -4,6 +4,7 @@
 #include "tests/actors/account/history.hpp"
 #include "tests/actors/account/laws.hpp"
 #include "tests/support/catch.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::account;
@@ -53,11 +54,10 @@ void fill_everything(History& history) {
 
 }  // namespace
 
-TEST_CASE("An investor's withdrawal touches nobody else's ledger, not by a byte, however much of the position it takes") {
-  const char* only = std::getenv("TALLY_SEED");
-  const std::uint64_t first = only ? std::strtoull(only, nullptr, 10) : 500'001, count = only ? 1 : 150;
+TEST_CASE("An investor's withdrawal touches nobody else's ledger, not by a byte, however much of the position it takes",
+          "[histories]") {
   std::uint64_t reductions = 0;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(150, 500'001)) {
     INFO("TALLY_SEED=" << seed);
     HistoryOptions quiet;
     quiet.drifts = false;
@@ -79,5 +79,5 @@ TEST_CASE("An investor's withdrawal touches nobody else's ledger, not by a byte,
     REQUIRE(laws.broken() == "");
     REQUIRE(answered(history.rig, IdempotencyKey("out")));
   }
-  if (!only) CHECK(reductions > 50);
+  if (!std::getenv("TALLY_SEED")) CHECK(reductions > 50);
 }

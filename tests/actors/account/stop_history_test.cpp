@@ -222,9 +222,9 @@ void print_history(const scenario::Stage& rig) {
 
 }  // namespace
 
-TEST_CASE("No stop sells more than its owners hold, and no orphan remains, in random histories") {
+TEST_CASE("No stop sells more than its owners hold, and no orphan remains, in random histories", "[histories]") {
   const std::uint64_t only = simulation::number_from("TALLY_SEED", 0);
-  const std::uint64_t first = only != 0 ? only : simulation::number_from("TALLY_SIMULATION_FIRST", 1);
+  const std::uint64_t first = seed_rotation::first_seed();
   const std::uint64_t count = only != 0 ? 1 : simulation::number_from("TALLY_SIMULATION_SEEDS", 60);
   Situations seen;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {

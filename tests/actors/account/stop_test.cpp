@@ -115,13 +115,12 @@ void run_rearmed(std::uint64_t seed) {
 
 }  // namespace
 
-TEST_CASE("Signals from before a halt is lifted open no positions afterwards") {
-  if (const char* seed = std::getenv("TALLY_SEED")) return run_rearmed(std::strtoull(seed, nullptr, 10));
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) run_rearmed(seed);
+TEST_CASE("Signals from before a halt is lifted open no positions afterwards", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(200)) run_rearmed(seed);
 }
 
-TEST_CASE("After a halt at any moment, only orders already sent open positions, no order stays open, and the books balance") {
-  if (const char* seed = std::getenv("TALLY_SEED")) return run(std::strtoull(seed, nullptr, 10));
-  for (std::uint64_t seed = 1; seed <= 200; ++seed)
+TEST_CASE("After a halt at any moment, only orders already sent open positions, no order stays open, and the books balance",
+          "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(200))
     if (seed_rotation::includes(seed)) run(seed);
 }

@@ -7,6 +7,7 @@
 #include "actors/rules/tables/row_text.hpp"
 #include "tests/actors/account/history.hpp"
 #include "tests/support/catch.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::account;
@@ -63,9 +64,9 @@ Cells find(const Kept& kept, const Cells& key) {
 
 }  // namespace
 
-TEST_CASE("Tables: positions, lots, averages and profit are the sums of the subscriptions, over random lives") {
+TEST_CASE("Tables: positions, lots, averages and profit are the sums of the subscriptions, over random lives", "[histories]") {
   std::size_t matches = 0;
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(30)) {
     CAPTURE(seed);
     History history(seed);
     for (int step = 0; step < 250; ++step) history.step();

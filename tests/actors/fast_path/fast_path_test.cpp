@@ -35,7 +35,7 @@ std::optional<std::uint64_t> first_difference(const Place& place) {
 
 }  // namespace
 
-TEST_CASE("The fast path and the entities produce identical statistics, trades, states and journal bytes") {
+TEST_CASE("The fast path and the entities produce identical statistics, trades, states and journal bytes", "[histories]") {
   const WorldFiles world_files;
   std::uint64_t fills = 0, fast_input_count = 0, with_fractions = 0;
   const auto compare = [&](std::uint64_t seed) {
@@ -50,7 +50,7 @@ TEST_CASE("The fast path and the entities produce identical statistics, trades, 
     if (world.config().profile.equity_limits != EquityLimits{}) with_fractions += left.fast_inputs;
   };
   const auto enough = [&] { return fills > 5'000 && fast_input_count > 5'000 && with_fractions > 500; };
-  seed_rotation::run_until(1, seeds, compare, enough);
+  seed_rotation::run_until(seed_rotation::first_seed(), seeds, compare, enough);
   CAPTURE(fills, fast_input_count, with_fractions);
   CHECK(enough());
 }

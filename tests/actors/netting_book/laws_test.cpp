@@ -115,7 +115,7 @@ World::Step shuffled(World::Step step, Random& random) {
 
 }  // namespace
 
-TEST_CASE("Over random histories nothing is created, lost or left hanging") {
+TEST_CASE("Over random histories nothing is created, lost or left hanging", "[histories]") {
   std::int64_t fills = 0;
   std::map<std::string, std::int64_t> decided;
   for_each_seed(48'000, "Over random histories*", [&](std::uint64_t seed) {
@@ -144,7 +144,7 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging") {
   }
 }
 
-TEST_CASE("Wishes listed in another order are netted, crossed and split to the same bytes") {
+TEST_CASE("Wishes listed in another order are netted, crossed and split to the same bytes", "[histories]") {
   for_each_seed(2'000, "Wishes listed in another order*", [](std::uint64_t seed) {
     Runner book;
     Runner other;
@@ -157,7 +157,7 @@ TEST_CASE("Wishes listed in another order are netted, crossed and split to the s
   });
 }
 
-TEST_CASE("Without the withdrawals every other event is the same, byte for byte") {
+TEST_CASE("Without the withdrawals every other event is the same, byte for byte", "[histories]") {
   std::size_t withdrawals = 0;
   for_each_seed(2'000, "Without the withdrawals*", [&](std::uint64_t seed) {
     Runner book;
@@ -174,7 +174,7 @@ TEST_CASE("Without the withdrawals every other event is the same, byte for byte"
   CHECK((withdrawals > 10'000 || !Seeds::complete()));
 }
 
-TEST_CASE("A book rebuilt from its inputs and its own events is the same, at every step") {
+TEST_CASE("A book rebuilt from its inputs and its own events is the same, at every step", "[histories]") {
   for_each_seed(500, "A book rebuilt*", [](std::uint64_t seed) {
     Runner book;
     Runner rebuilt;
@@ -188,7 +188,7 @@ TEST_CASE("A book rebuilt from its inputs and its own events is the same, at eve
   });
 }
 
-TEST_CASE("A book restored from its stored state goes on as if nothing had happened") {
+TEST_CASE("A book restored from its stored state goes on as if nothing had happened", "[histories]") {
   for_each_seed(500, "A book restored*", [](std::uint64_t seed) {
     Runner book;
     Runner restored;

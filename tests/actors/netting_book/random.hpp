@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <string>
 
+#include "tests/support/seed_rotation.hpp"
+
 namespace tally {
 
 class Random {
@@ -43,8 +45,7 @@ struct Seeds {
   static bool complete() { return divisor == 1 && !std::getenv("TALLY_SEED"); }
 
   static Seeds of(std::uint64_t histories) {
-    const char* only = std::getenv("TALLY_SEED");
-    return only ? Seeds{std::strtoull(only, nullptr, 10), 1} : Seeds{1, (histories + divisor - 1) / divisor};
+    return {seed_rotation::first_seed(), std::getenv("TALLY_SEED") ? 1 : (histories + divisor - 1) / divisor};
   }
   static std::string replay(std::uint64_t seed, const char* title) {
     return "replay with: TALLY_SEED=" + std::to_string(seed) + " test_netting_book \"" + title + "\"";

@@ -47,7 +47,7 @@ TEST_CASE("The next lot goes to the row that is owed it first") {
   }
 }
 
-TEST_CASE("A million random fills are split exactly, in quota, without a lot taken back") {
+TEST_CASE("A million random fills are split exactly, in quota, without a lot taken back", "[histories]") {
   const Seeds seeds = Seeds::of(80'000);
   std::int64_t fills = 0;
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
@@ -93,7 +93,7 @@ Lots plain_rule(const std::vector<Share>& shares, std::int64_t given) {
 
 }  // namespace
 
-TEST_CASE("The fast split gives what the plain rule gives") {
+TEST_CASE("The fast split gives what the plain rule gives", "[histories]") {
   const Seeds seeds = Seeds::of(20'000);
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
     Random random(seed);
@@ -113,7 +113,7 @@ TEST_CASE("The fast split gives what the plain rule gives") {
   }
 }
 
-TEST_CASE("The fast split of many rows gives what the plain rule gives") {
+TEST_CASE("The fast split of many rows gives what the plain rule gives", "[histories]") {
   const Seeds seeds = Seeds::of(400);
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
     Random random(seed);
@@ -132,7 +132,7 @@ TEST_CASE("The fast split of many rows gives what the plain rule gives") {
   }
 }
 
-TEST_CASE("Listing the rows in another order gives every subscription the same") {
+TEST_CASE("Listing the rows in another order gives every subscription the same", "[histories]") {
   const Seeds seeds = Seeds::of(5'000);
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
     Random random(seed);
@@ -210,7 +210,7 @@ TEST_CASE("Shares that this method never reached are refused") {
   CHECK_THROWS_AS(move_on(weightless, 1), LawBroken);
 }
 
-TEST_CASE("Money is shared out to the last unit, fees and rebates alike") {
+TEST_CASE("Money is shared out to the last unit, fees and rebates alike", "[histories]") {
   const Seeds seeds = Seeds::of(20'000);
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
     Random random(seed);

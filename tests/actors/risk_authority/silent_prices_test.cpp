@@ -8,6 +8,7 @@
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::test;
@@ -118,9 +119,10 @@ struct EveryBar {
 
 }  // namespace
 
-TEST_CASE("With random prices and fills, price watches detect every breach at the same bar as marking at every bar does") {
+TEST_CASE("With random prices and fills, price watches detect every breach at the same bar as marking at every bar does",
+          "[histories]") {
   int bars = 0, recorded = 0, drawdown_breached = 0, daily_loss_breached = 0, lost_at_midnight = 0;
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(300)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto any = [&](std::int64_t from, std::int64_t to) {

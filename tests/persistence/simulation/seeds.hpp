@@ -21,7 +21,7 @@ template <class World, class Outcome>
 std::uint64_t run_seeds(const std::string& program, std::uint64_t seeds_in_ctest, Outcome& sum) {
   constexpr std::uint64_t failures_max = 10;
   constexpr std::int64_t ns_per_ms = 1'000'000;
-  const std::uint64_t first = number_from("TALLY_SIMULATION_FIRST", 1);
+  const std::uint64_t first = seed_rotation::first_seed();
   const std::uint64_t count = number_from("TALLY_SIMULATION_SEEDS", seeds_in_ctest);
   std::uint64_t failed = 0;
   const auto fail = [&](std::uint64_t seed, const std::string& what) {

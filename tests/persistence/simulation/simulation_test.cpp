@@ -18,7 +18,8 @@ constexpr std::uint64_t seeds_in_ctest = 2'000;
 
 }  // namespace
 
-TEST_CASE("Whatever goes wrong, nothing acknowledged is lost, nothing is decided twice, and the cluster goes on after it") {
+TEST_CASE("Whatever goes wrong, nothing acknowledged is lost, nothing is decided twice, and the cluster goes on after it",
+          "[histories]") {
   Outcome sum;
   CHECK(tally::simulation::run_seeds<World>(TALLY_BINARY_DIR "/test_simulation", seeds_in_ctest, sum) == 0);
   CHECK(sum.acknowledged > 0);

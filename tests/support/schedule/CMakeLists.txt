@@ -4,7 +4,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS longest.txt)
 file(STRINGS longest.txt titles REGEX "^[^#]")
 list(TRANSFORM titles REPLACE "^.*\\| " "")
 set(cost 10000)  # above the seconds that ctest records for the other tests
-set(script "")
+set(script "set(ENV{TALLY_IGNORE_SERVICE} 1)\n")  # no test may reach the account of a service on this machine
 foreach(title IN LISTS titles)
   string(APPEND script "set_tests_properties([==[${title}]==] PROPERTIES COST ${cost})\n")
   math(EXPR cost "${cost} - 1")

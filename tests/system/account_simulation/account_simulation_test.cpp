@@ -28,8 +28,8 @@ constexpr std::uint64_t seeds_for_coverage = 300;
 
 SeedRange seeds_from_environment(std::uint64_t by_default) {
   using simulation::number_from;
-  SeedRange range{number_from("TALLY_SIMULATION_FIRST", 1), number_from("TALLY_SIMULATION_SEEDS", by_default)};
-  if (std::getenv("TALLY_SEED")) range = {number_from("TALLY_SEED", 1), 1};
+  SeedRange range{seed_rotation::first_seed(), number_from("TALLY_SIMULATION_SEEDS", by_default)};
+  if (std::getenv("TALLY_SEED")) range.count = 1;
   if (std::getenv("TALLY_SIMULATION_TRACE")) range.detail = LogDetail::everything;
   range.shrinks = number_from("TALLY_SIMULATION_SHRINK", 1) != 0;
   return range;
@@ -176,12 +176,13 @@ void check_payment_coverage(const CheckReached& check_reached, std::uint64_t see
 
 }  // namespace
 
-TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
+TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account",
+          "[histories]") {
   run_with_coverage(seeds_from_environment(seeds_by_default), "No investor*", seeds_for_coverage, check_coverage);
 }
 
-TEST_CASE(
-    "Each subscription gets what it would get alone at the broker, in random weeks of facts, fees, transfers and rotations") {
+TEST_CASE("Each subscription gets what it would get alone at the broker, in random weeks of facts, fees, transfers and rotations",
+          "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 3);
   range.scenario = accounting_scenario_of;
   run_with_coverage(range, "Each subscription*", seeds_for_coverage / 3, check_accounting_coverage);
@@ -203,7 +204,7 @@ TEST_CASE("A fee that is paid while a day waits for its marks does not change th
   run_without_failure(range, "Each subscription*");
 }
 
-TEST_CASE("A close-out acts exactly below its level and completes, in random histories of a whole account") {
+TEST_CASE("A close-out acts exactly below its level and completes, in random histories of a whole account", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = close_out_scenario_of;
   run_with_coverage(range, "A close-out*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t) {
@@ -212,7 +213,7 @@ TEST_CASE("A close-out acts exactly below its level and completes, in random his
   });
 }
 
-TEST_CASE("A distant stop exits once or rests when it can, in random histories of a whole account") {
+TEST_CASE("A distant stop exits once or rests when it can, in random histories of a whole account", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = stop_scenario_of;
   run_with_coverage(range, "A distant stop*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t seeds) {
@@ -232,7 +233,8 @@ TEST_CASE("A stop whose end is reported late is in doubt, and is then placed aga
   run_without_failure({.first = 7193, .scenario = stop_scenario_of}, "A distant stop*");
 }
 
-TEST_CASE("The reconciliation after a manual booking keeps every invariant, in random histories of a whole account") {
+TEST_CASE("The reconciliation after a manual booking keeps every invariant, in random histories of a whole account",
+          "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = booking_scenario_of;
   run_with_coverage(
@@ -240,13 +242,13 @@ TEST_CASE("The reconciliation after a manual booking keeps every invariant, in r
       [](const CheckReached& check_reached, std::uint64_t seeds) { check_reached({"reconciliation after a booking"}, seeds); });
 }
 
-TEST_CASE("The remedies of the cash tasks lead to the true books, in random weeks of slow and faulty payments") {
+TEST_CASE("The remedies of the cash tasks lead to the true books, in random weeks of slow and faulty payments", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 2);
   range.scenario = payment_scenario_of;
   run_with_coverage(range, "The remedies*", seeds_for_coverage / 2, check_payment_coverage);
 }
 
-TEST_CASE("Plans invest each deposit once and lose no exit, in random histories at an unreliable broker") {
+TEST_CASE("Plans invest each deposit once and lose no exit, in random histories at an unreliable broker", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 10);
   range.scenario = plan_scenario_of;
   run_with_coverage(range, "Plans invest*", seeds_for_coverage / 10, [](const CheckReached& check_reached, std::uint64_t seeds) {
@@ -256,7 +258,7 @@ TEST_CASE("Plans invest each deposit once and lose no exit, in random histories 
   });
 }
 
-TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers and rotations") {
+TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers and rotations", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 20);
   range.scenario = accounting_plan_scenario_of;
   run_with_coverage(range, "Plans keep*", seeds_for_coverage / 20, [](const CheckReached& check_reached, std::uint64_t seeds) {

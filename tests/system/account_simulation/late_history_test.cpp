@@ -21,10 +21,10 @@ Coverage check_late_seed(std::uint64_t seed, LogDetail detail) {
 
 }  // namespace
 
-TEST_CASE("Late equals on time: each investor ends with the same equity in whatever order reports are booked") {
+TEST_CASE("Late equals on time: each investor ends with the same equity in whatever order reports are booked", "[histories]") {
   constexpr std::uint64_t seeds = 24;
   const std::uint64_t only = simulation::number_from("TALLY_SEED", 0);
-  const std::uint64_t first = only != 0 ? only : simulation::number_from("TALLY_SIMULATION_FIRST", 1);
+  const std::uint64_t first = seed_rotation::first_seed();
   const std::uint64_t count = only != 0 ? 1 : simulation::number_from("TALLY_SIMULATION_SEEDS", seeds);
   Coverage coverage;
   for (std::uint64_t seed = first; seed < first + count; ++seed)

@@ -277,9 +277,9 @@ class NoisyHistory {
 
 }  // namespace
 
-TEST_CASE("Noise opens no break in 1,000 fills with restarts, and a real loss is still found") {
+TEST_CASE("Noise opens no break in 1,000 fills with restarts, and a real loss is still found", "[histories]") {
   const std::uint64_t only = simulation::number_from("TALLY_SEED", 0);
-  const std::uint64_t first = only != 0 ? only : simulation::number_from("TALLY_SIMULATION_FIRST", 1);
+  const std::uint64_t first = seed_rotation::first_seed();
   const std::uint64_t count = only != 0 ? 1 : simulation::number_from("TALLY_SIMULATION_SEEDS", 3);
   Coverage coverage;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {

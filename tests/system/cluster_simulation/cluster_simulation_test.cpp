@@ -18,7 +18,8 @@ constexpr std::uint64_t seeds_in_ctest = 300;
 
 }  // namespace
 
-TEST_CASE("Whatever goes wrong between disks, nodes and the venue, the account has one history and the venue no order twice") {
+TEST_CASE("Whatever goes wrong between disks, nodes and the venue, the account has one history and the venue no order twice",
+          "[histories]") {
   spdlog::set_level(spdlog::level::off);
   Outcome sum;
   CHECK(tally::simulation::run_seeds<ClusterWorld>(TALLY_BINARY_DIR "/test_cluster_simulation", seeds_in_ctest, sum) == 0);
