@@ -49,7 +49,8 @@ class Machine:
         self.build = build
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR"))))
         self.address = f"127.0.0.1:{stack.enter_context(reserve_port()).getsockname()[1]}"
-        self.node = Program([str(build / "tallyd"), "--data", "data"], self.folder / "node.log", dict(os.environ), Threads())
+        self.node = Program([str(build / "tallyd"), "--data", "data"], self.folder / "node.log",
+                            {**os.environ, "TALLY_IGNORE_SERVICE": "1"}, Threads())
         self.token = ""
         stack.callback(self.node.kill)
 

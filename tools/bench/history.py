@@ -193,6 +193,7 @@ def main() -> int:
     parser.add_argument("--entries", type=int, default=1_000_000, help="approximately")
     parser.add_argument("--keep", type=Path, help="keep the accounts here, and use them again")
     options = parser.parse_args()
+    os.environ["TALLY_IGNORE_SERVICE"] = "1"
     require_optimized(options.build / "tally")
     results = []
     with tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR")) as temporary:

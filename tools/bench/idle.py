@@ -26,10 +26,11 @@ SETTLE_SECONDS = 15
 @contextmanager
 def service(build: Path) -> Iterator[int]:
     with tempfile.TemporaryDirectory(prefix="tally-idle-") as folder:
-        subprocess.run([build / "tally", "init", "--yes"], cwd=folder, check=True, capture_output=True)
+        subprocess.run([build / "tally", "init", "--yes", "--data", "data"], cwd=folder, check=True, capture_output=True)
         with socket.create_server(("127.0.0.1", 0)) as free, open(f"{folder}/data/profile.yaml", "a") as profile:
             profile.write(f"console:\n  listen: 127.0.0.1:{free.getsockname()[1]}\n")
-        with subprocess.Popen([build / "tallyd"], cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as node:
+        with subprocess.Popen([build / "tallyd", "--data", "data"], cwd=folder,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as node:
             try:
                 yield node.pid
                 if len(processes(node.pid)) < 3:

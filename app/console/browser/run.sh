@@ -15,7 +15,7 @@ cp "$here"/package.json "$here"/package-lock.json "$here"/*.mjs "$built"
 (cd "$built" && npm ci --ignore-scripts --no-audit --no-fund --silent) || skip "npm cannot get playwright-core and axe-core"
 TALLY_BINARY_DIR=$1
 TALLY_PROFILE=$here/../../../cfg/default.yaml
-export TALLY_BINARY_DIR TALLY_CHROMIUM TALLY_PROFILE
+export TALLY_BINARY_DIR TALLY_CHROMIUM TALLY_PROFILE TALLY_IGNORE_SERVICE=1
 shift
 [ $# -eq 0 ] || { script=$built/$1; shift; exec node --test-name-pattern="${TALLY_CASE:-.}" "$script" "$@"; }
 exec node --test --test-concurrency=1 --test-name-pattern="${TALLY_CASE:-.}" "$built"/*.test.mjs

@@ -17,7 +17,7 @@ class ScriptTest(ProgramTest):
     def run_script(self, *command, **variables):
         """Programs in the test's folder `bin` replace those of the machine."""
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("TALLY_", "GIT_"))}
-        environment.update(variables, PATH=f"{self.folder}/bin:{os.environ['PATH']}")
+        environment.update(variables, TALLY_IGNORE_SERVICE="1", PATH=f"{self.folder}/bin:{os.environ['PATH']}")
         return subprocess.run(list(map(str, command)), cwd=self.folder, env=environment, capture_output=True, text=True)
 
     def output(self, *command, **variables):
