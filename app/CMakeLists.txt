@@ -18,7 +18,7 @@ target_link_libraries(tally_demo PUBLIC tally_arguments)
 
 # The sources in this folder that tallyd needs. They exclude CLI commands, failover drills and the backtest runner.
 tally_library(service
-  "COLD notify/*.cpp backtest/config/config_broker.cpp"
+  "COLD notify/*.cpp installation/*.cpp backtest/config/config_broker.cpp"
   "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
 target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
 

@@ -30,6 +30,8 @@
 #include "app/commands/accounting/undo_command.hpp"
 #include "app/commands/operations/user_commands.hpp"
 #include "app/commands/brokers/venue_commands.hpp"
+#include "app/commands/operations/service_commands.hpp"
+#include "app/installation/default_account.hpp"
 #include "app/service/heartbeat.hpp"
 #include "app/warnings_log.hpp"
 #include "messages/symbol.hpp"
@@ -95,8 +97,12 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   CommandLine line;
   line.by = user();
   line.where.on_stale = [&line](const std::vector<StaleRead>& reads) { report_stale_reads(reads, line.json); };
-  parser.before_commands_with("--profile", [&line](const std::string& command) { announce_account(command, line.where); });
+  parser.before_commands_with("--data", [&line](const SelectedCommand& command) {
+    choose_default_account(command, line.where);
+    announce_account(command.name, line.where);
+  });
   add_init_command(app, line);
+  add_service_commands(app, line);
   add_config_commands(app, line);
   add_job_commands(app, line);
   add_scenario_commands(app, line);
@@ -156,7 +162,7 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "undo", "returns", "gains"});
   app.list_under("Risk and operations", {"config", "protection", "reconcile", "drift", "price", "order", "trace", "tree",
-                                         "entity", "notify", "time", "broker", "restore"});
+                                         "entity", "notify", "time", "broker", "service", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",
                   "resolve"});

@@ -19,6 +19,7 @@
 #include "app/cluster/conversion.hpp"
 #include "app/commands/account_notice.hpp"
 #include "app/commands/parser/command.hpp"
+#include "app/installation/default_account.hpp"
 #include "app/service/escalation.hpp"
 #include "app/service/heartbeat.hpp"
 #include "app/service/service.hpp"
@@ -240,7 +241,7 @@ int main(int argc, char** argv) {
   Command app = parser.root();
   app.example("tallyd");
   app.example("tallyd --data data --profile profile.yaml").example("tallyd --data /var/lib/tallystick --existing");
-  app.add_option("--data", where.data, "Data directory of the node (default: the one set in the profile)");
+  app.add_option("--data", where.data, "Data directory of the node (default: your service's, or else the profile's)");
   app.add_option("--profile", where.profile,
                  "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
   app.add_option("--metrics", metrics_address,
@@ -252,6 +253,7 @@ int main(int argc, char** argv) {
                "Refuse to start if the data directory has no journal, for example because its disk is not mounted");
   try {
     if (!parser.parse(argc, argv)) return exit_done;
+    choose_default_account({"tallyd"}, where);
     enable_clock_check();
     share_clock_with_children();
     try {

@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "app/backtest/config/config_broker.hpp"
+#include "app/job/job.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/health.hpp"
@@ -21,6 +22,7 @@ namespace {
 // Only the commands listed here omit the notice, so a newly added command prints it by default.
 bool skips_account_notice(const std::string& command) {
   const auto exempt_commands = {"audit",
+                                "backtest",
                                 "backup",
                                 "check",
                                 "console",
@@ -40,6 +42,7 @@ bool skips_account_notice(const std::string& command) {
                                 "replay",
                                 "returns",
                                 "scoreboard",
+                                "service",
                                 "show",
                                 "statement",
                                 "stats",
@@ -100,9 +103,22 @@ std::string trading_mode_label(const DataDirectory& data, Symbol account) {
   return mode == "dry_run" ? kind + ", dry run" : kind;
 }
 
-std::string full_path(const DataDirectory& data) { return std::filesystem::absolute(data.path).lexically_normal().string(); }
-
 }  // namespace
+
+std::string full_path(const DataDirectory& data) {
+  std::error_code no_working_directory;
+  const std::filesystem::path path = std::filesystem::absolute(data.path, no_working_directory);
+  return no_working_directory ? data.path : path.lexically_normal();
+}
+
+bool changes_account(const std::string& command) { return !skips_account_notice(command); }
+
+bool is_demo_run(const DataDirectory& data) {
+  std::error_code closed;
+  return std::filesystem::exists(data.path / demo_marker, closed);
+}
+
+bool is_demo_account(const DataDirectory& data) { return is_demo_run(data) || !demo_account_warning(data).empty(); }
 
 void announce_account(const std::string& command, const Where& where) try {
   if (::isatty(STDERR_FILENO) != 1 || skips_account_notice(command)) return;

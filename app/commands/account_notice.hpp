@@ -14,4 +14,10 @@ void announce_account(const std::string& command, const Where& where);
 // Returns a warning if `data` holds the demo account that tallyd creates by default, and otherwise an empty string.
 std::string demo_account_warning(const DataDirectory& data);
 
+bool is_demo_run(const DataDirectory& data);      // `tally demo` has created it
+bool is_demo_account(const DataDirectory& data);  // either kind of demo
+
+bool changes_account(const std::string& command);  // false only if the command is known not to
+std::string full_path(const DataDirectory& data);
+
 }  // namespace tally

@@ -19,7 +19,7 @@ Command add_group(Command parent, const std::string& name, const std::string& wh
 
 Command add_command(Command parent, const std::string& name, const std::string& what, CommandLine& line) {
   Command command = parent.add_subcommand(name, what);
-  command.add_option("--data", line.where.data, "Data directory of the node (default: the one set in the profile)");
+  command.add_option("--data", line.where.data, "Data directory of the node (default: your service's, or else the profile's)");
   command.add_option("--profile", line.where.profile,
                      "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
   command.add_flag("--json", line.json, "Print JSON instead of text");

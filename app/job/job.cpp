@@ -31,8 +31,6 @@ namespace {
 namespace fs = std::filesystem;
 using namespace job;
 
-constexpr const char* marker = ".tally-job";
-
 fs::path profile_of_job(const RunOptions& options) {
   if (options.profile) return *options.profile;
   const fs::path beside = profile_file({}, {}).parent_path() / "job.yaml";
@@ -43,12 +41,12 @@ fs::path profile_of_job(const RunOptions& options) {
 // Empties what an earlier job left; touches nothing else.
 void prepare(const DataDirectory& data, bool keep) {
   const bool used = fs::exists(data.path) && !fs::is_empty(data.path);
-  if (used && !fs::exists(data.path / marker))  // the job's investors have no place in real books
+  if (used && !fs::exists(data.path / demo_marker))  // the job's investors have no place in real books
     throw CommandFailed(exit_usage, "cannot run the demo in " + data.path.string() +
                                         ": the directory holds other data. Pass another --data. For a real account, use tallyd.");
   if (used && !keep) fs::remove_all(data.path);
   make_directory(data);
-  write_file_atomically(data.path / marker, "Created by `tally demo`. The next demo run deletes this directory.\n");
+  write_file_atomically(data.path / demo_marker, "Created by `tally demo`. The next demo run deletes this directory.\n");
 }
 
 std::optional<Series> recorded_series(const RunOptions& options, const ProductDefined& product) {

@@ -12,6 +12,8 @@
 
 namespace tally {
 
+inline constexpr const char* demo_marker = ".tally-job";  // a file in the data directory
+
 struct RunOptions {
   std::vector<std::string> bars;                 // "PRODUCT=FILE"; products without one get generated bars
   std::uint64_t seed = 1;                        // of the generated bars

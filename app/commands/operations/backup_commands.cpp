@@ -36,7 +36,7 @@ void add_backup_commands(Command app, CommandLine& line) {
   const auto place = std::make_shared<std::string>();
   Command backup = add_command(
       app, "backup", "Back up a data directory and verify the copy. The node may be running or stopped.", line);
-  backup.example("tally backup --data data --to /mnt/backups/2026-01-05");
+  backup.example("tally backup --to /mnt/backups/2026-01-05");
   backup.add_option("--to", *place, "Destination directory. The directory must be empty or not exist yet.").required();
   backup.callback([place, current = add_current(backup), &line] {
     await_current(*current, line.where, true);

@@ -61,6 +61,7 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   if (!real && plan.broker && plan.broker->config(data.path).broker == "external")
     std::cout << "To test the broker with a few small orders, run `tally broker selftest" << where << "` first.\n";
   std::cout << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
+  std::cout << "To run it from every boot, use `tally service install" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
 }
 

@@ -10,6 +10,7 @@
 
 #include "app/commands/account_notice.hpp"
 #include "files/time_text.hpp"
+#include "app/installation/installed_service.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
@@ -149,10 +150,17 @@ void complete_remedies(NodeHealth& health, const CommandLine& line, const DataDi
   }
 }
 
+std::string remedy_without_node(const DataDirectory& data) {
+  if (!data.has_journal()) return "it holds no account. Run `tally init`, or pass --data";
+  for (const InstalledService& service : installed_services())
+    if (std::error_code closed; std::filesystem::equivalent(service.data, data.path, closed))
+      return "nothing is traded here. Start its service with `sudo systemctl start " + service.unit + '`';
+  return "nothing is traded here. Start tallyd";
+}
+
 void print_node_health(CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
-  ControlClient node = running_node(data, !data.has_journal() ? "it holds no account. Run `tally init`, or pass --data"
-                                                              : "nothing is traded here. Start tallyd");
+  ControlClient node = running_node(data, remedy_without_node(data));
   NodeHealth health = health_in(node.ask({{"op", "health"}, {"current", true}}));
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });

@@ -366,9 +366,13 @@ void ArgumentParser::shorten_help() {
   app_->set_help_all_flag("--help-all", "Describe all commands and the exit codes, and exit");
 }
 
-void ArgumentParser::before_commands_with(const std::string& option, std::function<void(const std::string&)> does) {
+void ArgumentParser::before_commands_with(const std::string& option, std::function<void(const SelectedCommand&)> does) {
   app_->parse_complete_callback([this, option, call = std::move(does)] {
-    if (const CLI::App& command = reached(*app_); command.get_option_no_throw(option)) call(full_name(command));
+    const CLI::App& command = reached(*app_);
+    if (!command.get_option_no_throw(option)) return;
+    SelectedCommand selected{full_name(command)};
+    for (const CLI::Option* given : command.parse_order()) selected.options.insert(given->get_name());
+    call(selected);
   });
 }
 

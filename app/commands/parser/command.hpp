@@ -6,6 +6,7 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,13 @@ class Command {
   HelpDetails* details_ = nullptr;
 };
 
+struct SelectedCommand {
+  std::string name;                  // such as "tally risk set"
+  std::set<std::string> options{};  // those on the command line
+
+  bool has(const std::string& option) const { return options.contains(option); }
+};
+
 struct AllCommandsNeeded : std::exception {};
 
 class ArgumentParser {
@@ -84,8 +92,8 @@ class ArgumentParser {
   // Limits --help to the commands under the first heading, and adds --help-all. Call it after adding the commands.
   void shorten_help();
 
-  // Calls `does` with the full name of the selected command before its callback, if that command has this option.
-  void before_commands_with(const std::string& option, std::function<void(const std::string&)> does);
+  // Calls `does` with the selected command before its callback, if that command has this option.
+  void before_commands_with(const std::string& option, std::function<void(const SelectedCommand&)> does);
 
   // Runs the callback of the selected command. Returns false after --help, --version or --describe-to. Throws CommandFailed
   // (exit_usage) for an invalid command line, and passes on whatever the callback throws.

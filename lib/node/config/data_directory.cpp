@@ -49,7 +49,7 @@ std::optional<Symbol> account_kept_in(const fs::path& file) {
 }  // namespace
 
 std::optional<DataDirectory> service_data_directory() {
-  const DataDirectory data{"/var/lib/tallystick"};
+  const DataDirectory data{package_service_directory};
   struct stat status {};
   if (::geteuid() == 0 || ::stat(data.path.c_str(), &status) != 0 || status.st_uid != ::geteuid()) return std::nullopt;
   return data;

@@ -30,6 +30,8 @@ struct DataDirectory {
   bool has_journal() const { return std::filesystem::exists(journal()); }
 };
 
+inline constexpr const char* package_service_directory = "/var/lib/tallystick";
+
 // The directory of the systemd service, if it belongs to this user and this user is not root.
 std::optional<DataDirectory> service_data_directory();
 
