@@ -55,11 +55,11 @@ TEST_CASE("The fast path and the entities produce identical statistics, trades, 
   CHECK(enough());
 }
 
-TEST_CASE("A price watch fires at the first price beyond its bounds, however many bars are read ahead") {
+TEST_CASE("A price watch fires at the first price beyond its bounds, however many bars are read ahead", "[histories]") {
   const WorldFiles world_files;
   std::vector<std::uint64_t> selected_seeds{
       350, 1'346};  // in these seeds, a deadline moves the bounds just before a price crosses them
-  for (std::uint64_t seed = 1; seed <= seeds / 4; ++seed)
+  for (const std::uint64_t seed : seed_rotation::history_seeds(seeds / 4))
     if (seed_rotation::includes(seed / 2)) selected_seeds.push_back(seed);
   for (const std::uint64_t seed : selected_seeds) {
     CAPTURE(seed);
@@ -105,10 +105,10 @@ TEST_CASE("Entries of less than one lot and exits without a position stay on the
   CHECK(fast_with_exits > 300);
 }
 
-TEST_CASE("Quiet days are passed in one step, with the same samples and states") {
+TEST_CASE("Quiet days are passed in one step, with the same samples and states", "[histories]") {
   const WorldFiles world_files;
   std::uint64_t saved_steps = 0;
-  for (std::uint64_t seed = 1; seed <= seeds / 2; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(seeds / 2)) {
     CAPTURE(seed);
     World world(world_files.place, seed);
     world.make_daily();

@@ -3,6 +3,7 @@
 #include "actors/host/shard/replayer.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/shard/histories.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::slice;
@@ -28,8 +29,8 @@ void replay_inputs(const Journal& recorded, DeterministicHost& host) {
 
 }  // namespace
 
-TEST_CASE("Both hosts make the same journal of the same inputs, with entities failing on the way") {
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+TEST_CASE("Both hosts make the same journal of the same inputs, with entities failing on the way", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(12)) {
     CAPTURE(seed);
     auto journal = std::make_shared<MemoryJournal>();
     {
@@ -71,9 +72,9 @@ TEST_CASE("Both hosts make the same journal of the same inputs, with entities fa
   }
 }
 
-TEST_CASE("Both hosts tell entities of the same prices, and record none of the others") {
+TEST_CASE("Both hosts tell entities of the same prices, and record none of the others", "[histories]") {
   int reached = 0;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(12)) {
     CAPTURE(seed);
     auto journal = std::make_shared<MemoryJournal>();
     auto time = std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest);

@@ -4,6 +4,7 @@
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/shard/histories.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::slice;
@@ -72,8 +73,8 @@ TEST_CASE("A deadline fires once, at its own time, before what comes later") {
   CHECK(run.journal.read(shard, run.journal.end(shard), 1).at(0)->at == Time{2000});
 }
 
-TEST_CASE("Replaying any prefix of a journal and going on gives the same journal and states") {
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+TEST_CASE("Replaying any prefix of a journal and going on gives the same journal and states", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(40)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     Run whole;
@@ -97,8 +98,8 @@ TEST_CASE("Replaying any prefix of a journal and going on gives the same journal
   }
 }
 
-TEST_CASE("An entity that throws is rebuilt from the journal and decides as if it never had") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+TEST_CASE("An entity that throws is rebuilt from the journal and decides as if it never had", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(20)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     Run calm, shaken;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "tests/support/catch.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 
@@ -64,9 +65,9 @@ struct World {
 
 }  // namespace
 
-TEST_CASE("Exactly the entities whose market value leaves its bounds are notified, at the price that causes it") {
+TEST_CASE("Exactly the entities whose market value leaves its bounds are notified, at the price that causes it", "[histories]") {
   std::size_t notifications = 0, full_checks = 0;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(60)) {
     CAPTURE(seed);
     World world(seed);
     PriceWatches watches;

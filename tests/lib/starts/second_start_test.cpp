@@ -7,6 +7,7 @@
 #include "tests/support/catch.hpp"
 #include "tests/actors/shard/histories.hpp"
 #include "tests/lib/starts/counted_reads.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::slice;
@@ -68,8 +69,8 @@ TEST_CASE("The second start of an idle shard reads only a few entries, however l
   CHECK(second[1] == second[0]);
 }
 
-TEST_CASE("The snapshots of a start and of a clean stop equal the state of a full replay") {
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+TEST_CASE("The snapshots of a start and of a clean stop equal the state of a full replay", "[histories]") {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(8)) {
     CAPTURE(seed);
     const auto journal = std::make_shared<CountedReads>(past_of(seed, 5'000 + seed * 97));
     entries_of_a_start(journal, 400);

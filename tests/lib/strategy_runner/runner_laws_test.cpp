@@ -13,6 +13,7 @@
 #include "tests/support/catch.hpp"
 #include "tests/lib/strategy_runner/alone.hpp"
 #include "tests/support/temporary_directory.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 
@@ -195,9 +196,10 @@ def decide(bars, parameters, state):
 
 }  // namespace
 
-TEST_CASE("However often log, tape and runner fail, every intent is recorded once, in order, with its signal beside it") {
+TEST_CASE("However often log, tape and runner fail, every intent is recorded once, in order, with its signal beside it",
+          "[histories]") {
   const auto bars = job::generate_bars(job::product_of("BTC-USD"), 7, 260).bars;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(12)) {
     CAPTURE(seed);
     Stage stage(seed, crossing + std::string(seed % 2 == 0 ? "exits: {stop: 0.001, trail: 0.0015, bars: 6}\n" : ""));
     stage.now = bars.front().opened_at;  // nothing is late
