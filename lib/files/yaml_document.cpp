@@ -1,23 +1,19 @@
 #include "files/yaml_document.hpp"
 
-#include <fstream>
-#include <sstream>
-
 #include "files/yaml_load.hpp"
 #include "files/yaml_section.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 
 std::string yaml_text_of(const std::filesystem::path& file) {
-  std::error_code unknown;  // said when it is read
-  if (const auto size = std::filesystem::file_size(file, unknown); !unknown && size > yaml_bytes_max)
-    throw ProfileError(file.string() + ": the file is too large for a configuration (" + std::to_string(size >> 20) +
-                       " MiB, limit " + std::to_string(yaml_bytes_max >> 20) + " MiB)");
-  std::ifstream in(file);
-  std::stringstream text;
-  if (!in || !(text << in.rdbuf()))
+  std::string text = read_if_there(file, yaml_bytes_max).value_or("");
+  if (text.size() > yaml_bytes_max)
+    throw ProfileError(file.string() + ": the file is too large for a configuration (limit " +
+                       std::to_string(yaml_bytes_max >> 20) + " MiB)");
+  if (text.empty())
     throw ProfileError(file.string() + ": cannot read the file. Check that it exists, is readable and is not empty");
-  return text.str();
+  return text;
 }
 
 YAML::Node yaml_root(const std::string& text, const std::string& name) {

@@ -185,10 +185,12 @@ std::string hash_of_program_files(const std::filesystem::path& directory, const 
     std::ifstream in(directory / name, std::ios::binary);
     if (!in || !std::filesystem::is_regular_file(directory / name))
       throw std::runtime_error("cannot read the program's file " + (directory / name).string());
-    const std::string content(std::istreambuf_iterator<char>(in), {});
-    const std::string header = std::string(name).append(1, '\0').append(std::to_string(content.size())).append(1, '\0');
+    const std::uintmax_t size = std::filesystem::file_size(directory / name);
+    const std::string header = std::string(name).append(1, '\0').append(std::to_string(size)).append(1, '\0');
     hash.update(std::as_bytes(std::span(header)));
-    hash.update(std::as_bytes(std::span(content)));
+    std::vector<char> piece(std::size_t{1} << 16);  // a program's data files may be larger than the memory
+    while (const std::streamsize count = in.read(piece.data(), std::ssize(piece)).gcount())
+      hash.update(std::as_bytes(std::span(piece).first(static_cast<std::size_t>(count))));
   }
   return to_hex(hash.finish());
 }
