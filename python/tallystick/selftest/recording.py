@@ -2,6 +2,7 @@
 
 import json
 import os
+from contextlib import suppress
 from typing import TextIO
 
 from .errors import USAGE, Stopped
@@ -29,6 +30,10 @@ def write_recording(file: TextIO, adapter: str, report: Json, calls: list[Json],
         print(json.dumps(redaction.mask_values(line)), file=file)
     file.flush()
     os.fsync(file.fileno())
+    with suppress(OSError):  # some file systems cannot sync a directory
+        folder = os.open(os.path.dirname(file.name) or ".", os.O_RDONLY)
+        os.fsync(folder)
+        os.close(folder)
 
 
 def read_recording(path: str) -> tuple[str, list[Json]]:
