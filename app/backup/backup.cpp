@@ -106,6 +106,9 @@ auto refused_where_full(Does does) {
   try {
     return does();
   } catch (const std::system_error& error) {
+    if (error.code() == std::errc::permission_denied)
+      throw CommandFailed(exit_failed, error.what() + std::string(". Choose a folder of your own, or make this one yours with "
+                                                                  "`sudo mkdir -p FOLDER && sudo chown -R $USER FOLDER`."));
     const bool full = error.code() == std::errc::no_space_on_device;
     throw CommandFailed(full ? exit_refused : exit_failed, error.what());
   } catch (const DiskFull&) {

@@ -113,12 +113,10 @@ std::string full_path(const DataDirectory& data) {
 
 bool changes_account(const std::string& command) { return !skips_account_notice(command); }
 
-bool is_demo_run(const DataDirectory& data) {
+bool is_demo_account(const DataDirectory& data) {
   std::error_code closed;
-  return std::filesystem::exists(data.path / demo_marker, closed);
+  return std::filesystem::exists(data.path / demo_marker, closed) || !demo_account_warning(data).empty();
 }
-
-bool is_demo_account(const DataDirectory& data) { return is_demo_run(data) || !demo_account_warning(data).empty(); }
 
 void announce_account(const std::string& command, const Where& where) try {
   if (::isatty(STDERR_FILENO) != 1 || skips_account_notice(command)) return;

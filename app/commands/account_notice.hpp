@@ -14,8 +14,7 @@ void announce_account(const std::string& command, const Where& where);
 // Returns a warning if `data` holds the demo account that tallyd creates by default, and otherwise an empty string.
 std::string demo_account_warning(const DataDirectory& data);
 
-bool is_demo_run(const DataDirectory& data);      // `tally demo` has created it
-bool is_demo_account(const DataDirectory& data);  // either kind of demo
+bool is_demo_account(const DataDirectory& data);  // that account, or the one of `tally demo`
 
 bool changes_account(const std::string& command);  // false only if the command is known not to
 std::string full_path(const DataDirectory& data);

@@ -11,6 +11,8 @@
 #include "app/commands/typed_yes.hpp"
 #include "app/installation/installed_service.hpp"
 #include "node/account/access/node_access.hpp"
+#include "node/core/control/line_socket.hpp"
+#include "node/core/shell_word.hpp"
 
 namespace tally {
 namespace {
@@ -63,31 +65,49 @@ void continue_as_owner(const InstalledService& service) {
     throw std::system_error(errno, std::generic_category(), "cannot continue as the owner of " + service.data.string());
 }
 
-// The account other than the service's that the working directory or --profile suggests.
-std::optional<fs::path> competing_account(const SelectedCommand& command, const Where& where, const InstalledService& service) {
-  const bool profile_selects = where.profile && !is_among(command, {"broker check", "cluster account add"});
-  const fs::path local = data_directory(profile_selects ? where : Where{}).path;
-  if (is_same_directory(local, service.data)) return std::nullopt;
-  if (profile_selects || holds_account(local)) return local;
+// Stricter than holds_account(), because backtests and broker processes have a journal too.
+bool is_node_directory(const DataDirectory& data) {
   std::error_code closed;
-  if (fs::exists("journal/JOURNAL", closed) && !is_same_directory(".", service.data)) return fs::current_path();
-  return std::nullopt;
+  return holds_account(data.path) && (fs::exists(data.profile(), closed) || fs::exists(data.accounts(), closed));
 }
 
-fs::path ask_which_account(const SelectedCommand& command, const fs::path& served, const fs::path& other) {
-  const std::string choices = "\n  1. " + served.string() + " (your service)\n  2. " + full_path({other}) +
-                              (is_demo_account({other}) ? " (a demo)"
-                               : holds_account(other)   ? ""
-                                                        : " (a new account)") +
-                              '\n';
+// The service's account, followed by the others that --profile or the working directory suggests.
+std::vector<fs::path> candidate_accounts(const SelectedCommand& command, const Where& where, const InstalledService& service) {
+  std::vector<fs::path> found{service.data};
+  const auto add = [&](const fs::path& path) {
+    if (std::ranges::none_of(found, [&](const fs::path& known) { return is_same_directory(known, path); })) found.push_back(path);
+  };
+  const bool profile_selects = where.profile && !is_among(command, {"broker check", "cluster account add"});
+  const fs::path local = data_directory(profile_selects ? where : Where{}).path;
+  if (profile_selects || holds_account(local)) add(local);
+  std::error_code closed;
+  const fs::path here = fs::current_path(closed);
+  std::set<fs::path> nearby;
+  for (fs::path above = here; above.has_relative_path(); above = above.parent_path()) nearby.insert(above);
+  for (const auto& inside : fs::directory_iterator(here, closed))
+    if (!inside.path().filename().string().starts_with('.')) nearby.insert(inside.path());
+  for (const fs::path& folder : nearby)
+    if (is_node_directory({folder})) add(folder);
+  return found;
+}
+
+fs::path ask_which_account(const SelectedCommand& command, const std::vector<fs::path>& accounts) {
+  std::string choices = "several accounts:\n  1. " + accounts.front().string() + " (your service)\n";
+  for (std::size_t at = 1; at < accounts.size(); ++at) {
+    const char* const kind = !holds_account(accounts[at])      ? " (a new account)"
+                             : is_demo_account({accounts[at]}) ? " (a demo)"
+                                                               : "";
+    choices += "  " + std::to_string(at + 1) + ". " + full_path({accounts[at]}) + kind + '\n';
+  }
+  const std::string outcome = is_emergency_stop(command) ? "TRADING WAS NOT STOPPED." : "Nothing was done.";
   if (!may_ask(command))
-    throw CommandFailed(exit_usage,
-                        "this command could mean two accounts:" + choices + "Nothing was done. Choose one with --data.");
-  std::cerr << "This command could mean two accounts:" << choices << "Type 1 or 2: ";
+    throw CommandFailed(exit_usage, "this command could mean " + choices + outcome + " Choose one with --data.");
+  std::cerr << "This command could mean " << choices << "Type its number: ";
   std::string answer;
   std::getline(std::cin, answer);
-  if (answer != "1" && answer != "2") throw CommandFailed(exit_failed, "no account was chosen. Nothing was done.");
-  return answer == "1" ? served : other;
+  for (std::size_t at = 0; at < accounts.size(); ++at)
+    if (answer == std::to_string(at + 1)) return accounts[at];
+  throw CommandFailed(exit_failed, "no account was chosen. " + outcome);
 }
 
 void choose_for_owner(const SelectedCommand& command, Where& where, const InstalledService& service) {
@@ -96,8 +116,8 @@ void choose_for_owner(const SelectedCommand& command, Where& where, const Instal
     std::cerr << "Your default account remains " << service.data.string() << ", which runs as a service.\n";
     return;
   }
-  const auto other = competing_account(command, where, service);
-  where.data = other ? ask_which_account(command, service.data, *other) : service.data;
+  const std::vector<fs::path> accounts = candidate_accounts(command, where, service);
+  where.data = accounts.size() > 1 ? ask_which_account(command, accounts) : service.data;
   if (where.data != service.data) return;
   if (!holds_account(service.data) && !is_among(command, {"cluster join"}))
     throw CommandFailed(exit_not_found, "your default account is missing from " + service.data.string() +
@@ -111,7 +131,7 @@ std::string how_to_reach(const std::vector<InstalledService>& services) {
   for (const InstalledService& service : services)
     text += " The service's account is in " + service.data.string() + ". To reach it, " +
             (service.owner == ::geteuid() ? "" : "start the command with `sudo -u " + login_name(service.owner) + "`, and ") +
-            "add `--data " + service.data.string() + "`.";
+            "add `--data " + shell_word(service.data) + "`.";
   return text;
 }
 
@@ -121,7 +141,11 @@ void choose_for_other_user(const SelectedCommand& command, Where& where, const s
   const DataDirectory local = data_directory(where);
   if (std::ranges::any_of(services, [&](const auto& service) { return is_same_directory(service.data, local.path); })) return;
   const bool exists = holds_account(local.path);
-  if (exists && !is_demo_account(local)) return;
+  if (exists && !is_demo_account(local)) {
+    if (is_emergency_stop(command) && !LineSocket::connect(local.socket()))
+      std::cerr << "warning: this stops " << full_path(local) << ", where no node is running." << how_to_reach(services) << '\n';
+    return;
+  }
   if (!exists && !where.profile && ::geteuid() == 0 && services.size() == 1 &&
       (is_emergency_stop(command) || is_among(command, {"status", "risk resume"}))) {
     where.data = services.front().data;
@@ -132,11 +156,17 @@ void choose_for_other_user(const SelectedCommand& command, Where& where, const s
   if (is_emergency_stop(command))
     throw CommandFailed(exists ? exit_refused : exit_not_found, "TRADING WAS NOT STOPPED. " + finding);
   const bool writes = changes_account(command.name) || is_among(command, {"backup", "init", "notify setup", "proxy"});
-  if (writes || !exists || is_among(command, {"status"})) std::cerr << "warning: " << finding << '\n';
+  if (writes || !exists || is_among(command, {"console", "period export", "status"})) std::cerr << "warning: " << finding << '\n';
   if (writes && may_ask(command)) require_typed_yes("use " + full_path(local) + " anyway");
 }
 
 }  // namespace
+
+void warn_of_package_service() {
+  for (const InstalledService& service : installed_services())
+    if (!service.is_personal())
+      std::cerr << "warning: this command does not reach the package's service, tallyd." << how_to_reach({service}) << '\n';
+}
 
 void choose_default_account(const SelectedCommand& command, Where& where) {
   if (is_among(command, {"drill"})) ::setenv(ignore_service_variable, "1", 1);  // a drill types commands without --data
@@ -144,7 +174,10 @@ void choose_default_account(const SelectedCommand& command, Where& where) {
   const std::vector<InstalledService> services = installed_services();
   if (services.empty()) return;
   for (const uid_t user : {invoking_user(), ::geteuid()})
-    if (const auto own = personal_service(user)) return choose_for_owner(command, where, *own);
+    if (const auto own = personal_service(user)) {
+      if (command.name != "tallyd" && (changes_account(command.name) || is_among(command, {"backup"}))) warn_of_package_service();
+      return choose_for_owner(command, where, *own);
+    }
   choose_for_other_user(command, where, services);
 }
 

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iomanip>
+#include <sstream>
 
 #include "app/exit_code.hpp"
 #include "node/config/data_directory.hpp"
@@ -110,6 +112,16 @@ std::optional<InstalledService> package_service() {
 }  // namespace
 
 fs::path InstalledService::unit_file() const { return fs::path(unit_directory) / (unit + ".service"); }
+
+std::vector<std::string> InstalledService::words_of(const std::string& setting) const {
+  std::istringstream line(unit_setting(read_file(unit_file()), setting));
+  std::vector<std::string> words;
+  for (std::string word; line >> std::quoted(word);) {
+    for (std::size_t at = 0; (at = word.find("%%", at)) != std::string::npos; ++at) word.erase(at, 1);
+    words.push_back(word);
+  }
+  return words;
+}
 
 std::vector<InstalledService> installed_services() {
   std::vector<InstalledService> services;

@@ -23,7 +23,8 @@ struct InstalledService {
   std::filesystem::path data;
 
   bool is_personal() const { return unit != "tallyd"; }
-  std::filesystem::path unit_file() const;  // of a personal service
+  std::filesystem::path unit_file() const;                              // of a personal service
+  std::vector<std::string> words_of(const std::string& setting) const;  // of its ExecStart or Environment
 };
 
 // The personal services, and the package's if it appears to have an account.

@@ -6,10 +6,12 @@
 
 #include "app/backup/backup.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/installation/installed_service.hpp"
 #include "app/noun_count.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/core/shell_word.hpp"
 
 namespace tally {
 namespace {
@@ -56,10 +58,12 @@ void add_backup_commands(Command app, CommandLine& line) {
     const BackupReport report = restore_backup(*place, data);
     const auto accounts =
         std::count_if(report.shards.begin(), report.shards.end(), [](const auto& shard) { return is_account_shard(shard.name); });
+    const std::string start = personal_service(invoking_user()) ? "To run it instead of your service's account: tally service install"
+                                                                : "Next: tallyd";
     const std::string next =
         accounts > 1 ? "The backup has several accounts, which need a cluster. Next: tally cluster init --data " +
                            data.path.string() + " --name NAME --listen HOST:PORT\n"
-                     : "Next: tallyd --data " + data.path.string() + "\n";
+                     : start + " --data " + shell_word(data.path) + "\n";
     print_report(line, report, data.path.string(), next);
   });
 }

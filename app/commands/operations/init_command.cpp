@@ -3,9 +3,11 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/installation/installed_service.hpp"
 #include "app/noun_count.hpp"
 #include "app/setup/account_setup.hpp"
 #include "node/account/access/node_access.hpp"
+#include "node/core/shell_word.hpp"
 
 namespace tally {
 namespace {
@@ -54,14 +56,17 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
             << ".\n";
   print_first_subscriptions(created);
   std::cout << created.plan_summary;
-  const std::string where = line.where.data ? " --data " + data.path.string() : "";
+  const std::string where = line.where.data ? " --data " + shell_word(data.path) : "";
   std::cout << "  A daily loss of 3 % pauses entries for the day, and a drawdown of 20 % halts them until you resume.\n"
             << "  The exposure may reach twice the equity. You can change these limits in " << data.profile().string() << ".\n"
             << "  To see what they cost, run `tally backtest --data " << data.path.string() << " --bars PRODUCT=FILE`.\n";
   if (!real && plan.broker && plan.broker->config(data.path).broker == "external")
     std::cout << "To test the broker with a few small orders, run `tally broker selftest" << where << "` first.\n";
-  std::cout << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
-  std::cout << "To run it from every boot, use `tally service install" << where << "`.\n";
+  const bool for_package = data.path == package_service_directory;
+  std::cout << "Start it with `" << (for_package ? "sudo systemctl enable --now tallyd" : "tallyd" + where)
+            << "`, and check it with `tally status" << where << "`.\n";
+  if (!for_package && !personal_service(invoking_user()))
+    std::cout << "To run it from every boot, use `tally service install" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
 }
 

@@ -12,6 +12,7 @@
 #include "actors/host/live/build_version.hpp"
 #include "app/commands/account_notice.hpp"
 #include "app/commands/typed_yes.hpp"
+#include "app/installation/default_account.hpp"
 #include "app/installation/installed_service.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/broker/external/adapter_environment.hpp"
@@ -19,6 +20,7 @@
 #include "node/core/child_process.hpp"
 #include "node/core/control/line_socket.hpp"
 #include "persistence/atomic_file.hpp"
+#include "node/core/shell_word.hpp"
 
 namespace tally {
 namespace {
@@ -70,9 +72,12 @@ std::vector<std::string> command_line_of(pid_t process) {
 }
 
 // A cluster node has its console and metrics on the command line, and must not lose them to the service.
-std::vector<std::string> node_arguments(const DataDirectory& data, const ServiceOptions& options) {
+std::vector<std::string> node_arguments(const DataDirectory& data, const ServiceOptions& options,
+                                        const std::optional<InstalledService>& previous) {
   const auto process = running_node_process(data);
-  const auto running = process ? command_line_of(*process) : std::vector<std::string>();
+  std::vector<std::string> running;
+  if (previous && previous->data == data.path) running = previous->words_of("ExecStart");
+  if (process) running = command_line_of(*process);
   std::vector<std::string> arguments{"--data", data.path};
   for (const auto& [name, given] : options.node) {
     std::string value = given;
@@ -104,6 +109,24 @@ std::vector<std::string> inherited_service_environment() {
   return environment;
 }
 
+// --env overrides the owner's shell, which overrides the earlier installation.
+std::vector<std::string> service_environment(const InstalledService& service, const ServiceOptions& options,
+                                             const std::optional<InstalledService>& previous) {
+  std::vector<std::string> environment = previous ? previous->words_of("Environment") : std::vector<std::string>();
+  const auto set = [&](const std::string& entry) {
+    const std::size_t equals = entry.find('=', 1);
+    if (equals == std::string::npos) throw CommandFailed(exit_usage, "--env " + entry + ": expected NAME=VALUE");
+    std::erase_if(environment, [&](const std::string& old) { return old.starts_with(entry.substr(0, equals + 1)); });
+    environment.push_back(entry);
+  };
+  if (::geteuid() == service.owner) std::ranges::for_each(inherited_service_environment(), set);
+  std::ranges::for_each(options.environment, set);
+  if (environment.empty())
+    std::cerr << "warning: root cannot see the PATH and proxy settings of " << login_name(service.owner)
+              << ". If the account needs them, repeat this command as that user, without sudo in front.\n";
+  return environment;
+}
+
 InstalledService planned_service(const DataDirectory& data) {
   if (!fs::exists("/run/systemd/system")) throw Refused("this machine does not run systemd. Start tallyd yourself");
   const fs::path path = fs::weakly_canonical(fs::absolute(data.path));
@@ -112,7 +135,7 @@ InstalledService planned_service(const DataDirectory& data) {
   struct stat status {};
   if (::stat(data.journal().c_str(), &status) != 0)
     throw NotFound(path.string() + " holds no account of yours. Run `tally init` first, or pass --data");
-  if (is_demo_run(data)) throw Refused(path.string() + " holds the demo. Run `tally init` in another folder, or pass --data");
+  if (is_demo_account(data)) throw Refused(path.string() + " holds a demo. Run `tally init` in another folder, or pass --data");
   if (::geteuid() != 0 && status.st_uid != ::geteuid())
     throw Refused(path.string() + " belongs to " + login_name(status.st_uid) + ". Run this command as that user");
   for (const std::string& needed : {path.string(), program_directory().string()})
@@ -124,7 +147,7 @@ InstalledService planned_service(const DataDirectory& data) {
 void confirm_service_stop(const InstalledService& service, const ServiceOptions& options) {
   if (options.yes) return;
   std::cerr << "The service runs " << service.data.string()
-            << ". Its positions stay open, and this machine sends no more exits.\n";
+            << ". If you stop it, its positions stay open, and this machine sends no more exits.\n";
   require_typed_yes("stop that account");
 }
 
@@ -171,12 +194,8 @@ void install_service(const CommandLine& line, const ServiceOptions& options) {
   if (previous) service.unit = previous->unit;
   if (!previous && fs::exists(service.unit_file()))
     throw Refused(service.unit_file().string() + " would be overwritten. Disable that unit and remove its file first");
-  auto environment = ::geteuid() == service.owner ? inherited_service_environment() : std::vector<std::string>();
-  for (const std::string& entry : options.environment) {
-    if (entry.find('=', 1) == std::string::npos) throw CommandFailed(exit_usage, "--env " + entry + ": expected NAME=VALUE");
-    environment.push_back(entry);
-  }
-  std::vector<std::string> arguments = node_arguments({service.data}, options), command = arguments;
+  const std::vector<std::string> environment = service_environment(service, options, previous);
+  std::vector<std::string> arguments = node_arguments({service.data}, options, previous), command = arguments;
   command.insert(command.begin(), {program_directory() / "tallyd", "--existing"});
   const std::string unit_text = unit_file_text(service, command, environment);
   if (previous && previous->data != service.data) confirm_service_stop(*previous, options);
@@ -185,6 +204,7 @@ void install_service(const CommandLine& line, const ServiceOptions& options) {
     for (const std::string& entry : environment) arguments.insert(arguments.end(), {"--env", entry});
     repeat_with_sudo(line, arguments);
   }
+  warn_of_package_service();
   if (!is_optimized_build())
     std::cerr << "warning: the service runs unoptimized programs. When ./run has finished, repeat this command.\n";
   ::umask(022);  // the owner's commands read the unit
@@ -195,7 +215,7 @@ void install_service(const CommandLine& line, const ServiceOptions& options) {
   print_service(line, service,
                 "The service " + service.unit + " now runs " + service.data.string() + ", and starts at boot.\n" +
                     "It is the default account of " + login_name(service.owner) +
-                    " in every folder. Check it with `tally status`.\n" + "`sudo journalctl -u " + service.unit +
+                    " in every folder. Check it with `tally status` in a minute.\n" + "`sudo journalctl -u " + service.unit +
                     "` shows its log and the console's address.\n");
 }
 
@@ -207,7 +227,7 @@ void uninstall_service(const CommandLine& line, const ServiceOptions& options) {
       service = one;
   if (!service)
     throw NotFound(
-        "found no service of `tally service install`. For another user's, pass its account with --data. For the "
+        "you have no service to remove. For another user's, pass its account with --data. For the "
         "package's, run `sudo systemctl disable --now tallyd`");
   confirm_service_stop(*service, options);
   if (::geteuid() != 0) repeat_with_sudo(line, {"uninstall", "--data", service->data});
@@ -217,7 +237,7 @@ void uninstall_service(const CommandLine& line, const ServiceOptions& options) {
   systemctl({"daemon-reload"});
   print_service(line, *service,
                 "The service " + service->unit + " is stopped and removed. Commands use ./data by default again.\n" +
-                    "The account is kept. To run it yourself, start `tallyd --data " + service->data.string() + "`.\n");
+                    "The account is kept. To run it yourself, start `tallyd --data " + shell_word(service->data) + "`.\n");
 }
 
 }  // namespace

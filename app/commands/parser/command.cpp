@@ -371,7 +371,8 @@ void ArgumentParser::before_commands_with(const std::string& option, std::functi
     const CLI::App& command = reached(*app_);
     if (!command.get_option_no_throw(option)) return;
     SelectedCommand selected{full_name(command)};
-    for (const CLI::Option* given : command.parse_order()) selected.options.insert(given->get_name());
+    for (const CLI::Option* given : command.parse_order())
+      for (const std::string& name : given->get_lnames()) selected.options.insert("--" + name);
     call(selected);
   });
 }

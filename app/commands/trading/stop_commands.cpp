@@ -43,6 +43,13 @@ std::string unfinished_work_hint(const CommandLine& line, const char* activity, 
          (is_entity_stopped ? " after you resume the stopped entity (see `tally tree`)." : ".");
 }
 
+std::unique_ptr<NodeAccess> open_account_to_stop(const CommandLine& line) try {
+  return open_account(line.where);
+} catch (const std::exception& error) {
+  if (exit_code_of(error) != exit_busy) throw;
+  throw CommandFailed(exit_busy, "TRADING WAS NOT STOPPED: " + std::string(error.what()) + ". Then repeat this command.");
+}
+
 void print_orders(const CommandLine& line, const HaltTrading& halt, const Stopped& stopped) {
   Table table({{"ORDER"}, {"PRODUCT"}, {"SIDE"}, {"QUANTITY", true}, {"FILLED", true}, {"STATUS"}});
   json::array rows;
@@ -84,7 +91,7 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
 void run_halt_command(const CommandLine& line, const StopOptions& options) {
   const HaltTrading halt{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
                          scope_of(*options.scope)};
-  const auto node = open_account(line.where);
+  const auto node = open_account_to_stop(line);
   const Stopped stopped = stop_trading(*node, halt, line.producer(), stop_command_timeout(options));
   print_orders(line, halt, stopped);
   if (!stopped.all)
@@ -135,12 +142,12 @@ void run_flatten_command(const CommandLine& line, const StopOptions& options) {
   if (!options.yes && ::isatty(STDIN_FILENO) == 0)
     throw CommandFailed(exit_usage,
                         "cannot ask for confirmation: stdin is not a terminal. Pass --yes to close the positions at market.");
-  auto node = open_account(line.where);
+  auto node = open_account_to_stop(line);
   const ClosedPositions held = positions_held(*node, command.scope);
   if (!options.yes) {
     node.reset();  // release the data directory, so that a node can start while the prompt waits
     if (!confirm_flatten(command.scope, held)) throw CommandFailed(exit_failed, "not confirmed. No positions were closed.");
-    node = open_account(line.where);
+    node = open_account_to_stop(line);
   }
   const Flattened flattened = flatten_positions(*node, command, held, line.producer(), stop_command_timeout(options));
   print_positions(line, command, flattened);

@@ -30,8 +30,9 @@ HttpAnswer test_notifier(RequestContext& context) {
   static std::mutex running;
   const std::unique_lock lock(running, std::try_to_lock);
   if (!lock) throw TryAgain("another test of the notifier is running. Try again in a moment");
-  PipedProcess test({(program_directory() / "tally").string(), "notify", "test", "--json", "--supervised", "--config", file},
-                    {.directory = context.data.path});
+  PipedProcess test(
+      {(program_directory() / "tally").string(), "notify", "test", "--json", "--supervised", "--config", file, "--data", "."},
+      {.directory = context.data.path});
   boost::system::error_code invalid;
   const boost::json::value rows = boost::json::parse(test.finish("", notifier_test_timeout).output, invalid);
   if (!rows.is_array()) throw Failure("the test did not finish. Run `tally notify setup` on the node to see why");

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "messages/codes.hpp"
+#include "node/core/shell_word.hpp"
 
 namespace tally {
 namespace {
@@ -15,23 +16,13 @@ constexpr std::string_view problem_fixing_commands[] = {
     "tally period close",        "tally reconcile",          "tally risk resume",        "tally strategy switch",
     "tally subscription accept", "tally subscription enter", "tally investor rebalance", "tally investor keep-cash"};
 
-std::string remedy_shell_word(const std::string& word) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) || std::string_view("._:/@-").find(static_cast<char>(c)) != std::string_view::npos;
-  };
-  if (std::ranges::all_of(word, is_plain)) return word;
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + '\'';
-}
-
 std::string completed_command(std::string command, const RemedyOptions& options) {
   if (command.ends_with("--help") || command.starts_with("tally broker install")) return command;
   constexpr std::string_view anonymous = "--by NAME";
   if (const std::size_t at = command.find(anonymous); at != std::string::npos && !options.by.empty())
-    command.replace(at, anonymous.size(), "--by " + remedy_shell_word(options.by));
+    command.replace(at, anonymous.size(), "--by " + shell_word(options.by));
   const auto add = [&](const char* option, const std::string& value) {
-    if (!value.empty() && command.find(option) == std::string::npos) command.append(option).append(remedy_shell_word(value));
+    if (!value.empty() && command.find(option) == std::string::npos) command.append(option).append(shell_word(value));
   };
   for (const char* prompting_command : {"tally flatten", "tally config apply", "tally investor rebalance"})
     if (!options.can_confirm && command.starts_with(prompting_command)) command += " --yes";

@@ -38,7 +38,19 @@ class Installation(MachineTest):
         address = f"127.0.0.1:{free_port()}"
         self.start_by_hand(f"--metrics={address}")
         self.through_sudo("tally service install")
-        self.assertIn(f'"--metrics" "{address}"', UNIT.read_text())
+        unit = UNIT.read_text()
+        self.assertIn(f'"--metrics" "{address}"', unit)
+        subprocess.run(["/run/bin/systemctl", "--quiet", "stop"], check=True)
+        self.do("tally service install", user=0)
+        self.assertEqual(UNIT.read_text(), unit)
+
+    def test_it_warns_of_a_missing_environment_and_of_the_packages_account(self):
+        self.do(INIT, user=SERVICE_USER)
+        self.do(INIT)
+        self.do("tally service install", user=0)
+        self.assert_errors_name("PATH", PACKAGE_DATA)
+        self.do("tally halt")
+        self.assert_errors_name(PACKAGE_DATA)
 
     def test_refusals_install_nothing(self):
         def refused(options, code, text, **more):
@@ -59,8 +71,10 @@ class Installation(MachineTest):
         self.assertEqual(list(UNITS.iterdir()), [])
         UNIT.write_text("[Service]\n")
         refused("", 4, "overwritten")
+        self.do("tally investor deposit bob 5 --data stray")
+        refused("--data stray", 4, "a demo")
         (self.home / "data/.tally-job").touch()
-        refused("", 4, "the demo")
+        refused("", 4, "a demo")
         os.rmdir("/run/systemd/system")
         refused("", 4, "does not run systemd")
 
@@ -89,13 +103,21 @@ class PersonalService(MachineTest):
         self.assertEqual(self.investors(self.data), ["bob", "cy", "di", "me"])
         self.do("tally restore --from copy", 2, folder=self.elsewhere)
         self.assertEqual(os.listdir(self.elsewhere), ["copy"])
+        self.assertIn("service install --data new", self.do("tally restore --from copy --data new"))
+        self.do("tally backup --to /run/roots", 1, folder=self.elsewhere)
+        self.assert_errors_name("chown")
+
+    def test_a_halt_that_cannot_reach_it_says_so(self):
+        (self.data / "node.sock").unlink()
+        self.do("tally halt", 7)
+        self.assert_errors_name("TRADING WAS NOT STOPPED")
 
     def test_beside_another_account_a_script_fails_and_a_terminal_asks(self):
         other = self.elsewhere / "data"
         self.assertIn("--data data", self.do(INIT, folder=self.elsewhere))
         for command in ("tally halt", "tally flatten --yes", "tally status", "tally backup --to b", "tally service install",
                         "tallyd"):
-            for folder in (self.elsewhere, other):
+            for folder in (self.elsewhere, other / "strategies"):
                 self.do(command, 2, folder=folder)
                 self.assert_errors_name(self.data, other)
         self.type("tally investor deposit nobody 4", "", 1, folder=self.elsewhere)
@@ -123,6 +145,8 @@ class PersonalService(MachineTest):
 
     def test_replacing_and_removing_it_need_a_confirmation(self):
         self.do(INIT + " --data live --investor ann")
+        self.do("tally halt", 2)
+        self.assert_errors_name(self.data, self.home / "live")
         self.do("tally service install --data live", 2)
         self.through_sudo("tally service install --data live --yes")
         self.assertIn('"ann"', self.do("tally statement --json", folder=self.elsewhere))
@@ -152,11 +176,13 @@ class PackageService(MachineTest):
         self.assertEqual(self.investors("data"), ["bob", "cy"])
         self.do("tally halt --data data")
 
-    def test_a_users_own_account_causes_no_warning(self):
+    def test_a_users_own_account_warns_only_of_a_halt_without_a_node(self):
         self.do(INIT, user=SERVICE_USER)
         self.do(INIT)
         self.assert_errors_name(PACKAGE_DATA)
         self.do("tally halt")
+        self.assert_errors_name("no node is running", PACKAGE_DATA)
+        self.do("tally investor deposit bob 5")
         self.assertNotIn(str(PACKAGE_DATA), self.errors)
 
     def test_root_halts_and_resumes_it_as_its_owner(self):
