@@ -43,7 +43,7 @@ function(compile_test target)
     return()
   endif()
   if(arg_COMPUTES)
-    target_compile_options(${target} PRIVATE -Og)
+    target_compile_options(${target} PRIVATE -Og ${options_below_o2})
   endif()
   if(arg_HEADERS STREQUAL "node")  # these are compiled like the product, so they use its headers
     precompiled_header(node ${target})

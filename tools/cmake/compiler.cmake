@@ -25,6 +25,12 @@ endif()
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-fno-tree-slp-vectorize -mno-stv -mstringop-strategy=libcall)
 endif()
+# A newer g++ implies these at -O2, and uses a header that was precompiled at -O2 only if a less optimized unit has them too.
+set(options_below_o2 "")
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64"
+   AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  set(options_below_o2 -munroll-only-small-loops -mvzeroupper)
+endif()
 # g++ sometimes splits an empty cold part off a function. mold 1.10 may then use that part's unwind entry for the next function, and an
 # exception that passes there ends the test program.
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
