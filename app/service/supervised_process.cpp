@@ -105,10 +105,10 @@ SupervisedProcess::Status SupervisedProcess::status() const {
   return status;
 }
 
-// Keeps reporting a hung process for a few seconds, which is long enough to raise an alert.
+// Keeps reporting a hung process for twice the five seconds that the workers may need to notice it and raise an alert.
 void SupervisedProcess::mark_as_hung() {
   const std::lock_guard lock(mutex_);
-  silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(10);
 }
 
 void SupervisedProcess::wait_for_old_process_exit() {
