@@ -7,7 +7,7 @@ from support import ROOT, main
 
 PRODUCT = "actors", "app", "lib/market", "lib/node", "lib/strategy", "lib/venues", "messages"
 CODE = r"[A-Z]+(?:_[A-Z]+)+"
-NO_CODE = r"(TALLY|LC|LD|OMP|SSL|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS|PER_SHARE|PAPER_LIVE"
+NO_CODE = r"(TALLY|LC|LD|OMP|SSL|SUDO|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS|PER_SHARE|PAPER_LIVE"
 CATALOGUE = (ROOT / "messages/codes.def").read_text()
 ROWS = re.findall(r"^TALLY_\w+\((\w+)", CATALOGUE, re.MULTILINE)
 

@@ -103,7 +103,7 @@ class PersonalService(MachineTest):
         self.assertEqual(self.investors(self.data), ["bob", "cy", "di", "me"])
         self.do("tally restore --from copy", 2, folder=self.elsewhere)
         self.assertEqual(os.listdir(self.elsewhere), ["copy"])
-        self.assertIn("service install --data new", self.do("tally restore --from copy --data new"))
+        self.assertIn("service install --data new", self.do(f"tally restore --from {self.elsewhere}/copy --data new"))
         self.do("tally backup --to /run/roots", 1, folder=self.elsewhere)
         self.assert_errors_name("chown")
 
@@ -136,7 +136,7 @@ class PersonalService(MachineTest):
 
     def test_a_missing_default_account_is_not_created_again(self):
         subprocess.run(["/run/bin/systemctl", "--quiet", "stop"], check=True)
-        self.data.rename(self.home / "moved")
+        self.data.rename(self.elsewhere / "moved")
         for command in ("tally investor deposit bob 5", "tallyd"):
             self.do(command, 5)
             self.assert_errors_name("is missing from")
