@@ -132,7 +132,7 @@ class Commands(PlanAccount):
             self.fails("plan create other --file plan.yaml", code, text)
         self.do("investor add Ann 100 --no-plan --id first")
         for command, code, text in (
-                ("plan create other", 2, "--like"), ("plan create other --file absent", 2, "missing"),
+                ("plan create other", 2, "--like"), ("plan create other --file absent", 2, "exists"),
                 ("plan create other --like bob", 5, "no investor"), ("plan create other --like first", 5, "no active"),
                 ("plan show mian", 5, "main"), ("investor add ANN 5", 3, "INVESTOR_EXISTS"), ("investor add ?! 5", 2, "letter"),
                 ("investor add bob 0", 3, "AMOUNT"), ("investor add bob 1.0001 --no-plan", 3, "AMOUNT"),
@@ -256,13 +256,13 @@ class Commands(PlanAccount):
         self.do("reconcile")
         self.assertEqual(len(self.read("investor add ann 1000 --dry-run")["preview"]["trades"]), 2)
 
-    def test_the_first_investor_follows_the_first_plan_only_in_a_terminal(self) -> None:
+    def test_the_first_investor_follows_the_first_plan_only_after_a_question(self) -> None:
         options = "init --broker=none --product=A,B --strategy=crossing --investor=me --deposit=1000 --capital=800".split()
         self.tally(*options, "--risk=all", "--yes", "--data=data")
         plan = self.read("plan show main")
         self.assertEqual(([part["weight"] for part in plan["parts"]], plan["investors"]), (["0.4", "0.4"], []))
-        terminal = Terminal(self, *options, "--risk=all", "--stop-multiple=none", "--close-out=no", "--guarantor=none",
-                            "--data=asked")
+        terminal = Terminal(self, *options[:-1], "--risk=all", "--data=asked")
+        terminal.answer(("How much to invest", "800"))
         terminal.expect("New deposits of me follow it")
         self.assertEqual(json.loads(self.tally("plan", "show", "main", "--json", "--data=asked")), plan | {"investors": ["me"]})
 
