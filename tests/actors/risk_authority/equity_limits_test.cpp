@@ -203,7 +203,7 @@ TEST_CASE("A drawdown halt outlasts its day, and ends when an operator resets th
   if (!same_day) account.next_day();
   account.price(75);
   CHECK(account.entry(1) == "DRAWDOWN_EXCEEDED");
-  CHECK_THAT(only<CommandDenied>(account.resume()).reason, Catch::Contains("--reset-peak"));
+  CHECK_THAT(only<CommandDenied>(account.resume()).reason, ContainsSubstring("--reset-peak"));
   CHECK(refusal(" ") == RuleId("PEAK_RESET_INVALID"));
   CHECK(refusal("one source", {ScopeKind::source, Symbol("alpha")}) == RuleId("PEAK_RESET_INVALID"));
   CHECK(only<TradingRearmed>(account.resume(true)).peak == money("75000"));
