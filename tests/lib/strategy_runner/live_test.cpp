@@ -505,6 +505,7 @@ TEST_CASE("A model warms up on the broker's history, and keeps its state in a fa
   live.start();
   live.runner->change_model(StrategyRunner::ModelChange::adopt,
                             {"calm", std::string(hash.text()), ModelMode::live, IdempotencyKey("k"), OperatorId("ada"), ""});
+  live.settle();  // a bar that arrives during the warm-up is caught up without advice
   live.play(waves(100, 101));
   CHECK(live.facts<AdviceGiven>().at(0).confidence);
   live.crash();
