@@ -77,7 +77,8 @@ class Alpaca(BrokerTest):
             self.write(name, json.dumps(self.keys)).chmod(0o600)
         statuses = []
         for command in re.findall(r"(?m)^ *\$ (.*)", (ROOT / "docs/live-trading.md").read_text()):
-            program, *words = shlex.split(command)
+            # A test must not install a service on this machine. default_account_test.py covers that command.
+            program, *words = shlex.split(re.sub(r"tally service install(.*)", r"tallyd\1 &", command))
             if "real" in words:
                 self.mock = MockProcess(self, "alpaca")  # the paper account may have an open order by now
                 self.url = self.mock("start", symbols=["SPY"], currency="USD", settings={})["settings"]["mockUrl"]
