@@ -72,7 +72,7 @@ TEST_CASE("The second start of an idle shard reads only a few entries, however l
 TEST_CASE("The snapshots of a start and of a clean stop equal the state of a full replay", "[histories]") {
   for (const std::uint64_t seed : seed_rotation::history_seeds(8)) {
     CAPTURE(seed);
-    const auto journal = std::make_shared<CountedReads>(past_of(seed, 5'000 + seed * 97));
+    const auto journal = std::make_shared<CountedReads>(past_of(seed, 5'000 + seed % 9 * 97));
     entries_of_a_start(journal, 400);
     CHECK(entries_of_a_start(journal) < 64);  // the snapshot at the stop covers the inputs since the start
     REQUIRE(states_of(*journal, true) == states_of(*journal, false));
