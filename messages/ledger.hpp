@@ -257,8 +257,20 @@ struct WithdrawalRow {
 };
 BOOST_DESCRIBE_STRUCT(WithdrawalRow, (), (subscription, amount, mark))
 
+// What it takes to trade a product at its last price. Amounts are for one lot, in the account's currency.
+struct LotTerms {
+  ProductId product;
+  Quantity lot{};
+  Money value{};              // zero: the product has no usable price
+  Money margin{};             // the broker's; zero: the product is not margined
+  std::int64_t lots_min = 1;  // the broker's smallest order
+  Ratio cost_rate{};          // the fee and the reserve for slippage, as a share of the value
+  Ratio cash_cap_rate{};      // the same as the cash cap counts it for a purchase; zero: there is no cap
+};
+BOOST_DESCRIBE_STRUCT(LotTerms, (), (product, lot, value, margin, lots_min, cost_rate, cash_cap_rate))
+
 struct WithdrawalRequested {
-  static constexpr About about{56, 2, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 6, {{{1, 6}}}};
+  static constexpr About about{56, 3, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 10, {{{1, 6}, {6, 7}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;                     // wanted in all
@@ -266,20 +278,22 @@ struct WithdrawalRequested {
   Money minimum_unit = one_cent;    // what is released is whole units of it
   Time at{};
   std::vector<Price> rates{};       // exchange rates by row, zero where none applies; empty if none does
+  std::vector<LotTerms> lots{};     // by row; empty before format 10
 };
-BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at, rates))
+BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at, rates, lots))
 
 // The end of a withdrawal: `paid` left the account; less than asked if the investor's equity fell short, a part of it
 // is held back, or the withdrawal was cancelled.
 struct WithdrawalSettled {
-  static constexpr About about{57, 1, Layer::ledger, "pnl.ledger", "investor key"};
+  static constexpr About about{57, 2, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 10, {{{1, 6}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money asked;
   Money paid;
   bool immediate = false;  // as asked
   Time at{};
+  bool delayed = false;    // it waited for a trade, so its command has returned
 };
-BOOST_DESCRIBE_STRUCT(WithdrawalSettled, (), (key, investor, asked, paid, immediate, at))
+BOOST_DESCRIBE_STRUCT(WithdrawalSettled, (), (key, investor, asked, paid, immediate, at, delayed))
 
 }  // namespace tally

@@ -6,35 +6,9 @@
 // goes, and each subscription sizes its own trade.
 #pragma once
 
-#include "messages/groups.hpp"
 #include "messages/solvency.hpp"
 
 namespace tally {
-
-// One part of a plan. It creates a single subscription or, if `slots` is set, a group that holds up to that many positions.
-struct PlanPart {
-  static constexpr std::size_t required = 4;  // number of leading fields that JSON requires
-  SignalSourceId source;
-  std::vector<ProductId> products;
-  Ratio weight;  // its share of the investor's equity
-  SubscriptionTerms terms;
-  std::int64_t slots = 0;
-  std::optional<EntryTerms> entry{};
-  bool auto_convert = false;
-  GroupTiming timing{};
-  bool same_open = false;
-  bool operator==(const PlanPart&) const = default;
-};
-BOOST_DESCRIBE_STRUCT(PlanPart, (), (source, products, weight, terms, slots, entry, auto_convert, timing, same_open))
-
-struct InvestmentPlan {
-  static constexpr std::size_t required = 2;  // number of leading fields that JSON requires
-  PlanId name;
-  std::vector<PlanPart> parts;    // their weights add up to at most 1, and the rest stays cash
-  bool waits_for_signal = false;  // new money does not join open positions
-  bool operator==(const InvestmentPlan&) const = default;
-};
-BOOST_DESCRIBE_STRUCT(InvestmentPlan, (), (name, parts, waits_for_signal))
 
 // ---- commands ----
 enum class PlanAction : std::uint8_t { create, change, remove };
@@ -125,21 +99,27 @@ enum class InvestmentStep : std::uint8_t {
   deposit,   // invests an amount, and sells nothing
   sale,      // the first half of a rebalance
   purchase,  // the second half of a rebalance, which invests the free cash
-  recall     // a deposit was reversed, so idle cash is released to cover the overdraft
+  recall,    // a deposit was reversed, so idle cash is released to cover the overdraft
+  gather,    // before a deposit, the parts release their remainders if those buy a lot together
+  restore,   // after a payout, sells what the payout has left above its weight
+  refill     // gives the proceeds of that to the flat parts
 };
-BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall)
+BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill)
+
+// Whether the treasury waits for the step's sales, and then takes a second step.
+constexpr bool is_sale_step(InvestmentStep step) { return step == InvestmentStep::sale || step == InvestmentStep::restore; }
 
 struct InvestmentRow {
   InvestorId investor;
-  Money amount{};    // the deposited amount. For the `sale` step, the fees that are due
+  Money amount{};    // the deposited amount. For `sale`, the fees that are due. For `restore`, the most to sell
   Money reserved{};  // free cash that belongs to other deposits, such as unsettled ones
 };
 BOOST_DESCRIBE_STRUCT(InvestmentRow, (), (investor, amount, reserved))
 
 struct InvestmentDue {
-  static constexpr About about{617, 1, Layer::intent, "strategy.batch", "number", all_fields, Speaker::shard, 9};
+  static constexpr About about{617, 2, Layer::intent, "strategy.batch", "number", 10, Speaker::shard, 10, {{{9, 10}}}};
   std::uint64_t number = 0;  // sequence number within the account
-  IdempotencyKey key;        // key of the deposit, its reversal or the rebalance
+  IdempotencyKey key;        // key of the deposit, its reversal, the payout or the rebalance
   OperatorId by;             // set only for a rebalance
   InvestmentStep step = InvestmentStep::deposit;
   InvestmentPlan plan;              // its name is empty if the investor follows no plan
@@ -148,18 +128,23 @@ struct InvestmentDue {
   Money minimum_unit = one_cent;
   std::uint32_t digest = 0;  // hash of the rebalance command, if any
   Time at;
+  std::vector<LotTerms> lots{};            // ascending by product
+  std::vector<SourceDirection> sources{};  // ascending by source and product
+  bool allows_credit = true;
 };
-BOOST_DESCRIBE_STRUCT(InvestmentDue, (), (number, key, by, step, plan, marks, rows, minimum_unit, digest, at))
+BOOST_DESCRIBE_STRUCT(InvestmentDue, (),
+                      (number, key, by, step, plan, marks, rows, minimum_unit, digest, at, lots, sources, allows_credit))
 
 // ---- resizing a position ----
 enum class ResizeKind : std::uint8_t {
-  grow,    // increases the position to the size that a new entry would have now. It never reduces it
-  rejoin,  // like grow, even if closing the investor or an earlier plan left the subscription flat
-  shrink,  // reduces the position to the entry size for ResizeRow::capital, and releases the excess equity
-  trim,    // like shrink, but reduces only as far as the leverage limit requires
-  release  // cancels an open purchase, and releases idle cash down to the row's capital
+  grow,     // increases the position to the size that a new entry would have now. It never reduces it
+  rejoin,   // like grow, even if closing the investor or an earlier plan left the subscription flat
+  shrink,   // reduces the position to the entry size for ResizeRow::capital, and releases the excess equity
+  trim,     // like shrink, but reduces only as far as the leverage limit requires
+  release,  // cancels an open purchase, and releases idle cash down to the row's capital
+  spare     // releases the same at once, or nothing if a trade is waiting. It replaces no other request
 };
-BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release)
+BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release, spare)
 
 constexpr bool is_purchase(ResizeKind kind) { return kind <= ResizeKind::rejoin; }
 
@@ -173,9 +158,15 @@ struct ResizeRow {
 };
 BOOST_DESCRIBE_STRUCT(ResizeRow, (), (subscription, product, kind, capital, mark, rate))
 
+struct KeptPosition {
+  SubscriptionId subscription;
+  Quantity size;  // unsigned, after the sale
+};
+BOOST_DESCRIBE_STRUCT(KeptPosition, (), (subscription, size))
+
 // Requests subscriptions to resize their positions, replacing any earlier request to them.
 struct ResizeRequested {
-  static constexpr About about{618, 1, Layer::intent, "strategy.intent", "investor number", all_fields, Speaker::shard, 9};
+  static constexpr About about{618, 2, Layer::intent, "strategy.intent", "investor number", 8, Speaker::shard, 10, {{{9, 8}}}};
   std::uint64_t number = 0;  // number, key, by and step are copied from InvestmentDue
   IdempotencyKey key;
   OperatorId by;
@@ -184,8 +175,12 @@ struct ResizeRequested {
   std::vector<ResizeRow> rows;
   Money minimum_unit = one_cent;
   Time at;
+  std::vector<KeptPosition> kept{};  // for the rows whose position does not follow from their capital
+  Money cost_reserve{};              // what a rebalance sets aside for the costs of its trades
+  bool keeps_lots = false;           // the rebalance has found no trade that would help
 };
-BOOST_DESCRIBE_STRUCT(ResizeRequested, (), (number, key, by, step, investor, rows, minimum_unit, at))
+BOOST_DESCRIBE_STRUCT(ResizeRequested, (),
+                      (number, key, by, step, investor, rows, minimum_unit, at, kept, cost_reserve, keeps_lots))
 
 // A resize is postponed until the product's retry timer fires (messages/pending_entries.hpp).
 struct ResizeDeferred {

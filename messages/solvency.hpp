@@ -3,7 +3,7 @@
 // the account's cash.
 #pragma once
 
-#include "messages/ledger.hpp"
+#include "messages/plan_terms.hpp"
 
 namespace tally {
 
@@ -116,7 +116,7 @@ BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows
 
 // An investor requests the treasury's clearance: before a withdrawal sells anything, and again before it is paid.
 struct PayoutRequested {
-  static constexpr About about{178, 2, Layer::ledger, "pnl.payout", "investor key", 6, Speaker::shard, 8, {{{6, 6}}}};
+  static constexpr About about{178, 3, Layer::ledger, "pnl.payout", "investor key", 6, Speaker::shard, 10, {{{6, 6}, {8, 7}}}};
   IdempotencyKey key;  // the withdrawal's key
   InvestorId investor;
   Money amount;
@@ -124,8 +124,9 @@ struct PayoutRequested {
   bool immediate = false;
   bool deniable = false;  // the withdrawal has had no effect yet, so it can still be denied
   bool raised = false;    // nothing more has to be sold, so only the payment remains
+  bool partial = false;   // an immediate withdrawal leaves some equity, so waiting entries stay
 };
-BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable, raised))
+BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable, raised, partial))
 
 struct ProductMark {
   ProductId product;
@@ -136,14 +137,18 @@ BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price, rate))
 
 // The treasury permits the payout. The clearance is valid only within the chain of events caused by the same input.
 struct PayoutCleared {
-  static constexpr About about{179, 2, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 8, {{{6, 4}}}};
+  static constexpr About about{179, 3, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 10, {{{6, 4}, {8, 5}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money held_back;                 // the part of the investor's equity that must stay in the account
   std::vector<ProductMark> marks;  // prices of the products that the investor holds
   bool sales_only = false;         // positions may be sold, but the payment must wait for a cash reconciliation
+  std::vector<LotTerms> lots{};    // of an immediate withdrawal; ascending by product
+  Boxed<InvestmentPlan> plan{};    // this and the following fields are set only if its investor follows a plan
+  std::vector<SourceDirection> sources{};
+  Money pending_deposits{};  // free cash that has not reached the broker
 };
-BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks, sales_only))
+BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks, sales_only, lots, plan, sources, pending_deposits))
 
 enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
 BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)

@@ -319,4 +319,25 @@ constexpr bool exits_late_additions(std::uint16_t rules) { return rules >= 9; }
 // A late entry adds to an open position.
 constexpr bool grows_open_positions(std::uint16_t rules) { return rules >= 9; }
 
+// ---- rules 10 ----
+
+// A withdrawal's sale covers its own costs and the broker's minimum. If it falls short, only the missing amount is sold.
+constexpr bool sizes_sales_with_costs(std::uint16_t rules) { return rules >= 10; }
+// A partial withdrawal resizes a waiting entry instead of cancelling it.
+constexpr bool resizes_waiting_entries(std::uint16_t rules) { return rules >= 10; }
+// A missed day is valued without any later change, also one that is booked before the day's deadline. Payouts wait for its fees.
+constexpr bool values_missed_days(std::uint16_t rules) { return rules >= 10; }
+// One allocation rule divides a follower's deposits, payouts and rebalances, in whole lots.
+constexpr bool allocates_lots(std::uint16_t rules) { return rules >= 10; }
+// A withdrawal that is paid after its command has returned gets a transfer at any broker.
+constexpr bool lists_delayed_payouts(std::uint16_t rules) { return rules >= 10; }
+// A payment's flags are fields, and only the transfers entity looks for duplicates.
+constexpr bool declares_payments(std::uint16_t rules) { return rules >= 10; }
+// The treasury lists every pending deposit. A reconciliation that began before a deposit does not remove it.
+constexpr bool lists_unposted_deposits(std::uint16_t rules) { return rules >= 10; }
+// If the balance has several explanations, the transfers that have moved in all of them are posted.
+constexpr bool posts_certain_transfers(std::uint16_t rules) { return rules >= 10; }
+// A position is dust only if the broker's minimum has refused all of it.
+constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
+
 }  // namespace tally
