@@ -10,6 +10,7 @@
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
@@ -153,8 +154,10 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
 
   if (state.transfer_control != TransferControl::off || (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
+  const bool partial = resizes_waiting_entries(moment.rules) && ask.immediate &&
+                       virtual_capital(state) - ask.amount >= small_balance_limit(ask.minimum_unit);
   if (clears_payouts(moment.rules))
-    return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
+    return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true, false, partial});
   if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);
   out(WithdrawalRequested{ask.key, ask.investor, ask.amount, std::move(rows), ask.minimum_unit, moment.now});
 }

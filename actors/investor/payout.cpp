@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/rules/rule_changes.hpp"
@@ -210,6 +211,9 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   }
   WithdrawalRequested request{pending.key, cleared.investor, pending.asked, std::move(rows), pending.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);
+  if (sizes_sales_with_costs(moment.rules))
+    for (const WithdrawalRow& row : request.rows)
+      request.lots.push_back(lot_terms_of(cleared.lots, state.holdings.at(row.subscription).product));
   out(first || pending.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }
 

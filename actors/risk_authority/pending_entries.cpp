@@ -25,8 +25,8 @@ RetriedProduct& note_retries(RiskState& state, ProductId product, Time until) {
   return retried;
 }
 
-// An immediate withdrawal cancels entries only once, when the treasury accepts it, because the payout may then be held for a long
-// time.
+// A withdrawal of everything cancels entries only once, when the treasury accepts it, because the payout may then be held for a
+// long time.
 void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<RiskAuthority::Events>& out) {
   if (const auto found = state.withdrawing.find(investor); found != state.withdrawing.end())
     cancel_pending_entries(state, found->second, Code::WITHDRAWAL, {ScopeKind::investor, investor.symbol()}, out);
@@ -84,7 +84,7 @@ void RiskAuthority::decide(const State& state, const PayoutHeld& held, const Mom
 
 void RiskAuthority::evolve(State& state, const PayoutRequested& request) {
   state.withdrawing.erase(request.investor);
-  if (keeps_entries_pending(state.rules) && request.immediate && request.deniable)
+  if (keeps_entries_pending(state.rules) && request.immediate && request.deniable && !request.partial)
     state.withdrawing[request.investor] = request.key;
 }
 

@@ -5,7 +5,7 @@
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
-#include "actors/subscription/sizing.hpp"
+#include "actors/subscription/sale_size.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -16,26 +16,6 @@ namespace {
 Quantity exposure_of(const State& state) {
   const Quantity target = state.position + outstanding(state);
   return abs(target) > abs(state.position) ? target : state.position;
-}
-
-// The number of lots that frees `short_by` if the broker's margin or the exposure price binds, or the product is foreign.
-Int128 lots_by_required_equity(const State& state, Money short_by) {
-  const Int128 per_lot = required_equity(state, state.lot, state.price, leverage_allowed(state)).units();
-  return per_lot == 0 ? lots_max : (short_by.units() + per_lot - 1) / per_lot;
-}
-
-// Closing lots frees margin and, but for its cost, leaves equity alone; so `short_by` is freed by this many lots, and
-// all of the position where the lots are not known.
-Quantity reduction_for(const State& state, Money short_by) {
-  const Quantity all = abs(state.position);
-  if (state.lot == Quantity{} || state.withdrawal->rounds + 1 >= Subscription::withdrawal_rounds_max) return all;
-  const Int128 lot_notional = abs(notional(state.price, state.lot, state.multiplier)).units();
-  if (lot_notional == 0) return all;
-  const Int128 needed = scaled(short_by, leverage_allowed(state), Ratio::whole(1), Rounding::up).units();
-  const bool plain = !state.foreign && !state.margin && !state.contract;
-  const Int128 lots = plain ? needed / lot_notional + (needed % lot_notional == 0 ? 0 : 1) : lots_by_required_equity(state, short_by);
-  if (lots >= all.units() / state.lot.units()) return all;
-  return Quantity::from_units(lots * state.lot.units());
 }
 
 Money left_to_release(const State& state) { return state.withdrawal->asked - state.withdrawal->released; }
@@ -98,14 +78,17 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
     return {};
   }
   if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
-  if (ask.rounds >= Subscription::withdrawal_rounds_max) return finish_withdrawal(state, moment, out);
+  const bool covers_costs = sizes_sales_with_costs(moment.rules);
+  if (ask.rounds >= (covers_costs ? Subscription::sale_rounds_max : Subscription::withdrawal_rounds_max))
+    return finish_withdrawal(state, moment, out);
   const Money liquid = equity(state, state.price) - receivables(state);
   // Closing would free nothing, unless the position is a delivery, which ties up the investor's free cash.
   if (liquid <= Money{} && state.source != delivery_source()) return finish_withdrawal(state, moment, out);
 
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));
-  const Quantity reduction = reduction_for(state, std::max(left + required - liquid, Money::from_units(1)));
+  const Money short_by = std::max(left + required - liquid, Money::from_units(1));
+  const Quantity reduction = covers_costs ? sale_for_withdrawal(state, short_by) : legacy_sale_for_withdrawal(state, short_by);
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;
   intent.close = state.position > Quantity{} ? -reduction : reduction;
@@ -212,6 +195,9 @@ void Subscription::decide(const State& state, const WithdrawalRequested& request
     out(CapitalReleased{request.key, request.investor, SubscriptionId(moment.self), {}, true, moment.now});
     return;
   }
+  // An exit takes no cash, so the withdrawal need not wait for it.
+  if (works(state) && state.withdrawal->keeps_entry && !opens(*state.intent) && !state.foreign && is_withdrawal_covered(state, moment))
+    return void(finish_withdrawal(state, moment, out));
   if (works(state)) return withdraw_intent(state, moment, out);
   continue_withdrawal(state, moment, out);
 }

@@ -13,13 +13,7 @@
 namespace tally::wishes {
 namespace {
 
-constexpr Ratio per_mille(std::int64_t count) { return Ratio::from_units(count * 1'000'000); }
-
-constexpr Ratio slippage_reserve = per_mille(5);
-constexpr Ratio gap_reserve = per_mille(50);     // if the entry is sent without a current price
-constexpr Ratio largest_gap = per_mille(250);    // an entry that can afford this price gap does not wait for a quote
-constexpr Ratio assumed_fee_min = per_mille(5);  // bounds of the estimated fee rate, if the broker reports none
-constexpr Ratio assumed_fee_max = per_mille(50);
+constexpr Ratio largest_gap = per_mille(250);  // an entry that can afford this price gap does not wait for a quote
 
 // Margined products are not capped, because their notional is not paid.
 bool is_capped(const State& state, Price price) {

@@ -1,6 +1,7 @@
 // How a subscription records what happened. Nothing here judges.
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -155,6 +156,11 @@ void settle(State& state, const SplitRow& row, const std::string& currency, cons
   if (fill.quantity != Quantity{}) trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
 }
 
+void end_entry_for_withdrawal(State& state) {
+  wishes::end_pending_entry(state, rules::withdrawal, rules::withdrawal_text);
+  if (held(state) != Quantity{}) state.missed = Subscription::MissedEntry{rules::withdrawal, rules::withdrawal_text};
+}
+
 // The book puts its own codes before the broker's text.
 std::string broker_rejection(const IntentReleased& released) {
   constexpr std::string_view code = "VENUE_REJECTED: ";
@@ -269,11 +275,18 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   TALLY_ASSERT(!state.withdrawal);
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
-  wishes::end_pending_entry(state, rules::withdrawal, rules::withdrawal_text);
+  state.withdrawal->fees_before = state.fees;
   state.entry_size = {};
-  if (held(state) != Quantity{}) state.missed = MissedEntry{rules::withdrawal, rules::withdrawal_text};
   see_price(state, mine.mark, "withdrawal", request.at);
   if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);
+  if (row.index < request.lots.size()) {
+    const LotTerms& terms = request.lots[row.index];
+    if (state.lot == Quantity{}) state.lot = terms.lot;  // it has had no signal
+    state.withdrawal->lots_min = terms.lots_min;
+    state.withdrawal->cost_rate = terms.cost_rate;
+    state.withdrawal->keeps_entry = equity(state, state.price) - mine.amount >= small_balance_limit(request.minimum_unit);
+  }
+  if (!state.withdrawal->keeps_entry) end_entry_for_withdrawal(state);
 }
 
 // An operator's price need not be in whole minimum units: what is below them stays in this subscription's own cash.
@@ -339,6 +352,10 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
   if (returned.cause == OrderCause::patience_over && !state.intent->newer_signal) state.heard->at_market = true;
   if (stopped && !held_flat(state)) state.intent->newer_signal = false;
   if (returned.rule == given_back::order_unfilled && state.withdrawal && state.withdrawal->rounds > 0) --state.withdrawal->rounds;
+  if (state.withdrawal && given_back::is_dust(returned.rule) && state.lot > Quantity{}) {  // a falling price raises the minimum
+    const auto refused = static_cast<std::int64_t>(abs(returned.rows[row.index].unfilled).units() / state.lot.units());
+    state.withdrawal->lots_min = std::max(state.withdrawal->lots_min, refused + (refused + 1) / 2);
+  }
 }
 
 void Subscription::evolve(State& state, const IntentCreated& created) {
@@ -360,7 +377,10 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
   state.intent->close = created.close;
   state.intent->open = created.open;
   state.intent->stop_loss_ratio = created.stop_loss_ratio;
-  if (state.withdrawal && created.reason == IntentReason::withdrawal) ++state.withdrawal->rounds;
+  if (!state.withdrawal || created.reason != IntentReason::withdrawal) return;
+  ++state.withdrawal->rounds;
+  // The rest of an entry would only buy back what this sale sells.
+  if (!unwanted(state) && std::exchange(state.withdrawal->keeps_entry, false)) end_entry_for_withdrawal(state);
 }
 
 void Subscription::evolve(State& state, const IntentReleased& released) {
@@ -387,6 +407,7 @@ void Subscription::evolve(State& state, const IntentReleased& released) {
 }
 
 void Subscription::evolve(State& state, const IntentCancelRequested& request) {
+  state.intent->resized = request.withdrawal_at && state.withdrawal && state.withdrawal->keeps_entry && !state.intent->cancelling;
   state.intent->cancelling = true;
   state.intent->withdrawn = request.withdrawal_at.has_value();
 }

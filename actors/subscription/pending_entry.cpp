@@ -137,11 +137,16 @@ void defer_released_entry(const State& state, const RuleId& rule, std::string_vi
                           OrderCause cause) {
   const Subscription::Intent& intent = *state.intent;
   const bool paused = intent.paused && !intent.newer_signal;
-  if (!opens(intent) || (intent.cancelling && !paused) || !state.heard || sign(intent.open) != state.heard->direction.value)
+  const bool resized = intent.resized && !intent.newer_signal && !state.heard->is_final && !state.ended;
+  if (!opens(intent) || (intent.cancelling && !paused && !resized) || !state.heard ||
+      sign(intent.open) != state.heard->direction.value)
     return;
   if (rule == rules::entry_expired && !intent.newer_signal) return expire_entry(state, {}, moment, out);
   const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
-  if (paused)
+  if (resized)  // resume_after_exit() retries it when the withdrawal has ended. A queued order may have outlasted its signal
+    emit_deferral(state, Code::EXIT_OPEN, state.position + rest, moment.now + ns_per_s,
+                  std::max(state.heard->expires_at.value_or(moment.now), moment.now + short_wait_ns), moment, out);
+  else if (paused)
     defer_entry(state, Code::DAILY_LOSS_PAUSE, {}, state.position + rest, moment, out);
   else
     defer_entry(state, rule, reason, state.position + rest, moment, out, cause);
@@ -173,7 +178,7 @@ void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
   if (state.pending || state.rolled_expiry) record_entry_cancellation(state, rule);
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
-  if (state.intent) state.intent->paused = false;
+  if (state.intent) state.intent->paused = state.intent->resized = false;
   if (state.stop) state.stop->reopen_until.reset();
   if (state.heard) {
     state.heard->expires_at.reset();

@@ -319,7 +319,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   if (goes_on && refused && state.flat_retries < Subscription::reduction_retries_max) {
     retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
   } else if (goes_on) {
-    const bool gives_up = refused || is_small_reduction(state, why, moment);
+    const bool gives_up = refused || (sizes_sales_with_costs(moment.rules) ? unsellable : is_small_reduction(state, why, moment));
     step = gives_up ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
     if (!step.finished) return;
   }

@@ -6,7 +6,7 @@
 //   one wish     at most one intent works at a time. A signal that wants something else meanwhile asks for it back, waits, and
 //                is acted on when the intent is over; of several the latest counts
 //   no resizing  a signal in the direction held does nothing; the stop ratio an opening was sized with stays until flat
-//   resized      only new money or an operator makes a position larger, and only a rebalance makes it smaller (resize.cpp)
+//   resized      only new money or an operator makes a position larger, and only a rebalance or a payout smaller (resize.cpp)
 //   forced flat  direction 0 is always a success; it closes at once, closes late fills too, and holds until the next
 //                opening signal. It is never limited, denied or given up: where the market refuses, it tries again
 //   withdrawn    a withdrawal sells no more than its cash needs, however often the market refuses. What is refused is tried again,
@@ -26,7 +26,7 @@
 //   staged       a group's member, or one that converts its cash, exits first. Its entry follows when it has a slot and the
 //                currency, and is sized at the newest price (staged_entry.cpp)
 //   pending      an entry that meets a temporary obstacle is retried as a new intent until its signal expires. Another direction, a
-//                halt, a flatten, a loss limit, an immediate withdrawal or a deactivation ends it for good (pending_entry.cpp)
+//                halt, a flatten, a loss limit, a withdrawal of all capital or a deactivation ends it for good (pending_entry.cpp)
 //   no rounding  virtual capital is exact; sizing rounds down to lots, releases to whole minimum units, nothing else does
 //
 //              opening signal                    fills, returns                   direction 0
@@ -42,6 +42,7 @@
 #include "actors/rules/capital.hpp"
 #include "actors/rules/keys/permanent_dedupe_index.hpp"
 #include "actors/entity.hpp"
+#include "actors/rules/trading_costs.hpp"
 #include "market/lots/checkpoints.hpp"
 #include "actors/rules/price_watch.hpp"
 #include "messages/accounting.hpp"
@@ -55,7 +56,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -70,14 +71,14 @@ struct Subscription {
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
                         MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded>;
 
-  static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
+  static constexpr std::uint32_t sale_rounds_max = 6;        // of a withdrawal's reductions that were traded whole or too small
+  static constexpr std::uint32_t withdrawal_rounds_max = 3;  // the same before rules 10, when the last one closed everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
   static constexpr std::uint32_t withdrawal_conversions_max = withdrawal_rounds_max + 1;
   static constexpr std::uint32_t quiet_exit_retries = 6;     // after a temporary refusal, before the alert: about a minute
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
-  // At a venue without credit, an entry spends at most this share of the equity. The rest covers fees and slippage.
-  static constexpr Ratio cash_entry_share = Ratio::from_units(990'000'000);
+  static constexpr Ratio cash_entry_share = cash_account_share;
 
   // The latest signal.
   struct Heard {
@@ -131,6 +132,7 @@ struct Subscription {
     std::int64_t old_shares = 0;
     bool withdrawn = false;                // an immediate withdrawal has cancelled its entry
     bool paused = false;                   // its resting entry is cancelled for a daily-loss pause, and then waits
+    bool resized = false;                  // the withdrawal leaves capital, so the cancelled entry is sent again
   };
 
   // What the investor's withdrawal wants from here.
@@ -143,6 +145,10 @@ struct Subscription {
     std::uint32_t conversions = 0;
     bool awaits_open = false;              // it has met a closed market, so no temporary obstacle ends it
     std::uint32_t waits = 0;               // attempts since then, which do not count as refusals
+    bool keeps_entry = false;              // a waiting entry is resized
+    std::int64_t lots_min = 1;             // these two as in LotTerms
+    Ratio cost_rate{};
+    Money fees_before{};                   // the subscription's fees when it began
   };
 
   // The pair that converts its foreign cash.
@@ -404,8 +410,10 @@ BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_a
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
-                       old_shares, withdrawn, paused))
-BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions, awaits_open, waits))
+                       old_shares, withdrawn, paused, resized))
+BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (),
+                      (key, asked, released, minimum_unit, rounds, conversions, awaits_open, waits, keeps_entry, lots_min, cost_rate,
+                       fees_before))
 BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))

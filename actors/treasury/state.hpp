@@ -17,6 +17,7 @@
 #include "messages/orders.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
+#include "messages/venue.hpp"
 
 namespace tally {
 
@@ -75,6 +76,15 @@ struct PriceJump {
 };
 BOOST_DESCRIBE_STRUCT(PriceJump, (), (from, to, at))
 
+// What the broker has last reported about orders in a product.
+struct OrderConditions {
+  Quantity quantity_min{};
+  Money notional_min{};
+  std::optional<Ratio> fee_rate{};  // reported or assumed; none: entries have had no cash cap
+  bool has_gaps = false;            // the broker has no quotes, and its market closes
+};
+BOOST_DESCRIBE_STRUCT(OrderConditions, (), (quantity_min, notional_min, fee_rate, has_gaps))
+
 struct HeldMarket {
   std::optional<Price> price;  // the newest mark or fill
   Time marked_at;              // time of the newest mark
@@ -90,10 +100,11 @@ struct HeldMarket {
   MarketClosure closure{};
   std::map<SubscriptionId, Quantity> rewards{};  // who is owed the crypto rewards that arrived while nobody held the coin
   bool rewards_booked = false;
+  OrderConditions orders{};
 };
 BOOST_DESCRIBE_STRUCT(HeldMarket, (),
                       (price, marked_at, multiplier, open, holders, terms, priced_at, confirmed_at, last_jump, expiry_deadline,
-                       ended, closure, rewards, rewards_booked))
+                       ended, closure, rewards, rewards_booked, orders))
 
 // An uncertainty that can only be cleared by a reconciliation that is requested after it arose.
 struct BrokerDoubt {
@@ -185,6 +196,7 @@ struct TreasuryState {
   std::map<InvestorId, bool> leavers{};  // investors who are closed or being closed; true once the payout has ended
   SupplementRegister supplements{};
   PlanRegister plans{};
+  std::optional<VenueConfigured> simulated_venue{};  // for its trading costs
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -196,6 +208,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
                        sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
-                       shortfalls, leavers, supplements, plans))
+                       shortfalls, leavers, supplements, plans, simulated_venue))
 
 }  // namespace tally

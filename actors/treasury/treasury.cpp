@@ -5,6 +5,7 @@
 
 #include "actors/rules/denial.hpp"
 #include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
@@ -116,6 +117,7 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
     if (market.price && market.terms.base_currency.empty() && std::ranges::any_of(account.subscriptions, holds))
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
+  if (request.immediate && sizes_sales_with_costs(state.rules)) cleared.lots = subscribed_lot_terms(state, request.investor);
   if (const Money hidden = hidden_deficit(state); hidden > Money{} && !cleared.sales_only)
     out(AlertTriggered{Code::CASH_MISSING, Severity::warning, state.currency,
                        "The transfers in transit do not match the broker's balance, so " + recorded_money_text(hidden) +

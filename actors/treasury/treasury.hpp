@@ -17,6 +17,7 @@
 #include "actors/rules/price_watch.hpp"
 #include "actors/treasury/state.hpp"
 #include "messages/lifecycle.hpp"
+#include "messages/pending_entries.hpp"
 #include "messages/transfers.hpp"
 #include "messages/venue_connection.hpp"
 
@@ -24,7 +25,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
 
   using Inputs =
       inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,
@@ -34,8 +35,8 @@ struct Treasury {
              EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted,
              CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, ReverseBooking, TransferUpdated,
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
-             ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve,
-             VenueConnected>;
+             ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
+             VenueConfigured, InstrumentReported, QuoteCaptured>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -129,6 +130,9 @@ struct Treasury {
   static void evolve(State&, const TransferPolicyApplied&);
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const MarketHoursReported&);
+  static void evolve(State&, const InstrumentReported&);
+  static void evolve(State&, const QuoteCaptured&);
+  static void evolve(State& state, const VenueConfigured& venue) { state.simulated_venue = venue; }
   static void evolve(State&, const ClosingMarksAwaited&);
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State&, const InvestorClosed&);

@@ -1,0 +1,14 @@
+// The size of a sale that raises cash for the subscription's open withdrawal.
+#pragma once
+
+#include "actors/subscription/wishes.hpp"
+
+namespace tally::wishes {
+
+// The unsigned quantity whose sale frees `short_by` after its costs. It is at least the broker's minimum.
+Quantity sale_for_withdrawal(const State& state, Money short_by);
+
+// The same before rules version 10. It ignores the costs, and its last round closes the position.
+Quantity legacy_sale_for_withdrawal(const State& state, Money short_by);
+
+}  // namespace tally::wishes

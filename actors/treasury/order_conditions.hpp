@@ -1,0 +1,13 @@
+// The lot values, trading costs and minimum orders that the treasury passes on with a payout or a plan step.
+#pragma once
+
+#include "actors/treasury/state.hpp"
+
+namespace tally {
+
+LotTerms current_lot_terms(const TreasuryState& state, ProductId product);
+
+// The terms of the products in which the investor has a subscription, ascending.
+std::vector<LotTerms> subscribed_lot_terms(const TreasuryState& state, InvestorId investor);
+
+}  // namespace tally
