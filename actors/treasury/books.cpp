@@ -77,7 +77,7 @@ void HolderLedger::book(SubscriptionId subscription, InvestorId investor, Quanti
   next_ = holders.index_of(holder) + 1;
   if (quantity != Quantity{}) move_position(holder->second, quantity);
   book_subscription_cash(state_, holder->second.book, currency_, cash, residual);
-  if (!state_.waiting.ends.empty())
+  if (state_.waiting.has_day_before(effective_at_))
     state_.waiting.note({effective_at_, investor, subscription, product_, currency_, quantity, cash + residual});
 }
 

@@ -92,7 +92,10 @@ void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subs
                   bool restores_debt = false) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, subscription, investor)];
   book.cash += amount;
-  if (amount < Money{} && !book.in_group) state.waiting.note_revalued(investor);
+  // Only a provider's share depends on where an investor's capital is.
+  if (amount < Money{} && !book.in_group &&
+      (!values_missed_days(state.rules) || fee_terms_of(state.fees, {investor, FactKind::provider_share, book.source})))
+    state.waiting.note_revalued(investor);
   record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group || restores_debt);
 }
 
@@ -196,6 +199,7 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
     state.waiting.ends.erase(early, state.waiting.ends.end());
     if (state.waiting.ends.empty()) state.waiting = {};
   }
+  track_next_day_end(state);
   // A mark with a future timestamp must not block newer prices forever.
   for (auto& [product, market] : state.markets)
     if (boundary::is_future(market.marked_at, started.at)) market.marked_at = market.priced_at = {};
@@ -250,7 +254,10 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
     state.flows[investor] += moved.amount;
   book_cash(state, investor, moved.amount);
   if (moved.reason != LedgerReason::deposit) state.waiting.note_revalued(moved.investor);
-  if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || dates_flows_for_fees(state.rules)))
+  if (values_missed_days(state.rules))
+    state.waiting.note(
+        {.at = moved.value_at.value_or(moved.reverses.value_or(moved.at)), .investor = moved.investor, .cash = moved.amount});
+  else if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || dates_flows_for_fees(state.rules)))
     state.waiting.note({.at = moved.value_at.value_or(
                             dates_flows_for_fees(state.rules) && moved.reverses ? *moved.reverses : *state.waiting.ends.rbegin()),
                         .investor = moved.investor,

@@ -63,7 +63,7 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   if (is_new && hold.rule == payout_rule::reconciliation_pending && request.raised)
     out.set_deadline(std::string(payout_deadline_prefix) + std::string(request.investor.text()),
                      moment.now + payout_alert_delay_ns);
-  if (is_new && hold.rule != payout_rule::reconciliation_pending)
+  if (is_new && hold.rule != payout_rule::reconciliation_pending && hold.rule != Code::FEES_PENDING)
     out(AlertTriggered{Code::WITHDRAWAL_WAITING, Severity::warning, std::string(request.investor.text()),
                        "A withdrawal of " + recorded_money_text(request.amount) + " is waiting: " + hold.reason + ".",
                        moment.now});
@@ -94,7 +94,7 @@ const char* held_back_cause(const InvestorSolvency& solvency) {
   return "unassigned costs, deposits in transit or another investor's shortfall";
 }
 
-void authorize_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, bool lacks_cash,
+void authorize_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, bool defers_payment,
                       TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
@@ -107,7 +107,7 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
                           PayoutHoldAction::deny});
   if (!accrue_fees_before(state, request, out)) return;
   PayoutCleared cleared{request.key, request.investor, solvency.held_back(), {}};
-  cleared.sales_only = lacks_cash || awaited_cash_check(state, payout.requested_after).has_value();
+  cleared.sales_only = defers_payment || awaited_cash_check(state, payout.requested_after).has_value();
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
   for (const auto& [product, market] : state.markets) {
     const auto holds = [&state, &held = market](SubscriptionId subscription) {
@@ -132,6 +132,11 @@ bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, 
   const InvestorAccount& account = state.accounts[investor];
   return payout > Money{} && solvency.pending_deposits > Money{} && state.plans.followers.contains(account.investor) &&
          payout > unallotted_cash(state, account) + account.buffer - solvency.pending_deposits;
+}
+
+// A withdrawal changes the high-water mark and the fees of later days, so all earlier days must be accrued before it is paid.
+bool awaits_daily_fees(const TreasuryState& state, InvestorId investor, Time now) {
+  return values_missed_days(state.rules) && state.waiting.has_day_before(now) && state.fees.balances.contains(investor);
 }
 
 // Selects the investors whose equity review_account() checks.
@@ -167,13 +172,17 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     const Money amount = std::min(payout.request.amount, whole_units(solvency[index].available, state.minimum_unit).whole);
     const bool lacks_cash =
         exceeds_broker_cash(state, cleared + amount) || spends_pending_deposit(state, index, solvency[index], amount);
-    if (lacks_cash && payout.request.raised) {
-      hold_payout(payout, broker_cash_hold(), false, moment, out);
+    const bool defers_payment = lacks_cash || awaits_daily_fees(state, investor, moment.now);
+    if (defers_payment && payout.request.raised) {
+      hold_payout(
+          payout,
+          lacks_cash ? broker_cash_hold() : PayoutHold{Code::FEES_PENDING, "the previous day's fees wait for its closing prices"},
+          false, moment, out);
       continue;
     }
-    if (!lacks_cash) cleared += amount;
+    if (!defers_payment) cleared += amount;
     pooled = pooled || pool_fractions(state, investor, out);
-    authorize_payout(state, payout, solvency[index], lacks_cash, out);
+    authorize_payout(state, payout, solvency[index], defers_payment, out);
   }
   if (scope != ReviewScope::debtors) start_supplementary_payouts(state, out);
 }

@@ -53,7 +53,10 @@ void price_delivery(TreasuryState& state, const PositionsConverted& event) {
 }  // namespace
 
 void Treasury::evolve(State& state, const DeadlineSet& set) {
-  if (set.name == treasury_deadline::day_end) state.day_end = set.at;
+  if (set.name == treasury_deadline::day_end) {
+    state.day_end = set.at;
+    track_next_day_end(state);
+  }
   if (set.name == investment_deadline) state.plans.timer_set = true;
   if (set.name.starts_with(treasury_deadline::expiry))
     state.markets[ProductId(set.name.substr(treasury_deadline::expiry.size()))].expiry_deadline = set.at;
@@ -79,6 +82,7 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
   update_booking_register(state, cash);
   track_unconfirmed_income(state, cash);
   state.sequence = cash.sequence;
+  const bool is_charge = cash.kind == FactKind::account_charge && cash.fact != 0 && values_missed_days(state.rules);
   for (const CashRow& row : cash.rows) {
     // A fee may be paid after the end of a day that still awaits its closing marks, for example when an investor leaves. The
     // payer still earns that day's interest on the amount.
@@ -89,11 +93,14 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
       state.accounts[investor].unpaid += row.receivable - row.payable;
       state.accounts[investor].payable += row.payable;
       book_cash(state, investor, row.cash + row.residual);
+      if (is_charge)
+        state.waiting.note(
+            {.at = cash.effective_at, .investor = row.investor, .cash = row.cash + row.residual, .is_charge = true});
       continue;
     }
     const SubscriptionIndex subscription = open_subscription(state, row.subscription, row.investor);
     book_unpaid(state, subscription, cash.currency, row.receivable, row.payable);
-    if (cash.fact != 0 && !cash.product.empty())
+    if (is_charge || (cash.fact != 0 && !cash.product.empty()))
       state.waiting.note({cash.effective_at,
                           row.investor,
                           row.subscription,

@@ -2,6 +2,7 @@
 // arrive. Trading has continued since, so the later changes are undone on a copy of the books.
 #include "actors/treasury/periods/waiting_days.hpp"
 
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -57,8 +58,22 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
 Money deposits_since(const WaitingDays& waiting, InvestorId investor, Time day_end) {
   Money sum;
   for (const LaterChange& change : waiting.changes)
-    if (change.subscription.empty() && change.investor == investor && change.at >= day_end) sum += change.cash + change.unpaid;
+    if (change.subscription.empty() && !change.is_charge && change.investor == investor && change.at >= day_end)
+      sum += change.cash + change.unpaid;
   return sum;
+}
+
+void WaitingDays::drop_accrued_changes() {
+  if (!ends.empty()) return;
+  revalued.clear();
+  const auto is_accrued = [this](const LaterChange& change) { return !has_day_before(change.at); };
+  if (!overflowed() || std::ranges::all_of(changes, is_accrued))
+    std::erase_if(changes, is_accrued);  // an overflow must stay visible
+}
+
+void track_next_day_end(TreasuryState& state) {
+  state.waiting.next_end = values_missed_days(state.rules) ? state.day_end : std::nullopt;
+  state.waiting.drop_accrued_changes();
 }
 
 void Treasury::evolve(State& state, const ClosingMarksAwaited& awaited) {
@@ -67,7 +82,7 @@ void Treasury::evolve(State& state, const ClosingMarksAwaited& awaited) {
 
 void Treasury::evolve(State& state, const DayAccrued& accrued) {
   state.waiting.ends.erase(accrued.day_end);
-  if (state.waiting.ends.empty()) state.waiting = {};
+  state.waiting.drop_accrued_changes();
 }
 
 }  // namespace tally

@@ -103,7 +103,8 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
                        is_small_debt(treasury, index, solvency[index].shortfall()), tasks);
   for (const auto& [investor, payout] : treasury.payouts)
-    if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
+    if (!payout.hold.empty() && payout.hold != Code::FEES_PENDING)
+      add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }
 
 void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {

@@ -140,7 +140,7 @@ void await_payout_result(std::vector<EntryPtr>& entries, NodeAccess& node) try {
       return payout_request && step && step->investor == payout_request->investor;
     };
     const auto* held = std::get_if<PayoutHeld>(&event);
-    return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING) ||
+    return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING && held->rule != Code::FEES_PENDING) ||
            is_same_investor(std::get_if<WithdrawalSettled>(&event)) || is_same_investor(std::get_if<WithdrawalRequested>(&event));
   };
   if (any_event(entries, [&](const Event& event) { return is_payout_result(event.body); }) || !payout_request) return;
