@@ -108,7 +108,10 @@ void retry_reduction_later(const State& state, bool is_routine, const Moment& mo
 
 // The broker's minimum has refused the sale of a part of the position. That does not make the position dust.
 bool is_small_reduction(const State& state, const RuleId& why, const Moment& moment) {
-  const bool reduces = is_rebalance(*state.intent) || state.intent->reason == IntentReason::withdrawal;
+  // An exit is such a sale too, if the position has grown since it was sent.
+  const bool is_outgrown = exits_beyond_dust(moment.rules) && state.intent->open == Quantity{} && unwanted(state) &&
+                           abs(outstanding(state)) < abs(state.position);
+  const bool reduces = is_rebalance(*state.intent) || state.intent->reason == IntentReason::withdrawal || is_outgrown;
   return survives_small_reductions(moment.rules) && reduces && given_back::is_dust(why) && abs(state.position + outstanding(state)) >= state.lot &&
          outstanding(state) != -state.position;
 }
@@ -148,6 +151,9 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
 void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);  // the position may be gone
   if (exits_late_additions(moment.rules) && outgrows_exit(state)) return supersede_intent(state, moment, out);
+  const bool outgrows_dust = sign(state.dust) == sign(state.position) && abs(state.position) > abs(state.dust);
+  if (exits_beyond_dust(moment.rules) && outgrows_dust && !held_flat(state) && closable(state, held(state)))
+    return retry_exit(state, moment, out);  // a reversal's exit had left a rest below the broker's minimum
   if (!held_flat(state) || !closable(state, state.position + outstanding(state))) return;
   if (works(state)) return supersede_intent(state, moment, out);
   close_position(state, IntentReason::late_fill, moment, out);
