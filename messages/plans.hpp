@@ -176,11 +176,11 @@ struct ResizeRequested {
   Money minimum_unit = one_cent;
   Time at;
   std::vector<KeptPosition> kept{};  // for the rows whose position does not follow from their capital
-  Money cost_reserve{};              // what a rebalance sets aside for the costs of its trades
+  Money settled_distance{};          // a rebalance's distance from the plan once it has traded (actors/investor/allocation.hpp)
   bool keeps_lots = false;           // the rebalance has found no trade that would help
 };
 BOOST_DESCRIBE_STRUCT(ResizeRequested, (),
-                      (number, key, by, step, investor, rows, minimum_unit, at, kept, cost_reserve, keeps_lots))
+                      (number, key, by, step, investor, rows, minimum_unit, at, kept, settled_distance, keeps_lots))
 
 // A resize is postponed until the product's retry timer fires (messages/pending_entries.hpp).
 struct ResizeDeferred {

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
+#include <vector>
 
 #include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
 
 namespace tally {
 
@@ -34,6 +36,46 @@ void fill_by_weight(std::span<WeightedPart> parts, Money amount, Money unit) {
     amount -= part->added;
   }
   if (!underweight.empty()) underweight.front()->added += amount;
+}
+
+Money drain_by_weight(std::span<WeightedPart> parts, Money amount, Money unit) {
+  const auto movable = [unit](const WeightedPart& part) {
+    return whole_units(std::max(part.equity + part.added - part.locked, Money{}), unit).whole;
+  };
+  const auto take = [&](WeightedPart& part, Money wanted) {
+    const Money taken = std::min({-whole_units(-wanted, unit).whole, movable(part), amount});
+    part.added -= taken;
+    amount -= taken;
+  };
+  Money unweighted;
+  for (const WeightedPart& part : parts) unweighted += part.weight == Ratio{} ? movable(part) : Money{};
+  const Money share = std::min(amount, unweighted);
+  for (WeightedPart& part : parts)
+    if (part.weight == Ratio{} && share > Money{}) take(part, proportion_of(share, movable(part).units(), unweighted.units()));
+
+  // Each round takes the rest, or empties a part down to its locked amount.
+  while (amount > Money{}) {
+    std::vector<WeightedPart*> overweight;
+    for (WeightedPart& part : parts)
+      if (movable(part) > Money{}) overweight.push_back(&part);
+    if (overweight.empty()) break;
+    Money total;
+    Ratio weights;
+    const auto excess = [&](const WeightedPart* part) {
+      const Money level = weights == Ratio{} ? Money{} : scaled(std::max(total, Money{}), part->weight, weights, Rounding::down);
+      return part->equity + part->added - level;
+    };
+    do {
+      total = -amount;
+      weights = {};
+      for (const WeightedPart* part : overweight) {
+        total += part->equity + part->added;
+        weights += part->weight;
+      }
+    } while (std::erase_if(overweight, [&](const WeightedPart* part) { return excess(part) <= Money{}; }) > 0);
+    for (WeightedPart* part : overweight) take(*part, excess(part));
+  }
+  return amount;
 }
 
 }  // namespace tally
