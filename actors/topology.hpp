@@ -163,7 +163,7 @@ inline void purchases_to_products(const ResizeRequested& request, Keys& out) {
 }
 inline void to_resizing(const ResizeDue& due, Keys& out) { to_subscribers(*due.signal, out); }
 inline void if_sales(const ResizeRequested& request, Keys& out) {
-  if (request.step == InvestmentStep::sale) out(out.shard());
+  if (is_sale_step(request.step)) out(out.shard());
 }
 inline void if_sale(const ResizeEnded& ended, Keys& out) {
   if (!is_purchase(ended.kind)) out(out.shard());
@@ -402,6 +402,7 @@ using AccountTopology = Topology<
         // plans
         decides<SetPlan, Treasury, keys::of_account>,
         decides<FollowPlan, Treasury, keys::of_account>,
+        folds<SignalReceived, Treasury, keys::of_account>,
         decides<KeepCash, Treasury, keys::of_account>,
         decides<RebalanceInvestors, Treasury, keys::of_account>,
         decides<PlanFollowed, Investor, keys::of_investor>,

@@ -292,7 +292,7 @@ struct WithdrawalSettled {
   Money paid;
   bool immediate = false;  // as asked
   Time at{};
-  bool delayed = false;    // it waited for a trade, so its command has returned
+  bool delayed = false;    // it waited for a trade or a hold, so its command may have returned
 };
 BOOST_DESCRIBE_STRUCT(WithdrawalSettled, (), (key, investor, asked, paid, immediate, at, delayed))
 

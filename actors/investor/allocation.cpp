@@ -238,7 +238,8 @@ class LotAllocator {
     for (AllocationPart& part : parts_) {
       shares.push_back(part.capital);
       // A deposit leaves a part alone that it does not reach, because its idle capital may be a leveraged gain.
-      if (!part.is_counted() || (request_.flow == Flow::deposit && part.capital == part.equity)) continue;
+      const bool is_idle = part.capital - part.needed() >= part.smallest_order();
+      if (!part.is_counted() || (request_.flow == Flow::deposit && part.capital == part.equity && is_idle)) continue;
       buy(part, lots_paid_by(part.capital, part.lot_capital), {});
       pool += take_remainder(part, part.capital);
     }
@@ -357,8 +358,8 @@ void gather_remainders(AllocationParts& parts, AllocationRequest request) {
   LotAllocator(apart, request).deposit();
   const Money gain_min = Money::from_units(request.amount.units() / 100);
   for (AllocationPart& part : together) {
-    const Money order = Money::from_units((part.lot_capital + part.purchase_cost).units() * part.lots_min);
-    const Money remainder = whole_units(std::clamp(part.equity - part.capital_of(part.held), Money{}, order), request.unit).whole;
+    const Money remainder =
+        whole_units(std::clamp(part.equity - part.capital_of(part.held), Money{}, part.smallest_order()), request.unit).whole;
     part.equity -= remainder;
     part.locked = std::min(part.locked, part.equity);
     request.amount += remainder;

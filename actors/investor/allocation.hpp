@@ -54,6 +54,7 @@ struct AllocationPart {
   Money trade_cost() const {
     return Money::from_units(lots > held ? purchase_cost.units() * (lots - held) : sale_cost.units() * (held - lots));
   }
+  Money smallest_order() const { return Money::from_units((lot_capital + purchase_cost).units() * lots_min); }
   Money needed() const { return capital_of(lots) + trade_cost(); }
 };
 

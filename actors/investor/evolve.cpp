@@ -44,6 +44,7 @@ void settle(State& state, const Trade& trade, const SplitRow& row, Price price) 
   if (price != Price{} && trade.base_currency.empty()) state.marks[holding.product] = price;
   add_to_buffer(state, holding, add_cash(holding.stake, trade.currency, row.cash, row.residual));
   add_traded(holding, trade, row.quantity);
+  if (state.withdrawal) state.withdrawal->traded = true;
 }
 
 bool is_closing_payout(const State& state, const IdempotencyKey& key) { return state.closing && state.closing->key == key; }
@@ -85,6 +86,7 @@ void Investor::evolve(State& state, const ProductTermsApplied& terms, Row row) {
 
 void Investor::evolve(State& state, const CashAttributed& event, Row row) {
   const CashRow& mine = event.rows.at(row.index);
+  if (state.progress && mine.cash > Money{}) state.progress->settled_distance = {};
   if (!mine.subscription.empty()) {
     Holding& holding = holding_of(state, mine.subscription);
     return add_to_buffer(state, holding, add_cash_row(holding.stake, event, mine));
@@ -127,11 +129,13 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
     if (holding.group) state.groups.at(*holding.group).pool += released.amount;
     else if (!is_plan_step(released.key))
       state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    if (state.progress && state.progress->gather_step == released.key) state.progress->gathered += released.amount;
     if (!holding.group) note_denied_addition(state, released);
     fit_pools(state);
     return;
   }
   Withdrawal& due = *state.withdrawal;
+  due.traded = due.traded || released.at != due.requested_at;
   const auto asked = due.awaited.find(released.subscription);
   if (asked == due.awaited.end()) return;
   asked->second -= released.amount;
@@ -201,6 +205,7 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
 
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
+  if (state.progress) state.progress->settled_distance = {};
   TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses || updated.value_at ||
                updated.rebooked);  // corrections may overdraw
   fit_pools(state);
@@ -259,7 +264,7 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
 
 void Investor::evolve(State& state, const WithdrawalRequested& requested) {
   if (!state.withdrawal) state.withdrawal = Withdrawal{requested.key, requested.amount, requested.minimum_unit, {}, {}, 0};
-  ++state.withdrawal->requests;
+  if (state.withdrawal->requests++ == 0) state.withdrawal->requested_at = requested.at;
   state.withdrawal->clearing = false;
   for (const WithdrawalRow& row : requested.rows) state.withdrawal->awaited.emplace(row.subscription, row.amount);
   if (is_closing_payout(state, requested.key)) return;

@@ -14,6 +14,7 @@
 //                subscriptions have free, then what they free by reducing their own positions; what one of them could not free of
 //                its part the others are asked for. It ends with WithdrawalSettled, always; less is paid than asked only where
 //                none of them can free more, the treasury holds a part back, or it is cancelled
+//   weights      an immediate withdrawal of a follower takes from the parts of the plan by the allocation rule (plan_payout.hpp)
 //   clearance    nothing is sold for a withdrawal, and nothing is paid, without the treasury's clearance (payout.hpp)
 //   ceiling      the investor's own commands never take a subscription's terms beyond what an operator allowed (settings.hpp)
 //   currencies   after a payout, the remaining equity is at least the investor's debts in foreign currencies (payout.cpp)
@@ -40,7 +41,7 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
@@ -140,6 +141,8 @@ struct Investor {
     bool clearing = false;  // waits for the treasury
     bool waited = false;    // was held at some time
     bool awaits_open = false;  // a sale of the present request has met a closed market
+    Time requested_at{};       // of its first request to the subscriptions
+    bool traded = false;       // it has waited for a fill or a cancel
   };
 
   // From CloseInvestor to InvestorClosed (closing.cpp).
@@ -148,6 +151,16 @@ struct Investor {
     Money minimum_unit;
     boost::container::flat_set<SubscriptionId> exiting;
     std::optional<Money> paid{};  // set when its withdrawal has ended
+  };
+
+  // What one step of the plan passes on to the next (investing.cpp).
+  struct PlanProgress {
+    IdempotencyKey deposit{};  // the newest one for which remainders were gathered
+    IdempotencyKey gather_step{};
+    Money gathered{};
+    std::uint64_t prices = 0;  // a digest of the prices and weights of the last rebalance
+    Money settled_distance{};  // these two as in its ResizeRequested
+    bool keeps_lots = false;
   };
 
   struct State {
@@ -168,7 +181,8 @@ struct Investor {
     TransferControl transfer_control = TransferControl::off;
     boost::container::flat_map<ProductId, Time> priced_at{};  // of the captured marks; kept only if there are groups
     std::optional<Closing> closing{};
-    RecentDeposits confirmed{};  // those that were announced
+    RecentDeposits confirmed{};  // those that were announced; not used since rules 10
+    Boxed<PlanProgress> progress{};
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -236,7 +250,7 @@ struct Investor {
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LotsReceived&) {}
-  static void evolve(State&, const ResizeRequested&) {}
+  static void evolve(State&, const ResizeRequested&);
   static void evolve(State&, const InvestorOpened&) {}
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State& state, const InvestorClosed&) { state.closing.reset(); }
@@ -258,11 +272,13 @@ BOOST_DESCRIBE_STRUCT(Investor::PlanLink, (), (limits, retired, rolled_from))
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
-                      (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited, awaits_open))
+                      (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited, awaits_open,
+                       requested_at, traded))
+BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (), (deposit, gather_step, gathered, prices, settled_distance, keeps_lots))
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed))
+                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed, progress))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);

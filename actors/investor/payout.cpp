@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "actors/investor/plan_payout.hpp"
+#include "actors/investor/checks.hpp"
 #include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
@@ -40,6 +42,19 @@ std::vector<WithdrawalRow> plan_cash_releases(const Investor::State& state, cons
   const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, pending.minimum_unit, equity, true) : Money{};
   return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), pending.minimum_unit).whole,
                          pending.minimum_unit);
+}
+
+// The same for an investor who follows a plan. Their pending deposits are not cash.
+std::vector<WithdrawalRow> plan_follower_releases(const Investor::State& state, const PayoutCleared& cleared, Money equity,
+                                                  bool capped, const Moment& moment, Out<Investor::Events>& out) {
+  const Investor::Withdrawal& pending = *state.withdrawal;
+  const auto whole = [&](Money amount) { return whole_units(amount, pending.minimum_unit).whole; };
+  const Money amount = capped ? std::min(pending.asked, whole(std::max(equity, Money{}))) : pending.asked;
+  const Money cash = whole(state.unallotted - state.payable + whole(state.buffer) - cleared.pending_deposits);
+  if (amount == Money{} || (pending.requests > 0 && cash >= amount) || pending.requests >= Investor::withdrawal_requests_max)
+    return {};
+  if (auto rows = divide_payout(state, cleared, amount, cash, moment, out)) return *std::move(rows);
+  return cash >= amount ? std::vector<WithdrawalRow>() : plan_withdrawal(state, amount - cash, pending.minimum_unit);
 }
 
 // Builds release requests that make subscriptions repay foreign currency debts. Before a subscription releases cash, it repays
@@ -158,7 +173,9 @@ void pay(const Investor::State& state, const IdempotencyKey& key, Money requeste
   else if (paid > Money{} && paid > cash)
     out(draw_from_rounding_buffer(state, key, moment, paid - cash));
   if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
-  out(WithdrawalSettled{key, self, requested, paid, immediate, moment.now});
+  const bool delayed =
+      lists_delayed_payouts(moment.rules) && state.withdrawal && (state.withdrawal->traded || state.withdrawal->waited);
+  out(WithdrawalSettled{key, self, requested, paid, immediate, moment.now, delayed});
 }
 
 void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
@@ -194,9 +211,11 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
                             : payable;
   const bool first = pending.requests == 0;
   std::vector<WithdrawalRow> rows;
-  if (pending.immediate)
-    rows = payout::plan_cash_releases(state, pending, payable, equity - receivables(state), !first || cleared.held_back > Money{},
-                                      moment);
+  const bool capped = !first || cleared.held_back > Money{};
+  if (cleared.plan && investor_checks::unfunded_deliveries(state) == Money{})
+    rows = payout::plan_follower_releases(state, cleared, equity - receivables(state), capped, moment, out);
+  else if (pending.immediate)
+    rows = payout::plan_cash_releases(state, pending, payable, equity - receivables(state), capped, moment);
   // A departing investor must repay currency debts, or the others would bear the exchange rate risk. Held-back equity does not
   // count as cover.
   const bool lacks_cover = virtual_capital(state) < receivables(state) || (cleared.held_back > Money{} && payable == Money{});

@@ -115,6 +115,16 @@ class PartMatcher {
   boost::container::small_vector<bool, 16> is_taken_;
 };
 
+std::uint64_t price_digest(const InvestmentDue& due) {
+  std::uint64_t digest = 0;
+  const auto add = [&](auto number) { digest = (digest ^ static_cast<std::uint64_t>(number.units())) * 1'099'511'628'211U + 1; };
+  for (const LotTerms& lot : due.lots) add(lot.value);
+  for (const PlanPart& part : due.plan.parts)
+    for (const Ratio setting : {part.weight, part.terms.risk_fraction, part.terms.leverage_max, Ratio::whole(part.slots)})
+      add(setting);
+  return digest;
+}
+
 void link_matching_holdings(Investor::State& state, const InvestmentPlan& plan) {
   if (std::ranges::all_of(state.holdings,
                           [](const auto& entry) { return entry.second.plan && entry.second.plan->rolled_from.empty(); }))
@@ -204,6 +214,18 @@ void Investor::evolve(State& state, const InvestmentDue& due) {
     if (!holding.currency_differs) see_rate(holding.stake, mark->rate);
   }
   link_matching_holdings(state, due.plan);
+  if (due.step != InvestmentStep::gather && !is_sale_step(due.step)) return;
+  PlanProgress& progress = state.progress ? *state.progress : state.progress.emplace();
+  if (due.step == InvestmentStep::gather) return void(progress = {due.key, plan_step_key(due.number)});
+  if (const std::uint64_t prices = price_digest(due); std::exchange(progress.prices, prices) != prices)
+    progress.settled_distance = {};
+  progress.keeps_lots = due.step == InvestmentStep::restore;  // until it requests a sale
+}
+
+void Investor::evolve(State& state, const ResizeRequested& request) {
+  if (!is_sale_step(request.step) || !state.progress) return;
+  state.progress->keeps_lots = request.keeps_lots;
+  if (!request.keeps_lots) state.progress->settled_distance = request.settled_distance;
 }
 
 }  // namespace tally

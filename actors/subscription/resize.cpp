@@ -111,6 +111,16 @@ void finish_sale(const State& state, const RuleId& refusal, const Moment& moment
   end_resize(state, refusal, moment, out);
 }
 
+void release_remainder(const State& state, const ResizeRequested& request, const ResizeRow& row, const Moment& moment,
+                       Outlet& out) {
+  const bool may_need_it = is_busy(state) || is_resizing(state) || state.pending || state.stage != Subscription::Stage::none;
+  if (request.investor != state.investor || may_need_it || state.loss_limit || state.loss_exit) return;
+  const Money idle = std::min({equity(state, row.mark) - row.capital, state.cash - state.payable,
+                               free_cash(state, state.position, row.mark, leverage_allowed(state))});
+  if (const Money amount = whole_units(idle, request.minimum_unit).whole; amount > Money{})
+    out(CapitalReleased{plan_step_key(request.number), state.investor, SubscriptionId(moment.self), amount, true, moment.now});
+}
+
 void attempt_sale(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
   if (is_busy(state)) return defer_resize(state, Code::ORDER_OPEN, moment, out);
@@ -181,8 +191,10 @@ bool advance_resize(const State& state, const Moment& moment, Outlet& out) {
 
 }  // namespace wishes
 
-void Subscription::decide(const State& state, const ResizeRequested& request, const Moment& moment, Out<Events>& out) {
+void Subscription::decide(const State& state, const ResizeRequested& request, Row row, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
+  if (const ResizeRow& own_row = request.rows.at(row.index); own_row.kind == ResizeKind::spare)
+    return release_remainder(state, request, own_row, moment, out);
   const bool interrupts = is_resizing(state) && state.resize->number == request.number && state.resize->buys_afterwards;
   if (interrupts && works(state) && opens(*state.intent)) withdraw_intent(state, moment, out);
 }

@@ -124,6 +124,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   // This subscription sold in the same rebalance.
   if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;
   const ResizeRow& own_row = request.rows.at(row.index);
+  if (own_row.kind == ResizeKind::spare) return;
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
   Resize& resize = state.resize.emplace({own_row.kind,
                                          ResizePhase::waiting,
@@ -149,6 +150,9 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   if (!state.currency_differs) see_rate(state, own_row.rate);
   resize.phase = ResizePhase::due;
   resize.surplus = equity(state, state.price) - own_row.capital;
+  if (const auto kept = std::ranges::find(request.kept, own_row.subscription, &KeptPosition::subscription);
+      kept != request.kept.end())
+    resize.size = kept->size;
   resize.buys_afterwards = was_buying && own_row.kind == ResizeKind::release;
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
   end_pending_entry(state, rules::withdrawal, "its capital was reduced");

@@ -340,7 +340,7 @@ struct Subscription {
   static void decide(const State&, const StopTriggered&, const Moment&, Out<Events>&);
   static void decide(const State&, const WithdrawalCancelled&, const Moment&, Out<Events>&);
   static void decide(const State&, const ClosedMarketsNoted&, const Moment&, Out<Events>&);
-  static void decide(const State&, const ResizeRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ResizeRequested&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeDue&, const Moment&, Out<Events>&) {}  // follow_up makes the attempt
   static void follow_up(const State&, const Moment&, Out<Events>&);
 

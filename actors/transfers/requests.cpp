@@ -141,7 +141,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
                           (requested ? was_left_unattended || is_own_withdrawal(*requested->command.withdrawal)
                                      : closes_investor || is_loss_limit_withdrawal(settled.key));
   const bool is_announced = requested || state.policy.enabled || unattended || is_supplement;
-  if (!requested && (!(is_announced || (lists_all && state.has_balance)) || settled.paid == Money{})) return;
+  if (!requested && (!(is_announced || settled.delayed || (lists_all && state.has_balance)) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
   Transfer transfer =

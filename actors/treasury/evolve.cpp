@@ -288,6 +288,7 @@ void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
 
 void Treasury::evolve(State& state, const FillSplit& fill) {
   book_trade(state, fill, fill.price, fill.at, fill.at);
+  if (fill.batch.kind == BatchKind::withdrawal) update_plan_register(state, fill);
   invalidate_shares_after_late_trade(state, fill.batch.product, fill.at);
 }
 
@@ -413,10 +414,12 @@ void Treasury::evolve(State& state, const EntityResumed& resumed) {
 void Treasury::evolve(State& state, const PayoutRequested& request) {
   open_account(state, request.investor);
   OpenPayout& payout = state.payouts[request.investor];
-  payout = {request, true, {}, payout.request.key == request.key ? payout.requested_after : state.proof.requested};
+  const bool continues = payout.request.key == request.key;
+  payout = {request, true, {}, continues ? payout.requested_after : state.proof.requested, continues ? payout.sold : Money{}};
 }
 
 void Treasury::evolve(State& state, const WithdrawalSettled& settled) {
+  update_plan_register(state, settled);
   state.payouts.erase(settled.investor);
   if (const auto leaver = state.leavers.find(settled.investor); leaver != state.leavers.end()) leaver->second = true;
 }

@@ -138,8 +138,9 @@ struct OpenPayout {
   bool due = true;                    // false while the investor raises cash
   RuleId hold;                        // why the payout is waiting; empty if it is not
   std::uint64_t requested_after = 0;  // the newest reconciliation that began before the withdrawal
+  Money sold{};                       // the value of its sales so far
 };
-BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold, requested_after))
+BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold, requested_after, sold))
 
 struct TreasuryState {
   std::uint16_t rules = 1;  // the rules version at the last start

@@ -10,6 +10,7 @@
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/protection/close_out.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
@@ -118,6 +119,11 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
   if (request.immediate && sizes_sales_with_costs(state.rules)) cleared.lots = subscribed_lot_terms(state, request.investor);
+  if (const InvestmentPlan* plan = plan_of(state, request.investor); plan && request.immediate && allocates_lots(state.rules)) {
+    cleared.plan = *plan;
+    cleared.sources = open_sources(state, *plan);
+    cleared.pending_deposits = solvency.pending_deposits;
+  }
   if (const Money hidden = hidden_deficit(state); hidden > Money{} && !cleared.sales_only)
     out(AlertTriggered{Code::CASH_MISSING, Severity::warning, state.currency,
                        "The transfers in transit do not match the broker's balance, so " + recorded_money_text(hidden) +

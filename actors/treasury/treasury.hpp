@@ -36,7 +36,7 @@ struct Treasury {
              CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, ReverseBooking, TransferUpdated,
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
-             VenueConfigured, InstrumentReported, QuoteCaptured>;
+             VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -140,6 +140,7 @@ struct Treasury {
   static void evolve(State&, const DeadlineReached&);
   static void evolve(State&, const ResizeRequested&);
   static void evolve(State&, const ResizeEnded&);
+  static void evolve(State&, const SignalReceived&);
 
   static void evolve(State&, const PlanSet&);
   static void evolve(State&, const PlanFollowed&);

@@ -2,7 +2,9 @@
 // because that event carries the current prices and never interrupts another command of the investor.
 #include <algorithm>
 
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
@@ -38,12 +40,35 @@ std::vector<InvestorId> investors_to_buy_for(const TreasuryState& state, const O
 }
 
 // Collects overdue fees before the purchases. Both share one journal entry, so the purchases see the reduced cash.
-void collect_unpaid_fees(const std::vector<InvestmentRow>& rows, TreasuryDraft& draft) {
+void collect_unpaid_fees(const std::vector<InvestorId>& investors, bool may_borrow, TreasuryDraft& draft) {
   FeeAssessment assessment(
-      draft.base(), {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = true});
-  for (const InvestmentRow& row : rows)
-    if (unpaid_fees(draft.base(), row.investor) > Money{}) assessment.add(row.investor);
+      draft.base(),
+      {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = may_borrow});
+  for (const InvestorId investor : investors)
+    if (unpaid_fees(draft.base(), investor) > Money{}) assessment.add(investor);
   assessment.emit(draft);
+}
+
+// Each step needs the result of its investor's previous one, so an investor has one step in a round.
+std::vector<const WaitingInvestment*> investments_of_round(const TreasuryState& state) {
+  std::vector<const WaitingInvestment*> round;
+  std::set<InvestorId> investors;
+  for (const WaitingInvestment& waiting : state.plans.waiting)
+    if (can_invest(state, waiting) && (!allocates_lots(state.rules) || investors.insert(waiting.investor).second))
+      round.push_back(&waiting);
+  return round;
+}
+
+InvestmentStep next_step_of(const TreasuryState& state, const WaitingInvestment& waiting) {
+  const bool gathers = allocates_lots(state.rules) && waiting.step == InvestmentStep::deposit && !waiting.gathered &&
+                       state.accounts[state.account_index.at(waiting.investor)].subscriptions.size() > 1;
+  return gathers ? InvestmentStep::gather : waiting.step;
+}
+
+std::set<ProductId> products_of_plan(const InvestmentPlan& plan) {
+  std::set<ProductId> products;
+  for (const PlanPart& part : plan.parts) products.insert(part.products.begin(), part.products.end());
+  return products;
 }
 
 }  // namespace
@@ -60,7 +85,7 @@ InvestorAmounts reserved_deposits(const PlanRegister& plans) {
   InvestorAmounts reserved;
   for (const auto& [deposit, amount] : plans.unposted) reserved[deposit.first] += amount;
   for (const WaitingInvestment& waiting : plans.waiting)
-    if (!is_deposit_in_transit(plans, waiting)) reserved[waiting.investor] += waiting.amount;
+    if (!is_deposit_in_transit(plans, waiting)) reserved[waiting.investor] += waiting.deposit();
   return reserved;
 }
 
@@ -71,7 +96,29 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
     if (market.price && (market.open > 0 || !currency.empty()))
       due.marks.push_back({product, *market.price, currency.empty() ? Price{} : rate_of(state, currency)});
   }
+  if (!plan || !allocates_lots(state.rules)) return due;
+  std::set<ProductId> products = products_of_plan(*plan);
+  if (step == InvestmentStep::restore)  // it may sell a part that the plan has dropped
+    for (const ProductMark& mark : due.marks) products.insert(mark.product);
+  for (const ProductId product : products) due.lots.push_back(current_lot_terms(state, product));
+  due.sources = open_sources(state, *plan);
+  due.allows_credit = state.allows_credit;
   return due;
+}
+
+// A written option is left out, because its size follows from its strike and not from its value.
+std::vector<SourceDirection> open_sources(const TreasuryState& state, const InvestmentPlan& plan) {
+  std::vector<SourceDirection> sources;
+  for (const PlanPart& part : plan.parts)
+    for (const ProductId product : part.products) {
+      const auto found = state.plans.sources.find({part.source, product});
+      if (found == state.plans.sources.end() || found->second.direction.value == 0) continue;
+      const auto& contract = state.markets.at(product).terms.contract;
+      if (found->second.direction.value > 0 || (state.allows_short && (!contract || contract->kind == ContractKind::future)))
+        sources.push_back(found->second);
+    }
+  std::ranges::sort(sources, {}, [](const SourceDirection& open) { return std::pair(open.source, open.product); });
+  return sources;
 }
 
 void make_due_investments(TreasuryDraft& draft) {
@@ -83,22 +130,29 @@ void make_due_investments(TreasuryDraft& draft) {
       draft.set_deadline("rebalance", rebalance.at + rebalance_timeout_ns);
     const std::vector<InvestorId> investors = investors_to_buy_for(state, rebalance, draft.now());
     if (investors.empty()) continue;
-    InvestmentDue purchases = next_investment(state, InvestmentStep::purchase, &rebalance.plan, draft.now());
+    InvestmentDue purchases = next_investment(state, rebalance.restores ? InvestmentStep::refill : InvestmentStep::purchase,
+                                              &rebalance.plan, draft.now());
     purchases.key = rebalance.key;
     purchases.by = rebalance.by;
     for (const InvestorId investor : investors)
       purchases.rows.push_back({investor, {}, reserved.contains(investor) ? reserved.at(investor) : Money{}});
-    collect_unpaid_fees(purchases.rows, draft);
+    if (!rebalance.restores) collect_unpaid_fees(investors, true, draft);
     return draft(std::move(purchases));
   }
+  const std::vector<const WaitingInvestment*> round = investments_of_round(state);
+  std::vector<InvestorId> depositors;
+  for (const WaitingInvestment* waiting : round)
+    if (waiting->step == InvestmentStep::deposit && !waiting->gathered) depositors.push_back(waiting->investor);
+  std::ranges::sort(depositors);
+  if (allocates_lots(state.rules)) collect_unpaid_fees(depositors, false, draft);
+
   std::uint64_t number = state.plans.steps;
-  for (const WaitingInvestment& waiting : state.plans.waiting) {
-    if (!can_invest(state, waiting)) continue;
-    InvestmentDue due = next_investment(state, waiting.step, plan_of(state, waiting.investor), draft.now());
+  for (const WaitingInvestment* waiting : round) {
+    InvestmentDue due = next_investment(state, next_step_of(state, *waiting), plan_of(state, waiting->investor), draft.now());
     due.number = ++number;
-    due.key = waiting.key;
-    reserved[waiting.investor] -= waiting.amount;
-    due.rows = {{waiting.investor, waiting.amount, reserved[waiting.investor]}};
+    due.key = waiting->key;
+    reserved[waiting->investor] -= waiting->deposit();
+    due.rows = {{waiting->investor, waiting->amount, reserved[waiting->investor]}};
     draft(std::move(due));
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
@@ -21,6 +22,8 @@ void record_plan_command_key(TreasuryState& state, const IdempotencyKey& key, st
 bool broker_reports_no_cash(const TreasuryState& state) {
   return state.proof.compared > 0 && !state.balance_reported && !state.proof.doubt;
 }
+
+bool lists_deposits(const TreasuryState& state) { return lists_unposted_deposits(state.rules) || !state.plans.offered.empty(); }
 
 void keep_deposit_in_cash(PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit) {
   std::vector<IdempotencyKey>& keys = plans.kept[investor].keys;
@@ -115,7 +118,7 @@ void leave_plan(PlanRegister& plans, InvestorId investor) {
 // Queues a follower's deposit for investment. A negative deposit is a reversal, and queues a recall of the invested money.
 void update_plan_register(TreasuryState& state, const InvestorLedgerUpdated& update) {
   PlanRegister& plans = state.plans;
-  if (plans.offered.empty() || update.reason != LedgerReason::deposit || state.opening.contains(update.investor)) return;
+  if (!lists_deposits(state) || update.reason != LedgerReason::deposit || state.opening.contains(update.investor)) return;
   const bool follows = plans.followers.contains(update.investor);
   if (update.amount < Money{}) {
     if (follows && !is_kept_deposit(plans, update.investor, update.key))
@@ -137,19 +140,24 @@ void update_plan_register(TreasuryState& state, const TransferUpdated& updated) 
 }
 
 void update_plan_register(TreasuryState& state, const ReconciliationCompleted& completed) {
+  // The comparison may not know the newest deposits.
+  if (lists_unposted_deposits(state.rules) && completed.range && completed.request <= state.proof.before_booking) {
+    for (const PendingTransfer& posted : completed.range->posted) state.plans.unposted.erase({posted.investor, posted.key});
+    return;
+  }
   if (completed.range || broker_reports_no_cash(state)) state.plans.unposted.clear();
-  if (!completed.range || state.plans.offered.empty()) return;
+  if (!completed.range || !lists_deposits(state)) return;
   for (const PendingTransfer& pending : completed.range->pending)
     if (pending.kind == PendingKind::deposit) state.plans.unposted[{pending.investor, pending.key}] = pending.amount;
 }
 
 // A deposit that is only moved to another date is not invested a second time.
 void update_plan_register(TreasuryState& state, const BookingReversed& reversed) {
-  if (state.plans.offered.empty() || reversed.booking.kind != BookingKind::deposit) return;
+  if (!lists_deposits(state) || reversed.booking.kind != BookingKind::deposit) return;
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
   state.plans.unposted.erase({reversed.investor, key});
   const bool was_waiting = drop_waiting_investment(state.plans, reversed.investor, key);
-  if (!was_waiting && reversed.rebooked_to == reversed.investor)
+  if (!was_waiting && !state.plans.offered.empty() && reversed.rebooked_to == reversed.investor)
     keep_deposit_in_cash(state.plans, reversed.investor, reversed.key);
 }
 
@@ -169,6 +177,31 @@ void update_plan_register(TreasuryState& state, const SubscriptionUpdated& updat
     if (rolled != plan && std::ranges::none_of(state.subscriptions, remains_in_old_contract) && !check_plan(state, rolled))
       plan = std::move(rolled);
   }
+}
+
+void update_plan_register(TreasuryState& state, const FillSplit& fill) {
+  for (const SplitRow& row : fill.rows)
+    if (const auto payout = state.payouts.find(row.investor); payout != state.payouts.end() && fill.base_currency.empty())
+      payout->second.sold +=
+          fill.currency.empty() ? abs(row.cash) : in_account_currency(abs(row.cash), rate_of(state, fill.currency));
+}
+
+// The part of a payout that came from cash may have left the positions above their weights.
+void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled) {
+  const auto payout = state.payouts.find(settled.investor);
+  if (!allocates_lots(state.rules) || !settled.immediate || payout == state.payouts.end() ||
+      !state.plans.followers.contains(settled.investor))
+    return;
+  if (const Money from_cash = settled.paid - payout->second.sold; from_cash > Money{})
+    state.plans.waiting.push_back({settled.investor, settled.key, InvestmentStep::restore, from_cash, settled.at});
+}
+
+void Treasury::evolve(State& state, const SignalReceived& signal) {
+  SourceDirection& source = state.plans.sources[{signal.source, signal.product}];
+  const Ratio ratio = signal.stop_loss_ratio.value_or(Ratio::whole(1));
+  if (source.direction != signal.direction) source = {signal.source, signal.product, signal.direction, ratio, ratio};
+  source.stop_ratio_min = std::min(source.stop_ratio_min, ratio);
+  source.stop_ratio_max = std::max(source.stop_ratio_max, ratio);
 }
 
 void Treasury::evolve(State& state, const PlanSet& set) {
@@ -219,10 +252,20 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   plans.steps = due.number;
   if (due.step == InvestmentStep::deposit || due.step == InvestmentStep::recall)
     return void(drop_waiting_investment(plans, due.rows.front().investor, due.key));
+  if (due.step == InvestmentStep::gather) {
+    const auto is_this = [&](const WaitingInvestment& waiting) {
+      return waiting.investor == due.rows.front().investor && waiting.key == due.key;
+    };
+    return void(std::ranges::find_if(plans.waiting, is_this)->gathered = true);
+  }
   std::vector<InvestorId> investors;
   for (const InvestmentRow& row : due.rows) investors.push_back(row.investor);
   drop_from_rebalances(plans, investors);
-  if (due.step == InvestmentStep::purchase) return;
+  if (due.step == InvestmentStep::restore) {
+    drop_waiting_investment(plans, investors.front(), due.key);
+    plans.rebalances[due.number] = {due.key, {}, due.plan, investors, 0, due.at, true};
+  }
+  if (due.step != InvestmentStep::sale) return;
   record_plan_command_key(state, due.key, due.digest);
   for (const InvestorId investor : investors) forget_open_sales(state, investor);
   for (auto& [investor, follower] : plans.followers)

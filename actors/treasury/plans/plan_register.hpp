@@ -22,11 +22,14 @@ BOOST_DESCRIBE_STRUCT(PlanFollower, (), (plan, since, differs))
 struct WaitingInvestment {
   InvestorId investor;
   IdempotencyKey key;
-  InvestmentStep step = InvestmentStep::deposit;  // either deposit or recall
+  InvestmentStep step = InvestmentStep::deposit;  // deposit, recall or restore
   Money amount;
   Time at;
+  bool gathered = false;  // the step before a deposit is done
+
+  Money deposit() const { return step == InvestmentStep::deposit ? amount : Money{}; }
 };
-BOOST_DESCRIBE_STRUCT(WaitingInvestment, (), (investor, key, step, amount, at))
+BOOST_DESCRIBE_STRUCT(WaitingInvestment, (), (investor, key, step, amount, at, gathered))
 
 // A rebalance whose sales have been requested, but whose purchases have not.
 struct OpenRebalance {
@@ -36,8 +39,9 @@ struct OpenRebalance {
   std::vector<InvestorId> investors;  // ascending
   std::uint64_t open_sales = 0;       // number of subscriptions that are still selling
   Time at;
+  bool restores = false;  // it follows a payout, and buys nothing
 };
-BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at))
+BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, restores))
 
 // An investor's deposits that an operator has marked to stay in cash.
 struct KeptDeposits {
@@ -52,11 +56,13 @@ struct PlanRegister {
   std::vector<WaitingInvestment> waiting{};             // oldest first
   std::map<std::uint64_t, OpenRebalance> rebalances{};  // by the number of the sale step; an investor is in at most one
   std::map<InvestorId, KeptDeposits> kept{};
-  // All investors' deposits that the broker does not show yet; tracked only while the account has a plan.
+  // All investors' deposits that the broker does not show yet. Before rules version 10, it needed a plan.
   std::map<std::pair<InvestorId, IdempotencyKey>, Money> unposted{};
   std::uint64_t steps = 0;  // number of the last InvestmentDue event
   bool timer_set = false;   // the deadline for due investments is pending
+  std::map<std::pair<SignalSourceId, ProductId>, SourceDirection>
+      sources{};  // of every source, because a later plan may follow it
 };
-BOOST_DESCRIBE_STRUCT(PlanRegister, (), (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set))
+BOOST_DESCRIBE_STRUCT(PlanRegister, (), (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources))
 
 }  // namespace tally

@@ -112,7 +112,10 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
     return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS, "the investor is being closed. Retry when the payout is booked"};
   for (const auto& [number, rebalance] : state.plans.rebalances)
     if (std::ranges::binary_search(rebalance.investors, command.investor))
-      return FactRefusal{Code::PLAN_IN_USE, "a rebalance of the investor is under way. Retry when its sales are filled"};
+      return FactRefusal{Code::PLAN_IN_USE,
+                         rebalance.restores
+                             ? "the sales after the investor's withdrawal are under way. Retry when they are filled"
+                             : "a rebalance of the investor is under way. Retry when its sales are filled"};
   const auto index = state.account_index.find(command.investor);
   const InvestorAccount* account = index == state.account_index.end() ? nullptr : &state.accounts[index->second];
   if (!command.deposit) return account ? std::nullopt : std::optional(unknown_plan_investor(command.investor));

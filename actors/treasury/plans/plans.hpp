@@ -32,6 +32,8 @@ std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, Treasury
 InvestorAmounts reserved_deposits(const PlanRegister& plans);
 // Returns an InvestmentDue event with the current mark prices and no rows yet.
 InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, const InvestmentPlan* plan, Time now);
+// The plan's sources that are long or short, ascending by source and product.
+std::vector<SourceDirection> open_sources(const TreasuryState& state, const InvestmentPlan& plan);
 void make_due_investments(TreasuryDraft& draft);
 
 // ---- event handlers ----
@@ -40,6 +42,8 @@ void update_plan_register(TreasuryState& state, const TransferUpdated& updated);
 void update_plan_register(TreasuryState& state, const ReconciliationCompleted& completed);
 void update_plan_register(TreasuryState& state, const BookingReversed& reversed);
 void update_plan_register(TreasuryState& state, const SubscriptionUpdated& moved);
+void update_plan_register(TreasuryState& state, const FillSplit& fill);
+void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled);
 void leave_plan(PlanRegister& plans, InvestorId investor);
 
 }  // namespace tally

@@ -1,0 +1,74 @@
+// One step of a plan for one investor. Only capital moves here. Each subscription makes its own trade
+// (actors/subscription/resize.cpp).
+#pragma once
+
+#include "actors/investor/plan_allocation.hpp"
+
+namespace tally {
+
+class PlanStep {
+ public:
+  PlanStep(const Investor::State& state, const InvestmentDue& due, const InvestmentRow& row, const Moment& moment,
+           Out<Investor::Events>& out);
+
+  void run();
+
+ private:
+  using Member = PlanPortfolio::Member;
+  using Part = PlanPortfolio::Part;
+
+  // Sales without a weight raise an extra 2 % of the debt to cover their own trading costs.
+  static constexpr Ratio sale_cost_allowance = Ratio::from_units(20'000'000);
+
+  // ---- the steps (investing.cpp)
+  void gather_remainders();
+  void invest_deposit();
+  void sell_for_rebalance();
+  void buy_for_rebalance();
+  void sell_after_payout();
+  void refill_after_payout();
+  PlanAllocation allocation_for(Flow flow, Money cash) const;
+  void request_sale(const PlanAllocation& allocation, std::size_t index, Money capital, bool states_size);
+  void fund_parts(const PlanAllocation& allocation);
+  void fund_part(Part& part, const PlanAllocation& allocation, std::size_t first, Money change);
+
+  // ---- the same before rules version 10 (legacy_investing.cpp)
+  void legacy_sell();
+  void legacy_invest();
+  void legacy_fund(Part& part, Money amount);
+  void legacy_fund_slots(const Part& part, Money pool);
+
+  // ---- shared by both (plan_step.cpp)
+  static Money positive_part(Money amount) { return std::max(amount, Money{}); }
+  static Money weighted_share(Money amount, Ratio weight) {
+    return scaled(positive_part(amount), weight, Ratio::whole(1), Rounding::down);
+  }
+  static Money member_target(const Part& part, Money total);
+  Money round_down_cash(Money amount) const { return whole_units(positive_part(amount), due_.minimum_unit).whole; }
+  Money spare_cash() const { return investable_cash(state_, row_.reserved); }
+  Money planned_equity() const;
+  void recall_idle_cash();
+  void sell_to_repay_debt(const std::vector<const Member*>& members, Money missing);
+  void request_reduction(const Member& member, ResizeKind kind, Money capital);
+  void request_increase(const Member& member);
+  void allot(const Member& member, Money amount);
+  void apply_terms(const Part& part, Member& member);
+  void create_members(Part& part, Money pool_change);
+  void deactivate_and_close(const Member& member);
+  void change_pool(GroupId name, const PlanPart* settings, Money change);
+  std::string part_name(const Part& part) const;
+  SubscriptionId new_subscription_name(const Part& part, ProductId product);
+  GroupId new_group_name(const Part& part) const;
+
+  const Investor::State& state_;
+  const InvestmentDue& due_;
+  const InvestmentRow& row_;
+  const Moment& moment_;
+  Out<Investor::Events>& out_;
+  IdempotencyKey key_;
+  PlanPortfolio portfolio_;
+  ResizeRequested request_;
+  boost::container::flat_set<SubscriptionId> created_;
+};
+
+}  // namespace tally
