@@ -437,6 +437,11 @@ using AccountTopology = Topology<
         // transfers and approvals
         decides<SetTransferPolicy, Transfers, keys::of_account>,
         decides<PaymentInstructionsProposed, Transfers, keys::of_account>,
+        folds<ShardStarted, Transfers, keys::of_account>,
+        decides<DeclarePayment, Transfers, keys::of_account>,
+        decides<RecordDeposits, Transfers, keys::of_account>,
+        folds<PaymentDeclared, Treasury, keys::of_account>,
+        decides<DepositsChecked, Treasury, keys::of_account>,
         decides<AnnounceDeposit, Transfers, keys::of_account>,
         decides<AdvanceTransfer, Transfers, keys::of_account>,
         decides<CancelTransfer, Transfers, keys::of_account>,

@@ -111,6 +111,8 @@ using AnyMessage = std::variant<
     // plans
     SetPlan, FollowPlan, KeepCash, RebalanceInvestors, PlanSet, PlanFollowed, CashKept, InvestmentDue, ResizeRequested,
     ResizeDeferred, ResizeDue, ResizeEnded,
+    // payments
+    DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
     // the clock
     ClockChecked, ClockSetBack,
     // configuration

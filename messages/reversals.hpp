@@ -7,6 +7,7 @@
 #include "messages/instructions.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/orders.hpp"
+#include "messages/payments.hpp"
 #include "messages/plans.hpp"
 
 namespace tally {
@@ -128,7 +129,8 @@ BOOST_DESCRIBE_STRUCT(BookingReversed, (),
 
 // A command that the treasury keeps until a second operator has approved it.
 struct BookingHeld {
-  static constexpr About about{442, 3, Layer::system, "pnl.transfer", "key at", 12, Speaker::shard, 9, {{{7, 12}, {8, 15}}}};
+  static constexpr About about{
+      442, 4, Layer::system, "pnl.transfer", "key at", 12, Speaker::shard, 10, {{{7, 12}, {8, 15}, {9, 17}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string title;
@@ -146,10 +148,11 @@ struct BookingHeld {
   Boxed<WriteOffShortfall> write_off{};
   Boxed<SetPlan> plan{};
   Boxed<FollowPlan> following{};
+  std::vector<Payment> deposits{};
 };
 BOOST_DESCRIBE_STRUCT(BookingHeld, (),
                       (key, by, title, amount, at, reverses, reason, charge, holders, period, undated, opening, instructions,
-                       amendment, write_off, plan, following))
+                       amendment, write_off, plan, following, deposits))
 
 // The treasury no longer keeps a held booking: it was executed, denied, cancelled or has expired.
 struct BookingReleased {

@@ -19,6 +19,10 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
   const ScopedKey scoped{content.subscription.symbol(), key};
   KeyMatch match = state.answered.look(scoped, content);
+  if (const IdempotencyKey typed = unescaped_key(key);
+      match == KeyMatch::no && typed != key && declares_payments(moment.rules) &&
+      state.answered.look({content.subscription.symbol(), typed}, content) == KeyMatch::same)
+    return true;  // it was booked before the upgrade
   if (const auto& open = state.withdrawal; match == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
     const bool same =
         content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;

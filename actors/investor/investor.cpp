@@ -104,7 +104,7 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
                 {Code::AMOUNT_TOO_LARGE, worded(moment.rules, legacy::unallotted_cash_too_large,
                                             "the investor's free cash would exceed 1,000,000,000,000,000")},
                 out);
-  if (denies_duplicate_deposits(moment.rules) && !is_another_payment(ask.key) &&
+  if (denies_duplicate_deposits(moment.rules) && !declares_payments(moment.rules) && !is_another_payment(ask.key) &&
       resembles_confirmed_deposit(state, ask.amount, moment))
     return deny(ask.key, {Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text}, out);
 

@@ -2,6 +2,7 @@
 // once the broker's balance shows them.
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 
 namespace tally {
@@ -48,6 +49,7 @@ void Transfers::decide(const State& state, const InvestorLedgerUpdated& moved, c
                                abs(moved.amount), moved.value_at.value_or(moved.at)};
   TransferSteps steps(state, moment, out);
   if (!is_deposit && complete_waiting_transfer(state, booked, steps)) return;
+  if (declares_payments(moment.rules) && !moved.rebooked) warn_of_resemblance(state, moved, out);
   if (state.has_balance) open_booked_transfer(booked, TransferStatus::sent, steps);
 }
 

@@ -199,7 +199,7 @@ void Transfers::decide(const State& state, const BookingHeld& held, const Moment
     transfer.kind = TransferKind::instruction;
     transfer.approval_reason = "it removes or weakens a protection";
   }
-  if (held.amendment) {
+  if (held.amendment || !held.deposits.empty()) {
     transfer.kind = TransferKind::amendment;
     transfer.approval_reason = "it changes past interest, fees or balances";
   }

@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfers.hpp"
 
 namespace tally {
@@ -46,7 +48,13 @@ void drop_recorded_twin(TransfersState& state, const Transfer& cancelled) {
   RecentDeposits& deposits = state.unannounced[cancelled.investor];
   const auto oldest = std::find_if(deposits.rbegin(), deposits.rend(),
                                    [&](const RecentDeposit& deposit) { return may_be_same_payment(deposit, cancelled); });
-  if (oldest != deposits.rend()) deposits.erase(std::next(oldest).base());
+  // A cancellation does not say whether the payment was recorded or never sent. The deposit may belong to another announcement.
+  const auto is_rival = [&](const auto& open) {
+    return open.second.status == TransferStatus::announced && open.second.investor == cancelled.investor &&
+           may_be_same_payment(*oldest, open.second);
+  };
+  if (oldest != deposits.rend() && !(declares_payments(state.rules) && std::ranges::any_of(state.open, is_rival)))
+    deposits.erase(std::next(oldest).base());
 }
 
 }  // namespace
@@ -94,12 +102,13 @@ std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& k
 
 // A copy of the state for display, without the fingerprints of old idempotency keys.
 Transfers::State Transfers::shown(State state) {
-  state.answered = state.answered.counted();
+  for (KeyFingerprints* keys : {&state.answered, &state.payments.booked, &state.payments.separate}) *keys = keys->counted();
   return state;
 }
 
 void Transfers::evolve(State& state, const InvestorLedgerUpdated& moved) {
   note_transfer_party(state, moved.investor);
+  note_booked_payment(state.payments, moved);
   if (moved.reason == LedgerReason::deposit && transfer_of_deposit_key(moved.key) == 0)
     for (auto* deposits : {&state.recorded, &state.unannounced})
       note_recent_deposit((*deposits)[moved.investor], moved, state.transfers);

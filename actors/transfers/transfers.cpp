@@ -6,6 +6,7 @@
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
+#include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
@@ -135,13 +136,12 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
   if (!recorded) recorded = state.recorded_as(transfer);  // try again with the amount that actually arrived
   const bool denies_duplicates = denies_duplicate_deposits(moment.rules);
-  if (denies_duplicates && !reverses && !is_another_payment(command.key) &&
-      (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer)))
-    return steps.deny(Code::DEPOSIT_DUPLICATE,
-                      "a deposit of about " + recorded_money_text(transfer.amount) + " by " +
-                          std::string(transfer.investor.text()) +
-                          " is recorded already. If it is the same payment, run `tally transfer cancel " +
-                          std::to_string(transfer.number) + "`. If it is another one, repeat the command with --another");
+  const bool is_separate =
+      is_another_payment(command.key) || is_declared_separate(state, transfer.investor, deposit_key_of(transfer.number, false));
+  const bool resembles = denies_duplicates && !reverses && !is_separate &&
+                         (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer));
+  if (resembles && !(declares_payments(moment.rules) && state.policy.enabled))
+    return steps.deny(Code::DEPOSIT_DUPLICATE, recorded_already_text(transfer));
   const bool may_be_duplicate = recorded && !reverses && !denies_duplicates && warns_of_duplicate_deposits(moment.rules);
   // With a policy enabled, operators confirm what they see at the broker, so an equal payment may be genuine and only gets a
   // warning.
@@ -150,7 +150,7 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
                       "a deposit of " + recorded_money_text(recorded->amount) + " by " + std::string(transfer.investor.text()) +
                           " is recorded already, so cancel this transfer. If it is another payment, cancel "
                           "it too, and record the payment as a deposit");
-  if (may_be_duplicate)
+  if (may_be_duplicate || resembles)
     steps.alert(Code::DEPOSIT_DUPLICATE, Severity::warning, transfer,
                 "resembles a deposit that is recorded already. If they are one payment, reverse one with `tally undo`");
 

@@ -31,6 +31,23 @@ struct TransferHistory {
 };
 BOOST_DESCRIBE_STRUCT(TransferHistory, (), (recent, payees))
 
+struct BookedDeposit {
+  IdempotencyKey key;
+  Money amount;
+  Time at;
+  Time value_at;
+};
+BOOST_DESCRIBE_STRUCT(BookedDeposit, (), (key, amount, at, value_at))
+
+// What the rule for duplicates remembers (duplicates.hpp). Keys are scoped to their investor.
+struct PaymentHistory {
+  std::map<InvestorId, std::vector<BookedDeposit>> deposits{};  // the newest last
+  KeyFingerprints booked{};
+  KeyFingerprints separate{};  // declared as another payment
+  Money missing_cash{};        // at the last reconciliation
+};
+BOOST_DESCRIBE_STRUCT(PaymentHistory, (), (deposits, booked, separate, missing_cash))
+
 struct TransfersState {
   TransferPolicy policy;
   std::set<InvestorId> investors;
@@ -51,6 +68,8 @@ struct TransfersState {
   IdempotencyKey import_key{};                         // key of the latest import of opening balances
   std::pair<InvestorId, IdempotencyKey> last_dated{};  // the newest withdrawal that was recorded after its payment
   std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` since rules version 9
+  std::uint16_t rules = 1;
+  PaymentHistory payments{};
 
   const Transfer* find(std::uint64_t number) const;
   const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
@@ -59,11 +78,11 @@ struct TransfersState {
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
-                       closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced))
+                       closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced, rules, payments))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 4;
+  static constexpr int reducer_version = 5;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
@@ -72,11 +91,13 @@ struct Transfers {
   static constexpr std::size_t payees_max = 16;
   static constexpr std::int64_t expiry_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-  using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
-                        ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
-                        CashAttributed, DriftResolved, DeadlineReached, BookingHeld, BookingReleased, BookingReversed,
-                        InvestorClosingStarted, InvestorOpened, ReconciliationCompleted, PaymentInstructionsProposed>;
-  using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
+  using Inputs =
+      inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, ApprovedWithdrawalDenied,
+             PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated, CashAttributed, DriftResolved,
+             DeadlineReached, BookingHeld, BookingReleased, BookingReversed, InvestorClosingStarted, InvestorOpened,
+             ReconciliationCompleted, PaymentInstructionsProposed, ShardStarted, DeclarePayment, RecordDeposits>;
+  using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered,
+                        PaymentDeclared, DepositsChecked>;
   using State = TransfersState;
 
   static void decide(const State&, const SetTransferPolicy&, const Moment&, Out<Events>&);
@@ -95,6 +116,8 @@ struct Transfers {
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestorLedgerUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReconciliationCompleted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const DeclarePayment&, const Moment&, Out<Events>&);
+  static void decide(const State&, const RecordDeposits&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);  // passes the policy to new investors
 
   static void evolve(State&, const InvestorLedgerUpdated&);
@@ -103,10 +126,13 @@ struct Transfers {
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State& state, const InvestorOpened& opened) { state.import_key = opened.key; }
-  static void evolve(State& state, const ReconciliationCompleted&) { state.has_balance = true; }
+  static void evolve(State&, const ReconciliationCompleted&);
+  static void evolve(State& state, const ShardStarted& started) { state.rules = started.rules; }
 
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);
+  static void evolve(State&, const PaymentDeclared&);
+  static void evolve(State&, const DepositsChecked&) {}
   static void evolve(State&, const CommandApproved&) {}
   static void evolve(State&, const DeadlineSet&) {}
   static void evolve(State&, const CommandDenied&) {}

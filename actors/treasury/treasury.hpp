@@ -36,7 +36,7 @@ struct Treasury {
              CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, ReverseBooking, TransferUpdated,
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
-             VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived>;
+             VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -71,6 +71,8 @@ struct Treasury {
   static void decide(const State&, const TransferUpdated&, const Moment&, Out<Events>&);
   // amendments.cpp
   static void decide(const State&, const AmendBooks&, const Moment&, Out<Events>&);
+  // deposit_table.cpp
+  static void decide(const State&, const DepositsChecked&, const Moment&, Out<Events>&);
   // calendar.cpp
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
   static void decide(const State&, const ProductDefined&, const Moment&, Out<Events>&);
@@ -141,6 +143,7 @@ struct Treasury {
   static void evolve(State&, const ResizeRequested&);
   static void evolve(State&, const ResizeEnded&);
   static void evolve(State&, const SignalReceived&);
+  static void evolve(State&, const PaymentDeclared&);
 
   static void evolve(State&, const PlanSet&);
   static void evolve(State&, const PlanFollowed&);

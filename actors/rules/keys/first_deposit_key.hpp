@@ -4,13 +4,12 @@
 #include <string>
 
 #include "actors/rules/keys/key_fingerprints.hpp"
+#include "actors/rules/keys/payment_keys.hpp"
 #include "messages/ids.hpp"
 
 namespace tally {
 
-inline constexpr std::string_view first_deposit_key_prefix = "tally:new-investor:";
-
-inline bool is_first_deposit_key(const IdempotencyKey& key) { return key.text().starts_with(first_deposit_key_prefix); }
+inline bool is_first_deposit_key(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::first_deposit; }
 
 // A client may retry with its own key, or with the result of this function.
 inline IdempotencyKey first_deposit_key(const IdempotencyKey& key) {

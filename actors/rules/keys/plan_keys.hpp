@@ -4,16 +4,15 @@
 
 #include <string>
 
+#include "actors/rules/keys/payment_keys.hpp"
 #include "messages/ids.hpp"
 
 namespace tally {
-
-inline constexpr std::string_view plan_step_key_prefix = "tally:plan:";
 
 inline IdempotencyKey plan_step_key(std::uint64_t number) {
   return IdempotencyKey(std::string(plan_step_key_prefix) + std::to_string(number));
 }
 
-inline bool is_plan_step(const IdempotencyKey& key) { return key.text().starts_with(plan_step_key_prefix); }
+inline bool is_plan_step(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::plan_step; }
 
 }  // namespace tally

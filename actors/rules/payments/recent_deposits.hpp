@@ -6,14 +6,13 @@
 #include <vector>
 
 #include "actors/rules/keys/key_fingerprints.hpp"
+#include "actors/rules/keys/payment_keys.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
 
-// This key prefix declares that a deposit or confirmation is a separate payment, although it resembles a recent one. It cannot be
-// a new field, because GuardedCommand stores DepositFunds without a version.
-inline constexpr std::string_view another_payment_key_prefix = "tally:another:";
-inline bool is_another_payment(const IdempotencyKey& key) { return key.text().starts_with(another_payment_key_prefix); }
+// Before DeclarePayment, a key prefix declared that a payment is a separate one, although it resembles a recent one.
+inline bool is_another_payment(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::another_payment; }
 inline IdempotencyKey another_payment_key(const IdempotencyKey& key) {
   if (is_another_payment(key)) return key;
   return IdempotencyKey(std::string(another_payment_key_prefix) + std::to_string(fingerprint_of(key.text())));

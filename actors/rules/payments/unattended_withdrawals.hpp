@@ -2,13 +2,11 @@
 // command has returned. Only an operator can send the money, so each gets a transfer record even without a transfer policy.
 #pragma once
 
+#include "actors/rules/keys/payment_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
-
-inline constexpr std::string_view loss_limit_key_prefix = "loss-limit-";
-inline constexpr std::string_view supplement_key_prefix = "tally:supplement:";
 
 // Whether the investor requested the withdrawal. The API sets `by` to the investor's name in that case.
 inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.text() == command.investor.text(); }
@@ -21,9 +19,9 @@ inline WithdrawFunds as_unattended_withdrawal(WithdrawFunds command) {
   return command;
 }
 
-inline bool is_loss_limit_withdrawal(const IdempotencyKey& key) { return key.text().starts_with(loss_limit_key_prefix); }
+inline bool is_loss_limit_withdrawal(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::loss_limit; }
 
 // Whether the key belongs to an automatic follow-up payout to a closed investor.
-inline bool is_supplementary_payout(const IdempotencyKey& key) { return key.text().starts_with(supplement_key_prefix); }
+inline bool is_supplementary_payout(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::supplement; }
 
 }  // namespace tally

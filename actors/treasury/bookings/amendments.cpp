@@ -95,10 +95,11 @@ bool completes_waiting_payout(const TreasuryState& state, const BooksAmended& ev
          payout->second.request.amount == -event.amount;
 }
 
-// Rejects a payment that seems to be booked already, as a confirmed announcement or as a payout. If the earlier payout is
-// confirmed and cash is still missing, this is a genuine second payout.
+// Under rules version 9, rejects a payment that seems to be booked already, as a confirmed announcement or as a payout. If the
+// earlier payout is confirmed and cash is still missing, this is a genuine second payout.
 std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, const BooksAmended& event) {
-  if (!denies_duplicate_deposits(state.rules) || is_another_payment(event.key) || completes_waiting_payout(state, event))
+  if (!denies_duplicate_deposits(state.rules) || declares_payments(state.rules) || is_another_payment(event.key) ||
+      completes_waiting_payout(state, event))
     return std::nullopt;
   for (const auto& [serial, booking] : state.bookings.kept) {
     if (booking.id.kind != event.kind || booking.reversed_by || !booking.rows.contains({event.investor, {}})) continue;
@@ -192,28 +193,6 @@ std::optional<FactRefusal> plan_rebooking(const TreasuryState& state, const Amen
   return check_backdated_transfer(state, event, row.investor == event.investor ? -row.amount : Money{});
 }
 
-std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const AmendBooks& command, Time now, AmendmentPlan& plan) {
-  plan.event = {command.key,
-                command.by,
-                command.kind,
-                command.investor,
-                {},
-                command.reason,
-                amendment_digest(command),
-                now,
-                {},
-                value_time_of(state, command)};
-  if (command.reason.empty() && (command.number != 0 || command.kind == BookingKind::opening))
-    return FactRefusal{Code::REASON_MISSING, "a correction needs a reason"};
-  if (command.kind == BookingKind::deposit || command.kind == BookingKind::withdrawal)
-    return (command.number == 0 ? plan_backdated_transfer : plan_rebooking)(state, command, plan);
-  if (command.number != 0 || command.kind == BookingKind::fact || command.kind == BookingKind::drift)
-    return invalid_amendment("only a deposit or a withdrawal can be moved. Reverse any other booking, and book it again");
-  if (command.kind == BookingKind::opening) return plan_opening_correction(state, command, plan);
-  if (auto refused = check_value_date(state, plan.event)) return refused;
-  return plan_dated_terms(state, command, plan);
-}
-
 }  // namespace
 
 FactRefusal invalid_amendment(std::string reason) { return {Code::AMENDMENT_INVALID, std::move(reason)}; }
@@ -236,7 +215,29 @@ std::uint32_t amendment_digest(const AmendBooks& command) {
 }
 
 IdempotencyKey rebooking_key(const IdempotencyKey& key) {
-  return IdempotencyKey("tally:rebooked:" + std::to_string(fingerprint_of(key.text())));
+  return IdempotencyKey(std::string(rebooking_key_prefix) + std::to_string(fingerprint_of(key.text())));
+}
+
+std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const AmendBooks& command, Time now, AmendmentPlan& plan) {
+  plan.event = {command.key,
+                command.by,
+                command.kind,
+                command.investor,
+                {},
+                command.reason,
+                amendment_digest(command),
+                now,
+                {},
+                value_time_of(state, command)};
+  if (command.reason.empty() && (command.number != 0 || command.kind == BookingKind::opening))
+    return FactRefusal{Code::REASON_MISSING, "a correction needs a reason"};
+  if (command.kind == BookingKind::deposit || command.kind == BookingKind::withdrawal)
+    return (command.number == 0 ? plan_backdated_transfer : plan_rebooking)(state, command, plan);
+  if (command.number != 0 || command.kind == BookingKind::fact || command.kind == BookingKind::drift)
+    return invalid_amendment("only a deposit or a withdrawal can be moved. Reverse any other booking, and book it again");
+  if (command.kind == BookingKind::opening) return plan_opening_correction(state, command, plan);
+  if (auto refused = check_value_date(state, plan.event)) return refused;
+  return plan_dated_terms(state, command, plan);
 }
 
 std::optional<FactRefusal> amend_books(const AmendBooks& command, TreasuryDraft& draft) {
@@ -253,6 +254,9 @@ void Treasury::decide(const State& state, const AmendBooks& command, const Momen
   if (denies_duplicate_deposits(moment.rules) &&
       standing == IdempotencyStatus::fresh)  // it may have been accepted as another payment
     standing = standing_in(state.bookings.keys, another_payment_key(command.key), amendment_digest(command));
+  if (declares_payments(moment.rules) &&
+      state.bookings.keys.find(fingerprint_of(unescaped_key(command.key).text())) == amendment_digest(command))
+    return;  // a retry, which may have been booked before its key was escaped
   if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   AmendmentPlan plan;
   if (const auto refused = state.second_approval ? plan_amendment(state, command, moment.now, plan) : amend_books(command, draft))

@@ -15,6 +15,7 @@ struct AmendmentPlan {
   std::function<void(const BooksAmended&, TreasuryDraft&)> book{};
 };
 
+std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const AmendBooks& command, Time now, AmendmentPlan& plan);
 // Validates the command, and emits all its events or none.
 std::optional<FactRefusal> amend_books(const AmendBooks& command, TreasuryDraft& draft);
 
@@ -32,6 +33,10 @@ FactRefusal invalid_amendment(std::string reason);
 std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan);
 // Adds the days since `from` that had no fee assessment to the fee history. `marks` holds their prices, if prices are needed.
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft);
+
+// deposit_table.cpp
+std::optional<FactRefusal> book_deposits(const DepositsChecked& table, TreasuryDraft& draft);
+std::uint32_t deposits_digest(const std::vector<Payment>& rows);
 
 // opening_correction.cpp
 std::optional<FactRefusal> plan_opening_correction(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan);

@@ -78,6 +78,7 @@ std::uint32_t approval_request_digest(const BookingHeld& held) {
   if (held.instructions) return instruction_digest(*held.instructions);
   if (held.plan) return plan_digest(*held.plan);
   if (held.following) return plan_digest(*held.following);
+  if (!held.deposits.empty()) return deposits_digest(held.deposits);
   if (held.opening) return opening_digest(held.opening->rows);
   if (held.write_off) return write_off_digest(held.write_off->investor, held.write_off->undo);
   return held.amendment ? amendment_digest(*held.amendment) : charge_digest(*held.charge);

@@ -81,6 +81,7 @@ std::optional<FactRefusal> book_approved_import(const ImportBalances& command, T
 std::optional<FactRefusal> book_import_or_reversal(const BookingHeld& held, TreasuryDraft& draft) {
   if (auto refused = check_stopped_entities(TreasuryCommand::other, draft)) return refused;
   if (held.plan || held.following) return apply_approved_plan(held, draft);
+  if (!held.deposits.empty()) return book_deposits({held.key, held.by, held.deposits}, draft);
   if (held.amendment) return amend_books(*held.amendment, draft);
   if (held.write_off) return book_approved_write_off(held, draft);
   if (!held.reverses) return book_approved_import(*held.opening, draft);

@@ -247,6 +247,12 @@ void Treasury::evolve(State& state, const CashKept& kept) {
   });
 }
 
+void Treasury::evolve(State& state, const PaymentDeclared& declared) {
+  if (!declared.keep_cash) return;
+  keep_deposit_in_cash(state.plans, declared.investor, declared.key);
+  drop_waiting_investment(state.plans, declared.investor, declared.key);
+}
+
 void Treasury::evolve(State& state, const InvestmentDue& due) {
   PlanRegister& plans = state.plans;
   plans.steps = due.number;
