@@ -106,14 +106,16 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
 
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money before = open ? unexplained_in(open->second) : Money{};
-  BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
+  BalanceResult result =
+      compare_with_range(state.pending, difference->excess(), cash_tolerance(state), posts_certain_transfers(state.rules));
   Money new_difference_amount = result.difference() - before;
   if (abs(new_difference_amount) < cash_tolerance(state) && result.difference() != Money{}) new_difference_amount = {};
   add_to_cash_drift(state, {}, new_difference_amount, {}, "the venue's balance is " + state.balance->text(),
                     {{}, {}, {}, new_difference_amount}, new_drifts, now, out);
   // The balance does not show a movement that the broker has reported, so the two cancel out.
   if (open && open->second.amount + new_difference_amount == Money{} && result.difference() != Money{})
-    result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
+    result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state),
+                                posts_certain_transfers(state.rules));
   range = std::move(result.range);
   return std::move(result.check);
 }

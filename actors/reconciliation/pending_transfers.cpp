@@ -36,11 +36,9 @@ std::vector<Money> possible_differences(const PendingTransfers& transfers, Money
   return differences;
 }
 
-// Whether a match is unreliable. With this many transfers, thousands of combinations are equally plausible, so one of them may
-// fit an unrelated difference to the cent.
 bool may_match_by_chance(const std::vector<PendingTransfer>& transfers) {
   const auto moved = std::ranges::count(transfers, true, &PendingTransfer::moved);
-  return transfers.size() > 12 && std::min(moved, std::ssize(transfers) - moved) > 3;
+  return is_chance_match(transfers.size(), std::min(moved, std::ssize(transfers) - moved));
 }
 
 // Matches the pending transfers with the balance, and returns the difference that they do not explain.
@@ -59,9 +57,19 @@ Money explain_balance(const PendingTransfers& transfers, Money excess, Money tol
   return excess > high ? excess - high : -std::max(low - excess, std::min(transfers.missing, high - excess));
 }
 
+// An earlier difference may have gone or remained, so a transfer must have moved in either case.
+std::vector<bool> certainly_moved(const std::vector<PendingTransfer>& transfers, Money excess, Money difference,
+                                  Money tolerance) {
+  std::vector<bool> moved = moved_in_every_match(transfers, excess - difference, tolerance);
+  if (difference != Money{})
+    std::transform(moved.begin(), moved.end(), moved_in_every_match(transfers, excess, tolerance).begin(), moved.begin(),
+                   std::logical_and{});
+  return moved;
+}
+
 }  // namespace
 
-BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance) {
+BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance, bool posts_certain) {
   TransferMatch found;
   Money difference = explain_balance(transfers, excess, tolerance, found);
   if (abs(difference) < tolerance) difference = {};
@@ -72,8 +80,12 @@ BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess
   CashCheck check;
   CashRange range{.match = found.match, .residual = found.residual};
   if (found.match == BalanceMatch::none || difference != Money{}) range.confirmed = transfers.confirmed;
-  for (const PendingTransfer& transfer : found.transfers) {
-    const bool is_posted = found.match == BalanceMatch::one && transfer.moved && transfer.kind != PendingKind::announcement;
+  std::vector<bool> is_certain(found.transfers.size(), found.match == BalanceMatch::one);
+  if (posts_certain && found.match == BalanceMatch::several)
+    is_certain = certainly_moved(found.transfers, excess, difference, tolerance);
+  for (std::size_t i = 0; i < found.transfers.size(); ++i) {
+    const PendingTransfer& transfer = found.transfers[i];
+    const bool is_posted = is_certain[i] && transfer.moved && transfer.kind != PendingKind::announcement;
     (is_posted ? range.posted : range.pending).push_back(transfer);
     if (!is_posted && transfer.kind == PendingKind::deposit)
       check.depositors.push_back({transfer.investor, transfer.amount, transfer.at});

@@ -2,7 +2,7 @@
 // They give a range of expected balances (messages/cash_range.hpp). A transfer is "posted" once it is known to have happened.
 //
 // Invariants
-// - A transfer leaves the list only if an operator ends it, or if exactly one combination of transfers explains the balance.
+// - A transfer leaves the list only if an operator ends it, or if it has moved in every combination that explains the balance.
 // - Only a balance below the range counts as missing cash, and only a balance above it counts as a surplus.
 // - A later transfer does not explain cash that was already missing.
 // - The balance alone never posts a deposit that an investor has only announced, because it does not show who paid.
@@ -42,8 +42,8 @@ struct BalanceResult {
   Money difference() const { return check.surplus - check.missing; }
 };
 
-// `excess` is the broker's balance minus the recorded cash.
-BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance);
+// `excess` is the broker's balance minus the recorded cash. Without `posts_certain`, several explanations post nothing.
+BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance, bool posts_certain = false);
 
 // Returns the reason why a cash difference must not be assigned, if it may be a withdrawal. Otherwise returns an empty string.
 std::string assignment_obstacle(const PendingTransfers& transfers, Money difference, InvestorId assignee);

@@ -22,6 +22,46 @@ Money excess_if_moved(const std::vector<PendingTransfer>& transfers) {
   return excess;
 }
 
+// Transfers of one amount are interchangeable, so this search chooses only how many of each amount are absent.
+class AmountSearch {
+ public:
+  struct Amount {
+    Money amount;
+    std::int64_t count = 0, absent = 0;
+    bool may_be_absent = false, may_be_present = false;
+  };
+
+  AmountSearch(std::vector<Amount>& amounts, Money tolerance) : amounts_(amounts), tolerance_(tolerance) {}
+
+  // `rest` is the sum of the amounts from `next` on. Returns false if the result is not reliable.
+  bool search(std::size_t next, Money distance, Money rest) {
+    if (++steps_ > match_steps_max) return false;
+    if (distance - rest >= tolerance_ || distance <= -tolerance_) return true;
+    if (next == amounts_.size()) return note_match();
+    Amount& one = amounts_[next];
+    rest -= Money::from_units(one.amount.units() * one.count);
+    for (one.absent = 0; one.absent <= one.count; ++one.absent, distance -= one.amount)
+      if (!search(next + 1, distance, rest)) return false;
+    return true;
+  }
+
+ private:
+  bool note_match() {
+    std::int64_t absent = 0, present = 0;
+    for (Amount& one : amounts_) {
+      one.may_be_absent |= one.absent > 0;
+      one.may_be_present |= one.absent < one.count;
+      absent += one.absent > 0 ? 1 : 0;
+      present += one.absent < one.count ? 1 : 0;
+    }
+    return !is_chance_match(amounts_.size(), std::min(absent, present));
+  }
+
+  std::vector<Amount>& amounts_;
+  Money tolerance_;
+  std::size_t steps_ = 0;
+};
+
 }  // namespace
 
 Money pending_total(const std::vector<PendingTransfer>& transfers, PendingKind kind) {
@@ -66,6 +106,25 @@ TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money exce
   TALLY_ASSERT(excess_if_moved(transfers) - closest == excess);
   const BalanceMatch match = matches == 0 ? BalanceMatch::none : is_complete ? BalanceMatch::one : BalanceMatch::several;
   return {match, -closest, std::move(transfers)};
+}
+
+std::vector<bool> moved_in_every_match(const std::vector<PendingTransfer>& transfers, Money excess, Money tolerance) {
+  constexpr std::size_t depth_max = 256;
+  std::vector<AmountSearch::Amount> amounts;
+  for (const PendingTransfer& transfer : transfers) {
+    if (amounts.empty() || amounts.back().amount != transfer.amount) amounts.push_back({transfer.amount});
+    ++amounts.back().count;
+  }
+  std::vector<bool> moved(transfers.size());
+  const Money high = high_end(transfers);
+  if (amounts.size() > depth_max || !AmountSearch(amounts, tolerance).search(0, high - excess, high - low_end(transfers)))
+    return moved;
+  auto one = amounts.begin();
+  for (std::size_t i = 0; i < transfers.size(); ++i) {
+    if (one->amount != transfers[i].amount) ++one;
+    moved[i] = !(transfers[i].kind == PendingKind::payout ? one->may_be_present : one->may_be_absent);
+  }
+  return moved;
 }
 
 }  // namespace tally

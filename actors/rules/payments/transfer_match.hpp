@@ -24,4 +24,12 @@ struct TransferMatch {
 // `excess`. The search is bounded. If it cannot rule out a second match, the result is `several`.
 TransferMatch match_transfers(std::vector<PendingTransfer> transfers, Money excess, Money tolerance);
 
+// With this many choices, thousands of combinations are equally plausible, so one of them may fit an unrelated difference to the
+// cent. `exceptions` is the number that have moved or have not, whichever is smaller.
+constexpr bool is_chance_match(std::size_t choices, std::int64_t exceptions) { return choices > 12 && exceptions > 3; }
+
+// For each transfer, whether it has moved in every combination that matches. `transfers` is in the order of a TransferMatch. All
+// are false if the search reaches its bound, or if a combination may fit by chance.
+std::vector<bool> moved_in_every_match(const std::vector<PendingTransfer>& transfers, Money excess, Money tolerance);
+
 }  // namespace tally
