@@ -8,6 +8,7 @@
 #include "messages/json_codec.hpp"
 #include "node/operations/answers/copied_plan.hpp"
 #include "node/views/plan_rows.hpp"
+#include "node/views/statement.hpp"
 
 namespace tally {
 namespace {
@@ -54,11 +55,19 @@ void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction
   submit_and_print(line, command);
 }
 
+NewestMarks present_marks(const OpenedJournal& opened, const Where& where) {
+  NewestMarks marks;
+  for (const InvestorStatement& investor : present_statement(opened, where).investors)
+    for (const SubscriptionStatement& held : investor.subscriptions)
+      if (held.position != Quantity{} && held.mark) marks[held.product] = {held.product, *held.mark, "", Time{INT64_MAX}, {}};
+  return marks;
+}
+
 void list_plans(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
   Listing listing(line, {{"PLAN"}, {"PARTS", true}, {"CASH", true}, {"INVESTORS", true}, {"DIFFERING", true}});
-  for (const PlanRow& row : plan_rows(reading, opened.account))
+  for (const PlanRow& row : plan_rows(reading, opened.account, {}, present_marks(opened, line.where)))
     listing.row([&] { return state_json(row); },
                 [&] {
                   return std::vector{std::string(row.name.text()), std::to_string(row.parts.size()), row.cash_weight.text(),
@@ -71,7 +80,7 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   const auto name = parsed<PlanId>(options.name, "NAME");
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
-  const std::vector<PlanRow> rows = plan_rows(reading, opened.account);
+  const std::vector<PlanRow> rows = plan_rows(reading, opened.account, {}, present_marks(opened, line.where));
   const auto row = std::ranges::find(rows, name, &PlanRow::name);
   if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
   if (line.json) return print_json(state_json(*row));

@@ -208,7 +208,8 @@ Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
 
 Keyed<PlanRow> listed_plans(QueryContext& query) {
   Keyed<PlanRow> rows;
-  for (const PlanRow& row : plan_rows(query.account.states(), query.account.account(), query.investor()))
+  for (const PlanRow& row :
+       plan_rows(query.account.states(), query.account.account(), query.investor(), query.account.books().marks))
     rows.emplace_back(row.name.text(), row);
   return rows;
 }

@@ -116,14 +116,14 @@ void add_investment(InvestorRow& row, const InvestorStatement& statement, Accoun
   const PlanRegister& plans = mirror.states().state<Treasury>(mirror.account()).plans;
   if (!plans.followers.contains(row.investor)) return;
   row.plan = plans.followers.at(row.investor).plan;
-  row.differs_from_plan = differs_from_plan(mirror.states(), mirror.account(), row.investor);
+  row.differs_from_plan = differs_from_plan(mirror.states(), mirror.account(), row.investor, mirror.books().marks);
 }
 
 Keyed<InvestorRow> investors(QueryContext& query) {
   Keyed<InvestorRow> rows;
   std::map<InvestorId, Money> awaiting;
   for (const WaitingInvestment& waiting : query.account.states().state<Treasury>(query.account.account()).plans.waiting)
-    awaiting[waiting.investor] += waiting.amount;
+    awaiting[waiting.investor] += waiting.deposit();
   const auto selected_investor = query.investor();
   for (const InvestorStatement& one : query.account.statement().investors) {
     if (selected_investor && *selected_investor != one.investor.text()) continue;

@@ -64,7 +64,7 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
   const TreasuryState& treasury = reading.state<Treasury>(account);
   auto awaited_deposits = treasury.plans.unposted;
   for (const WaitingInvestment& waiting : treasury.plans.waiting)
-    awaited_deposits[{waiting.investor, waiting.key}] = waiting.amount;
+    awaited_deposits[{waiting.investor, waiting.key}] = waiting.deposit();
   for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
     if (transfer.is_recorded_deposit()) awaited_deposits[{transfer.investor, transfer.key}] = transfer.amount;
   for (const auto& [investor, owner] : idle.investors) {
@@ -163,7 +163,8 @@ void add_name_collision_tasks(ShardReading& reading, const TreasuryState& treasu
 void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, payout] : treasury.payouts) {
     const auto is_posted = [&, own = investor](const WaitingInvestment& waiting) {
-      return waiting.investor == own && !treasury.plans.unposted.contains({own, waiting.key});
+      return waiting.investor == own && waiting.step != InvestmentStep::restore &&
+             !treasury.plans.unposted.contains({own, waiting.key});
     };
     if (has_open_rebalance(treasury, investor) || std::ranges::any_of(treasury.plans.waiting, is_posted))
       tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
@@ -179,9 +180,9 @@ std::optional<Severity> resize_refusal_severity(const Subscription::State& state
   if (retries_refused_sale(state)) return Severity::warning;
   if (resize_refusal(state).empty()) return std::nullopt;
   if (!is_purchase(state.resize->kind)) return Severity::warning;
-  if (!has_refused_purchase(state)) return std::nullopt;
+  if (!has_refused_purchase(state) || is_purchase_too_small(state)) return std::nullopt;  // a later deposit adds to a remainder
   const RefusalKind kind = row_of_code(resize_refusal(state).text()).refusal.kind;
-  const bool is_expected = is_purchase_too_small(state) || kind == RefusalKind::chosen || kind == RefusalKind::by_design;
+  const bool is_expected = kind == RefusalKind::chosen || kind == RefusalKind::by_design;
   return is_expected ? Severity::info : Severity::warning;
 }
 
@@ -191,11 +192,10 @@ HealthProblem refused_resize_task(std::string_view name, const Subscription::Sta
                       fmt::format("The orders of {} to reduce its position in {} were not filled.", name, state.product.text()),
                       std::string(name), "The node keeps trying. `tally order list` shows the broker's responses.");
   const RuleId rule = resize_refusal(state);
-  const bool buys = is_purchase(state.resize->kind), is_small = is_purchase_too_small(state);
+  const bool buys = is_purchase(state.resize->kind);
   const std::string retry =
-      is_small ? "The money stays in the subscription, and a further deposit adds to it."
-      : buys   ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
-               : fmt::format("When the cause is gone, run `tally investor rebalance {}`.", state.investor.text());
+      buys ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
+           : fmt::format("When the cause is gone, run `tally investor rebalance {}`.", state.investor.text());
   return problem_of(
       Code::RESIZE_REFUSED, severity,
       fmt::format("{} could not {} {}, because {} ({}).", name, buys ? "invest its new money in" : "reduce its position in",

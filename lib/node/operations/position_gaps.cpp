@@ -26,7 +26,7 @@ bool enters_at_market(const Subscription::State& state) { return !state.entry ||
 bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
-  if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // plan_tasks.cpp reports these
+  if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // plan_tasks.cpp reports a delay
   if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
   if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // for a partial entry, the broker refused the rest
   // An assigned reconciliation break is deliberate, unless it completed an unfinished exit and the source has since signalled a

@@ -3,16 +3,20 @@
 
 #include <algorithm>
 
+#include "actors/investor/plan_allocation.hpp"
 #include "actors/investor/portfolio.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/rules/stake_changes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
 namespace {
 
+constexpr int shown_deviation_points = 5;
 constexpr std::size_t abridged_names_max = 8;
 constexpr std::int64_t copied_weight_step = 1'000;  // in units of a Ratio, so six decimals
 
@@ -29,7 +33,7 @@ Money present_equity(const TreasuryState& treasury, const Investor::Holding& hol
 Money uninvested_pending_deposits(ShardReading& reading, Symbol account, InvestorId investor, Money cash) {
   const PlanRegister& plans = reading.state<Treasury>(account).plans;
   auto pending = plans.unposted;
-  for (const WaitingInvestment& waiting : plans.waiting) pending[{waiting.investor, waiting.key}] = waiting.amount;
+  for (const WaitingInvestment& waiting : plans.waiting) pending[{waiting.investor, waiting.key}] = waiting.deposit();
   for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
     if (transfer.is_recorded_deposit()) pending[{transfer.investor, transfer.key}] = transfer.amount;
   std::multiset<Money, std::greater<>> amounts;
@@ -41,34 +45,97 @@ Money uninvested_pending_deposits(ShardReading& reading, Symbol account, Investo
   return sum;
 }
 
+// The investor's balances at the newest prices. An investor entity knows only those of its own commands and fills.
+Investor::State revalued(const Investor::State& recorded, const TreasuryState& treasury, const NewestMarks& marks) {
+  Investor::State state = recorded;
+  for (auto& [subscription, holding] : state.holdings) {
+    const auto market = treasury.markets.find(holding.product);
+    if (market == treasury.markets.end() || !market->second.price) continue;
+    const auto mark = marks.find(holding.product);
+    state.marks[holding.product] =
+        mark != marks.end() && mark->second.at > market->second.priced_at ? mark->second.price : *market->second.price;
+    if (!holding.currency.empty()) see_rate(holding.stake, rate_of(treasury, holding.currency));
+  }
+  return state;
+}
+
+bool must_be_closed(const PlanPortfolio::Member& member) { return member.is_dropped() && !member.is_retired(); }
+
+bool has_other_terms(const Investor::State& state, const PlanPortfolio::Part& part) {
+  const PlanPart& planned = *part.planned;
+  if (part.is_active && part.group && state.groups.at(*part.group).slots != planned.slots) return true;
+  return std::ranges::any_of(part.members, [&](const PlanPortfolio::Member& member) {
+    if (!part.is_active || !member.is_listed || !member.is_active()) return must_be_closed(member);
+    if (!member.holding) return part.group.has_value();  // otherwise the part's weight decides
+    return member.holding->terms != planned_terms(state, planned, member.holding) || member.holding->entry != planned.entry;
+  });
+}
+
+// A weight that whole lots cannot meet does not count.
+bool has_correctable_weight(const TreasuryState& treasury, const Investor::State& state, const InvestmentPlan& plan,
+                            const PlanPortfolio& portfolio, Money cash) {
+  std::vector<LotTerms> lots;
+  for (const PlanPortfolio::Part& part : portfolio.parts)
+    for (const PlanPortfolio::Member& member : part.members) {
+      if (part.planned->slots > 0 && !member.holds_slot()) continue;
+      LotTerms& lot = lots.emplace_back(current_lot_terms(treasury, member.product));
+      if (const Price mark = mark_of(state, member.product); member.holding && mark > Price{} && lot.value > Money{})
+        lot.value = proportion_of(lot.value, mark.units(), treasury.markets.at(member.product).price->units());
+    }
+  std::ranges::sort(lots, {}, &LotTerms::product);
+  const std::vector<SourceDirection> sources = open_sources(treasury, plan);
+  PlanAllocation allocation(state, portfolio,
+                            {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit});
+  allocate_by_weight(allocation.parts, {Flow::rebalance, treasury.minimum_unit, {}, tolerated_overdraft(state, {})});
+
+  Money total;
+  Ratio weights;
+  for (const AllocationPart& share : allocation.parts) {
+    total += share.equity;
+    weights += share.weight;
+  }
+  if (total <= Money{}) return false;
+  const Money point = Money::from_units(total.units() / 100);
+  std::map<const PlanPortfolio::Part*, Money> deviations;
+  bool helps = allocation.trades();
+  for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
+    const AllocationPart& share = allocation.parts[i];
+    deviations[allocation.places[i].part] += share.equity - scaled(total, share.weight, weights, Rounding::down);
+    helps = helps || (allocation.places[i].part && !share.is_counted() && abs(allocation.change(i)) > point);
+  }
+  return helps && std::ranges::any_of(deviations, [&](const auto& part) {
+           return abs(part.second).units() > shown_deviation_points * point.units();
+         });
+}
+
 }  // namespace
 
-bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor) {
+bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor, const NewestMarks& marks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   const InvestmentPlan* plan = plan_of(treasury, investor);
   if (!plan) return false;
-  const Investor::State& state = reading.state<Investor>(investor.symbol());
-  Money cash = state.unallotted - pooled_cash(state);
+  const Investor::State state = revalued(reading.state<Investor>(investor.symbol()), treasury, marks);
+  Money pending;
   const auto& unposted = treasury.plans.unposted;
   for (auto deposit = unposted.lower_bound({investor, {}}); deposit != unposted.end() && deposit->first.first == investor;
        ++deposit)
-    cash -= deposit->second;
-  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
+    pending += deposit->second;
+  const Money cash = investable_cash(state, pending), minimum_amount = small_balance_limit(treasury.minimum_unit);
   if (state.holdings.empty()) return cash >= minimum_amount;
-  if (treasury.plans.followers.at(investor).differs) return true;
   const PlanPortfolio portfolio = portfolio_of(state, *plan);
+  if (std::ranges::any_of(portfolio.others, must_be_closed)) return true;
   if (cash < minimum_amount &&
       std::ranges::none_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return part.equity >= minimum_amount; }))
     return false;  // all their money is outside the plan
-  for (const PlanPortfolio::Part& part : portfolio.parts)
-    for (const PlanPortfolio::Member& member : part.members)
-      if (part.is_active && member.is_listed && member.is_active() &&
-          (!member.holding || member.holding->terms != planned_terms(state, *part.planned, member.holding)))
-        return true;
-  return false;
+  if (std::ranges::any_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return has_other_terms(state, part); }))
+    return true;
+  // The weights mean nothing while a pending deposit is allotted already, as in a new account.
+  const bool has_spent_deposit = pending > Money{} && investable_cash(state, {}) + state.payable < pending;
+  return !state.withdrawal && !has_spent_deposit && has_correctable_weight(treasury, state, *plan, portfolio, cash);
 }
 
-std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only) {
+std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only,
+                               const NewestMarks& marks) {
   const PlanRegister& plans = reading.state<Treasury>(account).plans;
   std::vector<PlanRow> rows;
   for (const auto& [name, plan] : plans.offered) {
@@ -77,7 +144,7 @@ std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std:
     for (const auto& [investor, follower] : plans.followers) {
       if (follower.plan != name || (only && *only != investor.text())) continue;
       row.investors.push_back(investor);
-      if (differs_from_plan(reading, account, investor)) row.differing.push_back(investor);
+      if (differs_from_plan(reading, account, investor, marks)) row.differing.push_back(investor);
     }
     if (!only || !row.investors.empty()) rows.push_back(std::move(row));
   }

@@ -5,6 +5,8 @@
 
 namespace tally {
 
+using NewestMarks = std::map<ProductId, MarkCaptured>;
+
 struct PlanRow : InvestmentPlan {
   Ratio cash_weight = Ratio::whole(1);
   std::vector<InvestorId> investors{};
@@ -13,10 +15,12 @@ struct PlanRow : InvestmentPlan {
 BOOST_DESCRIBE_STRUCT(PlanRow, (InvestmentPlan), (cash_weight, investors, differing))
 
 // If `only` is set, returns just that investor's plan, and lists no other investor.
-std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only = {});
+std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only = {},
+                               const NewestMarks& marks = {});
 
-// Whether a rebalance would change the investor's parts or terms. Weights that have moved with prices do not count.
-bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor);
+// Whether a rebalance would change the investor's parts or terms, or would correct a weight that is more than five percentage
+// points off. `marks` may be newer than the journal's.
+bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor, const NewestMarks& marks = {});
 
 // Derives plan parts from an investor's portfolio, one for each active subscription or group with equity. A weight is the part's
 // fraction of those equities plus the free cash. `marks` may be newer than the journal's.

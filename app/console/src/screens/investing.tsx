@@ -20,7 +20,7 @@ export function InvestedLine({ investor }: { investor: string }): JSX.Element | 
   if (!row) return null;
   return (
     <p className="invested muted">
-      {row.plan && `Plan ${row.plan}${row.differs_from_plan ? ' (not rebalanced yet)' : ''}: `}
+      {row.plan && `Plan ${row.plan}${row.differs_from_plan ? ' (differs from it until a rebalance)' : ''}: `}
       <Money of={row.invested} /> invested{row.invested_share && ` (${percent(row.invested_share, 0)})`}
       {sign(row.awaiting_investment) > 0 && (
         <>
