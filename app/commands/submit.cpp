@@ -3,6 +3,8 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/commands/typed_yes.hpp"
+#include "messages/codes.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/answers/plan_answers.hpp"
 #include "node/operations/answers/state_after.hpp"
@@ -57,6 +59,16 @@ void print_answer(const CommandAnswer& answer, NodeAccess& node, const Message& 
             << (repeated ? " was already processed. Nothing was changed." : " (pass it as --key to retry safely)") << '\n';
 }
 
+void print_command_result(const CommandLine& line, NodeAccess& node, const Message& message, CommandResult result,
+                          const json::object& more) {
+  auto& [answer, repeated] = result;
+  if (!repeated) add_plan_notes(answer, node, message);
+  if (line.json) print_json_answer(answer, node.account(), message, repeated, more);
+  else print_answer(answer, node, message, repeated);
+  require_booked(answer, message);
+  require_told(key_of(message));
+}
+
 // What an account can begin with.
 bool may_be_first(const Message& message) {
   return std::holds_alternative<DepositFunds>(message) || std::holds_alternative<AddSubscription>(message) ||
@@ -75,12 +87,23 @@ void submit_and_print(const CommandLine& line, const Message& message) {
 }
 
 void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message, const json::object& more) {
-  auto [answer, repeated] = submit_once(node, message, line.producer());
-  if (!repeated) add_plan_notes(answer, node, message);
-  if (line.json) print_json_answer(answer, node.account(), message, repeated, more);
-  else print_answer(answer, node, message, repeated);
-  require_booked(answer, message);
-  require_told(key_of(message));
+  Message recorded = message;
+  CommandResult result = submit_payment(node, recorded, {}, line.producer());
+  print_command_result(line, node, recorded, std::move(result), more);
+}
+
+void submit_payment_and_print(const CommandLine& line, NodeAccess& node, Message message, bool has_own_key, bool another,
+                              bool keep_cash) {
+  const bool can_ask = !line.json && has_terminal_user();
+  PaymentFlags flags{has_own_key && !can_ask ? PaymentOrigin::script : PaymentOrigin::person, another, keep_cash};
+  CommandResult result = submit_payment(node, message, flags, line.producer());
+  const auto denied = denial_in(result.answer.cascade, key_of(message));
+  if (can_ask && denied && (denied->rule == Code::DEPOSIT_DUPLICATE || denied->rule == Code::WITHDRAWAL_DUPLICATE) &&
+      answers_yes("A payment of about this amount is in this investor's books already. Is this another one?")) {
+    flags.another = true;
+    result = submit_payment(node, message, flags, line.producer());
+  }
+  print_command_result(line, node, message, std::move(result), {});
 }
 
 void require_told(const IdempotencyKey& key) {

@@ -4,6 +4,7 @@
 #include "app/commands/command_line.hpp"
 #include "app/commands/parser/parsed.hpp"
 #include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/payment_declaration.hpp"
 
 namespace tally {
 
@@ -15,6 +16,10 @@ IdempotencyKey key_or_fresh(const std::string& given);
 void submit_and_print(const CommandLine& line, const Message& message);
 // `more` is added to the JSON.
 void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& message, const boost::json::object& more = {});
+
+// The same for a payment. If it may be booked already, a person at a terminal is asked, and a script with its own key is believed.
+void submit_payment_and_print(const CommandLine& line, NodeAccess& node, Message message, bool has_own_key, bool another,
+                              bool keep_cash);
 
 // Throws CommandFailed where standard output did not take all of the answer: then the key must be told elsewhere.
 void require_told(const IdempotencyKey& key);

@@ -18,4 +18,13 @@ inline void require_typed_yes(const std::string& action) {
   if (!std::getline(std::cin, answer) || answer != "yes") throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
 }
 
+// Whether somebody can see a question and answer it.
+inline bool has_terminal_user() { return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0; }
+
+inline bool answers_yes(const std::string& question) {
+  std::cerr << question << " [y/N] ";
+  std::string answer;
+  return std::getline(std::cin, answer) && (answer == "y" || answer == "Y" || answer == "yes");
+}
+
 }  // namespace tally

@@ -78,7 +78,7 @@ void run_investor_add(const CommandLine& line, const InvestingOptions& options) 
   if (normalized_person_name(name).empty())
     throw CommandFailed(exit_usage, "NAME: enter a name with at least one letter or digit.");
   const std::string id = options.investor.empty() ? derived_investor_id(name) : options.investor;
-  FollowPlan command{key_or_fresh(options.key),
+  FollowPlan command{opaque_key(key_or_fresh(options.key)),
                      parsed<OperatorId>(line.by, "--by"),
                      parsed<InvestorId>(id, "--id"),
                      parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{}),
@@ -125,16 +125,6 @@ void run_keep_cash(const CommandLine& line, const InvestingOptions& options) {
 }
 
 }  // namespace
-
-void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId investor, const IdempotencyKey& deposit) {
-  const IdempotencyKey key("keep-" + std::to_string(fingerprint_of(ScopedKey{investor.symbol(), deposit})));
-  const KeepCash command{key, parsed<OperatorId>(line.by, "--by"), investor, deposit};
-  try {
-    require_booked(node.submit(command, line.producer()), command);
-  } catch (const OutcomeUnknown&) {  // the derived key in that error would not help the user retry
-    throw TryAgain("the node did not confirm --keep-cash, so the deposit was not submitted. Repeat the command");
-  }
-}
 
 void add_investing_commands(Command investor_group, CommandLine& line) {
   const auto options = std::make_shared<InvestingOptions>();

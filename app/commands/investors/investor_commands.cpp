@@ -1,4 +1,3 @@
-#include "actors/rules/payments/recent_deposits.hpp"
 #include "app/commands/investors/amendment_commands.hpp"
 #include "app/commands/investors/investor_close.hpp"
 #include "app/commands/investors/opening_import.hpp"
@@ -14,31 +13,25 @@ struct FundsAsked {
   bool immediate = false, another = false, keep_cash = false;
 };
 
-IdempotencyKey payment_key(const FundsAsked& asked) {
-  return asked.another ? another_payment_key(key_or_fresh(asked.key)) : key_or_fresh(asked.key);
-}
-
 void book_with_value_date(const CommandLine& line, const FundsAsked& asked, BookingKind kind) {
   if (asked.immediate || !asked.payee.empty())
     throw CommandFailed(exit_usage, "--date records a withdrawal that was already paid. Leave out --immediate and --payee.");
-  AmendBooks command = dated_amendment(line, payment_key(asked), kind, asked.date);
+  AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = transfer_amount(asked.amount, "AMOUNT");
   const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
   if (kind == BookingKind::withdrawal) reconcile_for_seal(*node, "", line.producer());
-  if (asked.keep_cash) keep_deposit_as_cash(line, *node, command.investor, command.key);
-  submit_and_print(line, *node, command);
+  submit_payment_and_print(line, *node, command, !asked.key.empty(), asked.another, asked.keep_cash);
 }
 
 void deposit(const CommandLine& line, const FundsAsked& asked) {
   if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::deposit);
   DepositFunds command;
-  command.key = payment_key(asked);
+  command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = transfer_amount(asked.amount, "AMOUNT");
   const auto node = open_node(line.where);
-  if (asked.keep_cash) keep_deposit_as_cash(line, *node, command.investor, command.key);
-  submit_and_print(line, *node, command);
+  submit_payment_and_print(line, *node, command, !asked.key.empty(), asked.another, asked.keep_cash);
 }
 
 void withdraw(const CommandLine& line, const FundsAsked& asked) {
@@ -122,7 +115,7 @@ void add_investor_commands(Command app, CommandLine& line) {
                  "unit.").required();
   out.add_flag("--immediate", taken->immediate,
                "If free cash is not enough, reduce this investor's positions. The investor bears the trading costs. "
-               "Their pending entries are cancelled even if free cash is enough.");
+               "A plan's weights are kept, and a waiting entry is resized.");
   out.add_option("--payee", taken->payee,
                  "Bank account to pay, if it is not the investor's usual one. With an approval limit, a new payee needs a "
                  "second operator.");

@@ -13,9 +13,6 @@ void add_investing_commands(Command investor_group, CommandLine& line);
 // leader.
 AccountDryRun up_to_date_account_copy(const CommandLine& line);
 
-// The help and implementation of --keep-cash. Call the function before the deposit is booked or posted. `deposit` is the
-// deposit's idempotency key in the ledger.
 inline constexpr const char* keep_cash_help = "Leave the deposit as free cash, instead of investing it by the investor's plan";
-void keep_deposit_as_cash(const CommandLine& line, NodeAccess& node, InvestorId investor, const IdempotencyKey& deposit);
 
 }  // namespace tally

@@ -3,7 +3,6 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/investors/plan_commands.hpp"
@@ -87,17 +86,6 @@ void write_supplement(const CommandLine& line, NodeAccess& node, const TransferO
   if (!line.json) std::cout << "Supplement to the final statement: " << files << ".html, .txt and .csv\n";
 }
 
-// Implements --keep-cash. An unknown or finished transfer is skipped here, because the account handles that case when it receives
-// the confirmation.
-void keep_transfer_as_cash(const CommandLine& line, NodeAccess& node, std::uint64_t number) {
-  const TransfersState state = transfers_of(*node.journal(), node.account());
-  const Transfer* transfer = state.find(number);
-  if (!transfer || !transfer->is_open()) return;
-  if (transfer->kind != TransferKind::deposit) throw CommandFailed(exit_usage, "--keep-cash applies only to a deposit. Omit it.");
-  keep_deposit_as_cash(line, node, transfer->investor,
-                       transfer->is_recorded_deposit() ? transfer->key : deposit_key_of(number, false));
-}
-
 // An approval that omits the amount and the payee takes them from the request.
 void advance_transfer(const CommandLine& line, TransferAction action, const TransferOptions& options) {
   const auto node = open_account(line.where);
@@ -108,10 +96,10 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           options.amount.empty() ? std::nullopt : std::optional(transfer_amount(options.amount, "--amount")),
                           options.payee,
                           options.note};
-  if (options.another) command.key = another_payment_key(command.key);
-  if (options.keep_cash) keep_transfer_as_cash(line, *node, options.transfer);
   const TransfersState state = transfers_of(*node->journal(), node->account());
   if (const Transfer* transfer = state.find(options.transfer)) {
+    if (options.keep_cash && transfer->is_open() && transfer->kind != TransferKind::deposit)
+      throw CommandFailed(exit_usage, "--keep-cash applies only to a deposit. Omit it.");
     // --by is typed by hand, so Maria is the same operator as maria.
     for (const OperatorId earlier : {transfer->requested_by, transfer->approved_by})
       if (boost::iequals(command.by.text(), earlier.text())) command.by = earlier;
@@ -121,7 +109,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
       if (command.payee.empty()) command.payee = transfer->payee;
     }
   }
-  submit_and_print(line, *node, command);
+  submit_payment_and_print(line, *node, command, !options.key.empty(), options.another, options.keep_cash);
   if (action == TransferAction::send && options.transfer >= first_automatic_transfer) write_supplement(line, *node, options);
 }
 

@@ -9,6 +9,7 @@
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/payment_declaration.hpp"
 #include "node/operations/answers/plan_answers.hpp"
 #include "node/operations/answers/state_after.hpp"
 #include "node/operations/answers/unreadable_ratio.hpp"
@@ -74,10 +75,13 @@ void add_balance(std::vector<std::string>& lines, Mirrors& mirrors, Symbol accou
 
 }  // namespace
 
-CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command) {
+CommandTold submit_command(const RequestContext& context, Symbol account, Message command) {
   const Principal& caller = context.who;
   const auto node = access_running_node(context.data, std::string(account.text()));
-  const CommandResult result = submit_once(*node, command, "console:" + caller.name);
+  const bool has_own_key =
+      !context.request.idempotency_key.empty() || (context.body.is_object() && context.body.get_object().contains("key"));
+  const PaymentFlags flags{caller.by_token && has_own_key ? PaymentOrigin::script : PaymentOrigin::person};
+  const CommandResult result = submit_payment(*node, command, flags, "console:" + caller.name);
   const CommandAnswer& answer = result.answer;
   require_booked_for(caller, answer, command);
 

@@ -20,7 +20,7 @@ BOOST_DESCRIBE_STRUCT(CommandTold, (), (key, offset, repeated, said, remarks, en
 
 // The caller has checked that `context.who` may send the command. Throws Denied if the account denies it, and otherwise the
 // errors of submit_once.
-CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command);
+CommandTold submit_command(const RequestContext& context, Symbol account, Message command);
 
 // Takes the lock for a preview, or throws TryAgain. A preview rebuilds the account, so only one may run at a time. This leaves a
 // worker free for a halt.

@@ -14,6 +14,7 @@
 #include "node/account/admission/complete_command.hpp"
 #include "node/account/admission/entry_window.hpp"
 #include "node/account/admission/fact_holders.hpp"
+#include "node/account/admission/opaque_keys.hpp"
 #include "node/account/admission/opening_comparison.hpp"
 #include "node/account/admission/recorded_fill.hpp"
 #include "node/account/admission/withdrawal_guard.hpp"
@@ -112,6 +113,7 @@ boundary::Context AdmissionContext::boundary_context() {
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context) {
   auto* fact = std::get_if<BookFact>(&command);
   if (fact) *fact = BookFact{fact->key, fact->by, fact->fact};
+  make_keys_opaque(command);
   if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
   if (context.entry_expiry_ns) write_entry_window(command, context.now, *context.entry_expiry_ns);
   fit_to_format(command, context);

@@ -1,0 +1,23 @@
+// Keeps a user's idempotency key of a payment apart from the keys under which the account books money by itself.
+#pragma once
+
+#include "actors/rules/keys/payment_keys.hpp"
+#include "messages/message.hpp"
+
+namespace tally {
+
+// A client calls this too, so that it finds its command's events.
+inline void make_keys_opaque(Message& command) {
+  const auto escape = [](auto* payment) {
+    if (payment) payment->key = opaque_key(payment->key);
+  };
+  escape(std::get_if<DepositFunds>(&command));
+  escape(std::get_if<WithdrawFunds>(&command));
+  escape(std::get_if<AmendBooks>(&command));
+  escape(std::get_if<FollowPlan>(&command));
+  if (auto* declared = std::get_if<DeclarePayment>(&command)) escape(&declared->payment);
+  if (auto* table = std::get_if<RecordDeposits>(&command))
+    for (Payment& row : table->rows) escape(&row);
+}
+
+}  // namespace tally
