@@ -23,6 +23,7 @@ namespace {
 
 struct TransferOptions {
   std::uint64_t transfer = 0;
+  std::vector<std::uint64_t> more;
   std::string investor, amount, payee, reference, note, key;
   std::filesystem::path out = "statements";
   bool all = false, another = false, keep_cash = false;
@@ -122,11 +123,41 @@ Command add_transfer_step(Command group, const char* name, const char* help, con
   return command;
 }
 
+// A mistyped number is refused before the first step. Each step has a key of its own, so a retry completes the rest.
+void advance_transfers(const CommandLine& line, TransferAction action, const TransferOptions& options) {
+  if (options.more.empty()) return advance_transfer(line, action, options);
+  if (!options.amount.empty()) throw CommandFailed(exit_usage, "--amount applies to one transfer. Confirm that one by itself.");
+  std::set<std::uint64_t> numbers(options.more.begin(), options.more.end());
+  numbers.insert(options.transfer);
+  {
+    const auto node = open_account(line.where);
+    const TransfersState state = transfers_of(*node->journal(), node->account());
+    for (const std::uint64_t number : numbers)
+      if (!state.find(number))
+        throw Denied("denied TRANSFER_UNKNOWN: there is no transfer " + std::to_string(number) +
+                     ", so none was changed. See `tally transfer list --all`");
+  }
+  std::string denials;
+  for (const std::uint64_t number : numbers) {
+    TransferOptions one = options;
+    one.transfer = number;
+    if (!options.key.empty()) one.key = std::to_string(number) + '-' + std::to_string(fingerprint_of(options.key));
+    try {
+      advance_transfer(line, action, one);
+    } catch (const Denied& denied) {
+      denials += std::string(denied.what()) + " (transfer " + std::to_string(number) + "). ";
+    }
+  }
+  if (!denials.empty()) throw Denied(denials + "The command succeeded for the transfers that are not listed here");
+}
+
 void add_transfer_steps(Command group, CommandLine& line) {
   const auto options = std::make_shared<TransferOptions>();
   const auto step = [&](const char* name, TransferAction action, const char* help, const char* example) {
     Command command = add_transfer_step(group, name, help, options, line);
-    command.example(example).callback([options, action, &line] { advance_transfer(line, action, *options); });
+    command.example(example).callback([options, action, &line] { advance_transfers(line, action, *options); });
+    if (action == TransferAction::send || action == TransferAction::confirm)
+      command.add_option("MORE", options->more, "Further transfers. With --json, each result is one line");
     return command;
   };
   Command approve = step("approve", TransferAction::approve,
@@ -144,7 +175,7 @@ void add_transfer_steps(Command group, CommandLine& line) {
   Command confirm = step(
       "confirm", TransferAction::confirm,
       "Record that the broker shows the transfer. This books an announced deposit, or posts a recorded deposit or a withdrawal.",
-      "tally transfer confirm 2");
+      "tally transfer confirm 2 3 4");
   confirm.add_flag("--another", options->another, "Credit an announced deposit although it resembles a recorded one");
   confirm.add_flag("--keep-cash", options->keep_cash, keep_cash_help);
   confirm.add_option("--amount", options->amount, "Amount of the deposit that arrived (default: the announced amount)");

@@ -307,7 +307,7 @@ Option Command::add_option(const std::string& names, T& value, const std::string
   if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
   if (names == "--stop")  // an empty stop ratio is unreadable, and must not prevent an exit either
     option->transform([](const std::string& text) { return text.empty() ? std::string("empty") : text; });
-  if constexpr (is_integer_option<T>) option->transform(without_leading_zeros);
+  if constexpr (is_integer_option<T> || std::same_as<T, std::vector<std::uint64_t>>) option->transform(without_leading_zeros);
   return Option(*option);
 }
 
@@ -322,6 +322,7 @@ template Option Command::add_option(const std::string&, int&, const std::string&
 template Option Command::add_option(const std::string&, std::int64_t&, const std::string&);
 template Option Command::add_option(const std::string&, std::uint32_t&, const std::string&);
 template Option Command::add_option(const std::string&, std::uint64_t&, const std::string&);
+template Option Command::add_option(const std::string&, std::vector<std::uint64_t>&, const std::string&);
 template Option Command::add_option(const std::string&, double&, const std::string&);
 template Option Command::add_option(const std::string&, std::optional<double>&, const std::string&);
 template Option Command::add_option(const std::string&, std::optional<std::int64_t>&, const std::string&);
