@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "app/commands/account_notice.hpp"
+#include "app/commands/investors/investor_names.hpp"
 #include "app/commands/strategies/advice_commands.hpp"
 #include "app/commands/operations/alert_commands.hpp"
 #include "app/commands/investors/allocate_command.hpp"
@@ -100,6 +101,7 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   parser.before_commands_with("--data", [&line](const SelectedCommand& command) {
     choose_default_account(command, line.where);
     announce_account(command.name, line.where);
+    resolve_investor_names(command, line);
   });
   add_init_command(app, line);
   add_service_commands(app, line);

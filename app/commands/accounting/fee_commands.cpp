@@ -117,8 +117,8 @@ void add_fee_set(Command group, CommandLine& line) {
   command.add_option("--provider-share", options->provider_share,
                      "Fraction of the gain from one signal source, above its high-water mark");
   command.add_option("--source", options->source, "Signal source of --provider-share");
-  command.add_option("--to", options->recipient,
-                     "Investor who receives the fee (default: unchanged). A new name is added to the account.");
+  command.add_investor_option("--to", options->recipient,
+                              "Investor who receives the fee (default: unchanged). A new name is added to the account.");
   command.add_option("--investor", options->investor,
                      "Apply the terms to this investor only (default: all who have no terms of their own)");
   command

@@ -96,7 +96,7 @@ void add_investor_name_command(Command group, CommandLine& line) {
       group, "name", "Set the display name that statements print for an investor. Closed statements keep the old name.", line);
   command.example("tally investor name ann 'Ann Lindqvist'");
   const auto options = std::make_shared<NameOptions>();
-  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   command.add_option("NAME", options->name, "Display name in any script, up to 200 bytes");
   command.add_flag("--clear", options->clear, "Remove the display name");
   add_key(command, line, options->key);

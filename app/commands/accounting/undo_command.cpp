@@ -81,8 +81,9 @@ void add_undo_command(Command app, CommandLine& line) {
       .one_of({"deposit", "withdrawal", "fact", "drift", "fee", "opening"});
   command.add_option("NUMBER", options->number, "Number of the booking, as listed").within(1, INT64_MAX);
   command.add_option("--reason", options->reason, "Reason to record in the journal");
-  command.add_option("--to", options->to,
-                     "Book the deposit or withdrawal to this investor instead, even if it was sent. Nothing is paid again.");
+  command.add_investor_option(
+      "--to", options->to,
+      "Book the deposit or withdrawal to this investor instead, even if it was sent. Nothing is paid again.");
   command.add_option("--date", options->date, "Book the deposit or withdrawal with this value date instead, e.g. 2026-03-01");
   command.add_flag("--dry-run", options->dry_run, "Show the result, and record nothing");
   command.add_flag("--yes", options->yes, "Do not ask for confirmation in a terminal");

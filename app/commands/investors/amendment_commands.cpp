@@ -24,7 +24,7 @@ void add_investor_correct_command(Command group, CommandLine& line) {
   command.example("tally investor correct ann --high-water-mark 120000 --reason 'typing error'")
       .example("tally investor correct ann --product SPY --cost 412.50 --reason 'typing error'");
   const auto options = std::make_shared<CorrectionOptions>();
-  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   command.add_option("--high-water-mark", options->mark, "High-water mark on the day of the import");
   command.add_option("--product", options->product, "Product of the lot");
   command.add_option("--cost", options->cost, "Purchase price per unit, as it should have been in the table");

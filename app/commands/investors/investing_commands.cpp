@@ -148,7 +148,7 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
   Command plan = add_one("plan", run_investor_plan,
                          "Set the plan for an investor's new deposits. Their present positions change only in a rebalance.");
   plan.example("tally investor plan bob-lee main").example("tally investor plan bob-lee --none");
-  plan.add_option("INVESTOR", options->investor, "Investor name").required();
+  plan.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   plan.add_option("PLAN", options->plan, "Plan name");
   plan.add_flag("--none", options->no_plan, "Leave the plan, and keep its subscriptions");
 
@@ -156,7 +156,7 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
                          "Leave an investor's uninvested deposits as free cash. This dismisses their task in `tally status`. A "
                          "rebalance by a plan still invests them.");
   keep.example("tally investor keep-cash bob-lee");
-  keep.add_option("INVESTOR", options->investor, "Investor name").required();
+  keep.add_option("INVESTOR", options->investor, "Investor's id or name").required();
 
   Command rebalance = add_one(
       "rebalance", run_rebalance,
@@ -164,7 +164,7 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
       "cash. It shows the trades and their cost first. It sells, then buys, and nets the trades of all investors. Without a "
       "plan, it sells only to pay fees or an overdraft, and buys with each subscription's idle cash.");
   rebalance.example("tally investor rebalance bob-lee").example("tally investor rebalance --plan main --dry-run");
-  rebalance.add_option("INVESTOR", options->investor, "Investor name");
+  rebalance.add_option("INVESTOR", options->investor, "Investor's id or name");
   rebalance.add_option("--plan", options->plan, "Instead of INVESTOR: all investors of this plan");
   rebalance.add_flag("--yes", options->yes, "Do not ask for confirmation");
   rebalance.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");

@@ -65,7 +65,7 @@ void add_write_off_command(Command group, CommandLine& line) {
                                         line);
   command.example("tally investor write-off cy --reason 'cannot be collected'");
   const auto options = std::make_shared<InvestorCloseOptions>();
-  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   command.add_option("--reason", options->reason, "The reason, for the journal").required();
   command.add_flag("--undo", options->undo, "Reverse the investor's last write-off, for example after they have paid");
   add_key(command, line, options->key);
@@ -81,7 +81,7 @@ void add_release_reserve_command(Command group, CommandLine& line) {
       "Release the cash that is held back for borrow fees and interest which the broker has not posted yet", line);
   command.example("tally investor release-reserve cy");
   const auto options = std::make_shared<InvestorCloseOptions>();
-  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   add_key(command, line, options->key);
   command.callback([options, &line] {
     submit_and_print(line, ReleaseReserve{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
@@ -99,7 +99,7 @@ void add_investor_close_command(Command group, CommandLine& line) {
                                         line);
   command.example("tally investor close ann");
   const auto options = std::make_shared<InvestorCloseOptions>();
-  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   command.add_option("--out", options->out, "The folder for the final statement (default: statements)");
   command.add_option("--wait", options->wait_s, "Seconds to wait for the exits and the payout").shows_default();
   command.add_flag("--yes", options->yes, "Do not ask for confirmation");

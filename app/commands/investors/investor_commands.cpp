@@ -1,5 +1,6 @@
 #include "app/commands/investors/amendment_commands.hpp"
 #include "app/commands/investors/investor_close.hpp"
+#include "app/commands/investors/investor_names.hpp"
 #include "app/commands/investors/opening_import.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
@@ -52,7 +53,7 @@ void add_cancel_withdrawal(Command group, CommandLine& line) {
                                         "the investor's free cash.", line);
   command.example("tally investor cancel-withdrawal ann");
   const auto asked = std::make_shared<FundsAsked>();
-  command.add_option("INVESTOR", asked->investor, "Investor name").required();
+  command.add_option("INVESTOR", asked->investor, "Investor's id or name").required();
   add_key(command, line, asked->key);
   command.callback([asked, &line] {
     submit_and_print(line, CancelWithdrawal{key_or_fresh(asked->key), parsed<InvestorId>(asked->investor, "INVESTOR")});
@@ -68,7 +69,7 @@ void add_ceiling(Command group, CommandLine& line) {
     std::string investor, leverage, risk, key;
   };
   const auto asked = std::make_shared<CeilingOptions>();
-  command.add_option("INVESTOR", asked->investor, "Investor name").required();
+  command.add_option("INVESTOR", asked->investor, "Investor's id or name").required();
   command.add_option("--leverage", asked->leverage, "Highest leverage, e.g. 2");
   command.add_option("--risk", asked->risk, "Highest risk fraction, e.g. 0.02");
   add_key(command, line, asked->key);
@@ -87,12 +88,13 @@ void add_investor_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "investor", "Add investors, record deposits and withdrawals, and rebalance");
   group.example("tally investor deposit ann 10000")
       .example("tally investor statement ann");
+  add_investor_list_command(group, line);
   add_investing_commands(group, line);
   Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
       "adds them to the account. If they follow a plan, it is invested after the broker shows it.", line);
   in.example("tally investor deposit ann 10000");
   const auto paid = std::make_shared<FundsAsked>();
-  in.add_option("INVESTOR", paid->investor, "Investor name").required();
+  in.add_option("INVESTOR", paid->investor, "Investor's id or name").required();
   in.add_option("AMOUNT", paid->amount,
                 "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
                 "unit.").required();
@@ -109,7 +111,7 @@ void add_investor_commands(Command app, CommandLine& line) {
   out.example("tally investor withdraw ann 2500")
       .example("tally investor withdraw ann 8000 --immediate");
   const auto taken = std::make_shared<FundsAsked>();
-  out.add_option("INVESTOR", taken->investor, "Investor name").required();
+  out.add_option("INVESTOR", taken->investor, "Investor's id or name").required();
   out.add_option("AMOUNT", taken->amount,
                  "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
                  "unit.").required();

@@ -107,8 +107,8 @@ void add_plan_commands(Command app, CommandLine& line) {
     Command command = add_account_command(group, name, help, line);
     command.add_option("NAME", options->name, "Plan name").required();
     if (action != PlanAction::remove) {
-      command.add_option("--like", options->like,
-                         "Copy this investor's active subscriptions and groups, weighted by their present equity");
+      command.add_investor_option("--like", options->like,
+                                  "Copy this investor's active subscriptions and groups, weighted by their present equity");
       command.add_option("--file", options->file,
                          "YAML or JSON file, such as `parts: [{source: trend, product: SPY, weight: 0.6}]`");
       command.add_flag("--wait-for-signal", options->waits,

@@ -265,7 +265,7 @@ void add_transfer_commands(Command app, CommandLine& line) {
   Command announce = add_account_command(
       group, "announce", "Announce a deposit. It is not booked, and causes no drift, until an operator confirms it.", line);
   announce.example("tally transfer announce ann 10000 --reference 'ANN 2026-03'");
-  announce.add_option("INVESTOR", options->investor, "Investor name").required();
+  announce.add_option("INVESTOR", options->investor, "Investor's id or name").required();
   announce.add_option("AMOUNT", options->amount, "Amount in the account's currency").required();
   announce.add_option("--reference", options->reference, "Text that identifies the payment on the broker's statement");
   add_key(announce, line, options->key);

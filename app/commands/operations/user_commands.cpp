@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/commands/investors/investor_names.hpp"
 #include "app/commands/operations/password_prompt.hpp"
 #include "files/time_text.hpp"
 #include "app/gateway/console/console.hpp"
@@ -268,6 +269,7 @@ Command add_user_subcommand(Command group, const char* name, const char* descrip
                             const std::shared_ptr<UserOptions>& options, UserSubcommandAction action) {
   Command command = add_command(group, name, description, line);
   command.callback([options, action, &line] {
+    if (options->role == "investor") resolve_investor_names({"tally user", {}, {{"--of", &options->of}}}, line);
     Users users(data_directory(line.where));
     action(line, users, *options);
   });

@@ -25,6 +25,7 @@ struct HelpDetails {
   std::map<const CLI::App*, std::size_t> list_order;
   std::map<std::string, std::string> positional_names;  // registered name to displayed name, if they differ
   std::vector<SectionText> sections;
+  std::map<const CLI::App*, std::map<std::string, std::string*>> investor_options;
   std::optional<std::string> only_command;
 };
 
@@ -304,6 +305,8 @@ Option Command::add_option(const std::string& names, T& value, const std::string
   const std::string registered = registered_name(names);
   if (registered != names) details_->positional_names[registered] = names;
   CLI::Option* const option = app_->add_option(registered, value, what);
+  if constexpr (std::same_as<T, std::string>)
+    if (names == "INVESTOR" || names == "--investor") details_->investor_options[app_][names] = &value;
   if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
   if (names == "--stop")  // an empty stop ratio is unreadable, and must not prevent an exit either
     option->transform([](const std::string& text) { return text.empty() ? std::string("empty") : text; });
@@ -331,6 +334,11 @@ template Option Command::add_option(const std::string&, std::optional<std::uint6
 
 Option Command::add_flag(const std::string& names, bool& value, const std::string& what) {
   return app_ ? Option(*app_->add_flag(names, value, what)) : Option();
+}
+
+Option Command::add_investor_option(const std::string& names, std::string& value, const std::string& what) {
+  if (app_) details_->investor_options[app_][names] = &value;
+  return add_option(names, value, what);
 }
 
 void Command::callback(std::function<void()> does) {
@@ -371,7 +379,7 @@ void ArgumentParser::before_commands_with(const std::string& option, std::functi
   app_->parse_complete_callback([this, option, call = std::move(does)] {
     const CLI::App& command = reached(*app_);
     if (!command.get_option_no_throw(option)) return;
-    SelectedCommand selected{full_name(command)};
+    SelectedCommand selected{full_name(command), {}, details_->investor_options[&command]};
     for (const CLI::Option* given : command.parse_order())
       for (const std::string& name : given->get_lnames()) selected.options.insert("--" + name);
     call(selected);

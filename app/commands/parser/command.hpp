@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <exception>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -59,6 +60,8 @@ class Command {
   // refused, except for --reason.
   template <class T>
   Option add_option(const std::string& names, T& value, const std::string& what);
+  // An option that takes an investor's id or name. INVESTOR and --investor always do.
+  Option add_investor_option(const std::string& names, std::string& value, const std::string& what);
   Option add_flag(const std::string& names, bool& value, const std::string& what);
 
   // Sets the function that runs after the whole command line is parsed.
@@ -72,6 +75,7 @@ class Command {
 struct SelectedCommand {
   std::string name;                  // such as "tally risk set"
   std::set<std::string> options{};  // those on the command line
+  std::map<std::string, std::string*> investors{};  // the values of its investor options, which may be replaced
 
   bool has(const std::string& option) const { return options.contains(option); }
 };

@@ -7,6 +7,7 @@
 #include "actors/rules/keys/key_fingerprints.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/state.hpp"
+#include "messages/nearest_name.hpp"
 #include "node/views/statements/period_ledger.hpp"
 
 namespace tally {
@@ -116,6 +117,48 @@ std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, co
   for (const auto& [scope, terms] : treasury.fees.terms)
     if (terms.recipient == id) return id;
   return std::nullopt;
+}
+
+InvestorDirectory::InvestorDirectory(const TreasuryState& treasury, const AccountBooks& books) {
+  for (const InvestorAccount& account : treasury.accounts) names_[account.investor];
+  for (const auto& [investor, names] : books.names)
+    if (!names.empty()) names_[investor] = names.rbegin()->second;
+}
+
+std::optional<InvestorId> InvestorDirectory::find(const std::string& text) const {
+  const std::string wanted = normalized_person_name(text);
+  std::vector<InvestorId> named;
+  for (const auto& [investor, name] : names_) {
+    if (investor.text() == text) return investor;
+    // Ids differ by case, so only a text that is no id can be a spelling of one.
+    const bool spells_id = name.empty() && text.find(' ') != std::string::npos && investor.text() == wanted;
+    if (spells_id || (!wanted.empty() && normalized_person_name(name) == wanted)) named.push_back(investor);
+  }
+  if (named.size() > 1)
+    throw NameError("several investors are named '" + text + "'. Use an id, such as " + std::string(named[0].text()) + " or " +
+                    std::string(named[1].text()));
+  return named.empty() ? std::nullopt : std::optional(named.front());
+}
+
+std::string InvestorDirectory::suggestion(const std::string& text) const {
+  constexpr std::size_t listed_max = 3;
+  const std::string wanted = normalized_person_name(text);
+  const auto resembles = [&](std::string_view known) {
+    const std::string words = normalized_person_name(known);
+    const auto has_words = [](const std::string& whole, const std::string& part) {
+      return ('-' + whole + '-').find('-' + part + '-') != std::string::npos;
+    };
+    const bool is_numbered = wanted.find_first_of("0123456789") != std::string::npos;
+    const bool is_typo =
+        !is_numbered && (letters_between(words, wanted) <= words.size() / 4 || std::ranges::is_permutation(words, wanted));
+    return !words.empty() && (has_words(words, wanted) || has_words(wanted, words) || is_typo);
+  };
+  std::string similar;
+  std::size_t count = 0;
+  for (const auto& [investor, name] : names_)
+    if ((resembles(investor.text()) || resembles(name)) && ++count <= listed_max)
+      similar.append(similar.empty() ? "" : " or ").append(investor.text()).append(name.empty() ? "" : " (" + name + ')');
+  return similar.empty() ? "" : " Did you mean " + similar + '?';
 }
 
 }  // namespace tally

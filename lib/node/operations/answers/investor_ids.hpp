@@ -24,4 +24,18 @@ std::optional<InvestorId> conflicting_investor(const TreasuryState& treasury, co
 // otherwise to a derived id.
 OpeningAccount opening_account_of(const AccountBooks& books);
 
+// An account's investors, by id and by display name.
+class InvestorDirectory {
+ public:
+  InvestorDirectory(const TreasuryState& treasury, const AccountBooks& books);
+
+  // The investor with this id, or else the one with this name. Throws NameError if several have the name.
+  std::optional<InvestorId> find(const std::string& text) const;
+  // A question such as " Did you mean bob-lee (Bob Lee)?", or an empty string if nobody is similar.
+  std::string suggestion(const std::string& text) const;
+
+ private:
+  std::map<InvestorId, std::string> names_;
+};
+
 }  // namespace tally

@@ -1,0 +1,14 @@
+// Investors' names on the command line, and `tally investor list`.
+#pragma once
+
+#include "app/commands/command_line.hpp"
+
+namespace tally {
+
+// Replaces each name in the command's options by its investor's id. If the command would create an investor, a user at a terminal
+// is asked first, and a script is warned of a similar one.
+void resolve_investor_names(const SelectedCommand& command, const CommandLine& line);
+
+void add_investor_list_command(Command group, CommandLine& line);
+
+}  // namespace tally
