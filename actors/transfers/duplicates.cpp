@@ -67,9 +67,14 @@ std::optional<Resemblance> resemblance_of(const TransfersState& state, const Pay
   return std::nullopt;
 }
 
-// A row may have been recorded by hand, or from an earlier version of the table.
+// A row may have been recorded by hand, or from an earlier version of the table. It may also have been pasted twice.
 bool repeats_recorded_deposit(const TransfersState& state, const Payment& row, const std::vector<Payment>& table) {
   const std::optional<Time> value_at = value_time(row);
+  const auto is_copy = [&](const Payment& other) {
+    return &other < &row && std::tie(other.investor, other.amount, other.date, other.reference) ==
+                                std::tie(row.investor, row.amount, row.date, row.reference);
+  };
+  if (!row.another && std::ranges::any_of(table, is_copy)) return true;
   return !row.another && value_at && has_deposit(state, row.investor, [&](const BookedDeposit& deposit) {
     return deposit.amount == row.amount && std::abs(*value_at - deposit.value_at) < same_entry_ns + ns_per_day &&
            std::ranges::count(table, deposit.key, &Payment::key) == 0;
@@ -156,7 +161,7 @@ void Transfers::decide(const State& state, const RecordDeposits& command, const 
   }
   if (!repeated.empty())
     return deny(command.key, Code::DEPOSIT_DUPLICATE,
-                "these deposits seem to be credited already: " + repeated +
+                "these deposits seem to be credited already, or are listed twice: " + repeated +
                     ". Remove their rows. If they are other payments, repeat the command with --another",
                 out);
   for (const Payment& row : checked.rows)

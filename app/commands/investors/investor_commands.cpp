@@ -1,4 +1,5 @@
 #include "app/commands/investors/amendment_commands.hpp"
+#include "app/commands/investors/deposit_import.hpp"
 #include "app/commands/investors/investor_close.hpp"
 #include "app/commands/investors/investor_names.hpp"
 #include "app/commands/investors/opening_import.hpp"
@@ -12,6 +13,7 @@ namespace {
 struct FundsAsked {
   std::string investor, amount, payee, date, key;
   bool immediate = false, another = false, keep_cash = false;
+  DepositImport table;
 };
 
 void book_with_value_date(const CommandLine& line, const FundsAsked& asked, BookingKind kind) {
@@ -26,6 +28,15 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
 }
 
 void deposit(const CommandLine& line, const FundsAsked& asked) {
+  if (!asked.table.file.empty()) {
+    if (!asked.investor.empty() || !asked.date.empty())
+      throw CommandFailed(exit_usage, "--file has the investors, amounts and dates. Leave out INVESTOR, AMOUNT and --date.");
+    return import_deposits(line, asked.table, asked.key, {PaymentOrigin::person, asked.another, asked.keep_cash});
+  }
+  if (asked.amount.empty())
+    throw CommandFailed(exit_usage, std::string(asked.investor.empty() ? "INVESTOR" : "AMOUNT") +
+                                        " is required, unless you pass --file. See `tally investor deposit --help`.");
+  if (asked.table.dry_run) throw CommandFailed(exit_usage, "--dry-run applies only to --file. Nothing was changed.");
   if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::deposit);
   DepositFunds command;
   command.key = key_or_fresh(asked.key);
@@ -92,16 +103,17 @@ void add_investor_commands(Command app, CommandLine& line) {
   add_investing_commands(group, line);
   Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
       "adds them to the account. If they follow a plan, it is invested after the broker shows it.", line);
-  in.example("tally investor deposit ann 10000");
+  in.example("tally investor deposit ann 10000").example("tally investor deposit --file march.csv");
   const auto paid = std::make_shared<FundsAsked>();
-  in.add_option("INVESTOR", paid->investor, "Investor's id or name").required();
+  in.add_option("INVESTOR", paid->investor, "Investor's id or name");
   in.add_option("AMOUNT", paid->amount,
                 "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
-                "unit.").required();
+                "unit.");
   in.add_option("--date", paid->date,
                 "Value date on which the money arrived, e.g. 2026-03-01. Interest, charges and fees count from that day.");
-  in.add_flag("--another", paid->another, "Credit it although it resembles an announced deposit that was just confirmed");
+  in.add_flag("--another", paid->another, "Credit it although it resembles a deposit that is booked already");
   in.add_flag("--keep-cash", paid->keep_cash, keep_cash_help);
+  add_deposit_import_options(in, paid->table);
   add_key(in, line, paid->key);
   in.callback([paid, &line] { deposit(line, *paid); });
 

@@ -1,4 +1,4 @@
-// Endpoints for new investors, opening balances and closing an investor.
+// Endpoints for new investors, opening balances, tables of deposits and closing an investor.
 #include "files/lots/opening_file.hpp"
 #include "files/tables/input_error.hpp"
 #include "app/gateway/api/action.hpp"
@@ -6,6 +6,7 @@
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/new_investor.hpp"
 #include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/deposit_table.hpp"
 #include "node/operations/answers/investor_closing.hpp"
 #include "node/operations/answers/opening_preview.hpp"
 #include "node/account/bundle/upload_limits.hpp"
@@ -24,6 +25,14 @@ struct OpeningTable {
 };
 BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, csv, dry_run, allow_difference))
 
+struct DepositsToBook {
+  std::string csv;  // the text of a file for `tally investor deposit --file`
+  std::optional<bool> dry_run;
+  std::optional<bool> another;
+  std::optional<bool> keep_cash;
+};
+BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash))
+
 struct InvestorToClose {
   std::string investor;
 };
@@ -32,6 +41,30 @@ BOOST_DESCRIBE_STRUCT(InvestorToClose, (), (investor))
 template <class M>
 M lifecycle_command(const RequestContext& context, boost::json::object fields) {
   return std::get<M>(parse_api_command(std::move(fields), context.who.name, context.request.idempotency_key));
+}
+
+std::string uploaded_table_error(const InputError& error) {
+  return (error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause;
+}
+
+HttpAnswer deposit_table_response(RequestContext& context) {
+  const auto body = parse_body<DepositsToBook>(context);
+  const std::string account(account_from_path(context).text());
+  auto command = lifecycle_command<RecordDeposits>(context, {{"message", "RecordDeposits"}, {"rows", boost::json::array()}});
+  const TemporaryUpload file(body.csv);
+  check_unpacked_size("the table", file.path());
+  DepositTable table;
+  try {
+    const auto preview_lock = acquire_preview_lock();
+    AccountDryRun trial({context.data.path, {}, account});
+    table = preview_deposit_table(trial, file.path(), {}, {PaymentOrigin::person, body.another == true, body.keep_cash == true},
+                                  command);
+  } catch (const InputError& error) {
+    throw BadRequest(uploaded_table_error(error));
+  }
+  if (body.dry_run != true)
+    book_deposit_table(*access_running_node(context.data, account), command, "console:" + context.who.name, table);
+  return json_response(table);
 }
 
 OpeningFile uploaded_opening_file(const RequestContext& context, const std::string& csv) {
@@ -44,7 +77,7 @@ OpeningFile uploaded_opening_file(const RequestContext& context, const std::stri
   try {
     return read_opening_file(file.path(), {}, terms);
   } catch (const InputError& error) {
-    throw BadRequest((error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause);
+    throw BadRequest(uploaded_table_error(error));
   }
 }
 
@@ -86,6 +119,8 @@ std::vector<Action> lifecycle_actions() {
       {"POST", "/v1/accounts/{account}/opening-balances",
        "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
        type_of<OpeningPreview>(), opening_balances_response},
+      {"POST", "/v1/accounts/{account}/deposit-tables", "Preview a table of deposits, or book all its new rows or none",
+       Access::operators, type_of<DepositsToBook>(), type_of<DepositTable>(), deposit_table_response},
       {"POST", "/v1/accounts/{account}/close-investor",
        "Close an investor. Repeat it with the same Idempotency-Key until `closed` is true", Access::operators,
        type_of<InvestorToClose>(), type_of<InvestorClosingResult>(), investor_closing_response},

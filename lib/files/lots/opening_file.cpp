@@ -4,12 +4,9 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>
-#include <boost/algorithm/string/predicate.hpp>
 
-#include "files/lots/coin_holdings.hpp"
+#include "files/lots/investor_table.hpp"
 #include "files/lots/row_problems.hpp"
-#include "files/tables/column_mapping.hpp"
-#include "files/tables/table_file.hpp"
 
 namespace tally {
 namespace {
@@ -39,10 +36,6 @@ constexpr KnownColumn opening_columns[] = {
 constexpr std::string_view opening_required_columns[] = {"investor cash", "investor product"};
 const TableKind opening_table{"opening balances", opening_columns, opening_required_columns, false, "date"};
 
-// Each sign with the currencies that use it.
-constexpr std::pair<std::string_view, std::string_view> opening_currency_signs[] = {
-    {"$", "USD* BUSD FDUSD TUSD CAD AUD NZD SGD HKD TWD MXN ARS CLP COP BRL"}, {"€", "EUR"}, {"£", "GBP"}, {"¥", "JPY CNY CNH"}};
-
 // One letter is missing, added, wrong or out of place.
 bool is_misspelling_of(std::string_view word, std::string_view name) {
   while (!word.empty() && !name.empty() && word.front() == name.front()) {
@@ -56,12 +49,10 @@ bool is_misspelling_of(std::string_view word, std::string_view name) {
   return std::max(word.size(), name.size()) <= 1 || (word.size() == 2 && std::ranges::is_permutation(word, name));
 }
 
-class OpeningReader {
+class OpeningReader : InvestorTable {
  public:
   OpeningReader(const std::filesystem::path& file, const TableOptions& options, const OpeningAccount& account)
-      : table_(file, opening_table, options),
-        account_(account),
-        zone_(options.file_zone.empty() ? account.zone : Zone(options.file_zone)) {}
+      : InvestorTable(file, opening_table, options, account) {}
 
   OpeningFile read() && {
     table_.allow_short_rows(table_.required_column("investor"));
@@ -76,6 +67,7 @@ class OpeningReader {
     if (result_.rows.size() > opening_rows_max)
       table_.fail(InputProblem::out_of_range,
                   "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
+    result_.questions = std::move(questions_);
     return std::move(result_);
   }
 
@@ -99,62 +91,7 @@ class OpeningReader {
           (known == "cash" && key.find(known) != std::string::npos))
         table_.fail(InputProblem::missing_column, "column '" + name + "' is not known, but looks like '" + std::string(known) +
                                                       "'. Use one column of that name, or remove this one");
-    result_.questions.push_back("column '" + name + "' is ignored");
-  }
-
-  std::string text(std::string_view name) const {
-    const auto column = table_.column(name);
-    return column ? std::string(table_.cell(*column)) : std::string();
-  }
-
-  void warn(const std::string& warning) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + warning); }
-
-  // The currency in a column's header, such as "Cash (EUR)", or an empty string.
-  std::string header_currency(std::string_view name) const {
-    const auto column = table_.column(name);
-    const std::string key = column ? boost::to_upper_copy(name_key(table_.written()[*column])) : "";
-    return key.size() > 3 && is_cash_asset(key.substr(key.size() - 3)) && !key.ends_with("ENTRY") ? key.substr(key.size() - 3)
-                                                                                                  : "";
-  }
-
-  void check_currency(const std::string& name, std::string_view unit, const std::string& currency) const {
-    const std::string quoted_cell = table_.written()[*table_.column(name)] + ": '" + text(name) + "'",
-                      stated = unit.empty() ? header_currency(name) : std::string(unit);
-    const auto contradicts = [&](const auto& sign) {
-      return quoted_cell.find(sign.first) != std::string::npos &&
-             index_in_name_list(sign.second, currency) == std::string_view::npos;
-    };
-    if (std::ranges::any_of(opening_currency_signs, contradicts) || (!stated.empty() && !boost::istarts_with(currency, stated)))
-      table_.fail(InputProblem::doubt,
-                  quoted_cell + " does not seem to be in " + currency + ". " +
-                      (name == "cash" ? "Name its currency in the column `currency`" : "Give it in that currency"));
-  }
-
-  // Detects numbers such as 1.500, whose separator is ambiguous. That is an error only for money, because prices and quantities
-  // often have three decimals.
-  void check_thousands(const std::string& name, const std::string& number, bool is_money) {
-    const std::string cell = text(name);
-    if (cell.find(table_.decimal()) == std::string::npos || decimal_sign_in(cell) ||
-        ColumnMapping(table_.options().columns).of("decimal"))
-      return;
-    std::string whole = number;
-    std::erase(whole, '.');
-    const std::string warning = name + ": '" + cell + "' may mean " + Money::parse(number).text() + " or " + whole;
-    if (is_money)
-      table_.fail(InputProblem::doubt, warning + ". Write it without a thousands separator, or with two or four decimals");
-    if (number.ends_with('0')) warn(warning + ". It is read as the first");
-  }
-
-  // `currency` is empty for a quantity.
-  template <class D>
-  std::optional<D> number(const std::string& name, const std::string& currency = {}) {
-    const auto column = table_.column(name);
-    if (!column || table_.blank(*column)) return std::nullopt;
-    const NumberText written = table_.amount(*column);
-    check_thousands(name, written.text, std::same_as<D, Money>);
-    if (currency.empty()) return table_.number<D>(*column).value;
-    check_currency(name, written.unit, currency);
-    return Written<D>::parse(written.text).value;
+    questions_.push_back("column '" + name + "' is ignored");
   }
 
   // A cell such as "n/a" is not silently read as zero, because it may be a placeholder for an unknown amount.
@@ -168,13 +105,8 @@ class OpeningReader {
   }
 
   InvestorId investor() {
-    constexpr std::string_view totals[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
     const std::string name = text("investor");
-    if (name.empty()) table_.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
-    if (std::ranges::any_of(totals, [&](std::string_view label) { return boost::iequals(name, label); }) ||
-        boost::istarts_with(name, "total ") || boost::istarts_with(name, "subtotal ") || boost::iends_with(name, " total"))
-      table_.fail(InputProblem::no_value, "this row looks like a total. Remove it");
-    const InvestorId id = account_.investor_named ? account_.investor_named(name) : InvestorId(name);
+    const InvestorId id = investor_id();
     if (id.text() != name) result_.names.emplace(id, name);
     return id;
   }
@@ -232,9 +164,6 @@ class OpeningReader {
     return row;
   }
 
-  TableFile table_;
-  const OpeningAccount& account_;
-  Zone zone_;
   OpeningFile result_;
   std::map<std::string, std::size_t> unknown_products_;  // the first line on which each appears
 };

@@ -1,0 +1,35 @@
+// The preview and the booking of a table of deposits, for the command line and the API.
+#pragma once
+
+#include "files/tables/table_options.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/payment_declaration.hpp"
+
+namespace tally {
+
+struct PreviewedDeposit {
+  InvestorId investor;
+  Money amount;
+  std::string date;
+  std::string reference;
+  bool repeated = false;  // an earlier table has booked it
+};
+BOOST_DESCRIBE_STRUCT(PreviewedDeposit, (), (investor, amount, date, reference, repeated))
+
+struct DepositTable {
+  std::vector<PreviewedDeposit> rows{};
+  Money total{};  // of the new rows
+  bool booked = false;
+  std::uint64_t transfer = 0;  // the request that a second operator must approve, if any
+};
+BOOST_DESCRIBE_STRUCT(DepositTable, (), (rows, total, booked, transfer))
+
+// Reads the file into `command.rows`, and tries the command. A row's key follows from its content, so that it books once,
+// whichever file has it. Throws InputError or Denied.
+DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::path& file, const TableOptions& options,
+                                   PaymentFlags flags, RecordDeposits& command);
+
+// Throws as submit_once() and require_booked().
+void book_deposit_table(NodeAccess& node, const RecordDeposits& command, const std::string& producer, DepositTable& table);
+
+}  // namespace tally
