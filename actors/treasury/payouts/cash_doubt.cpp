@@ -155,6 +155,10 @@ void record_expected_cash_range(TreasuryState& state, const ReconciliationComple
   for (const auto& [investor, amount] : state.proof.new_income) doubt.income += amount;
   if (!completed.cash) return void(range.suspense = before);
 
+  if (range.match != BalanceMatch::none)
+    doubt.unexplained_since.reset();
+  else if (!doubt.unexplained_since)
+    doubt.unexplained_since = range.at;
   if (range.suspense == Money{}) doubt.income = {};
   const auto& transfers = range.match == BalanceMatch::none ? range.pending : std::vector<PendingTransfer>();
   if (doubt.income > Money{} && transfers_explain_gap(transfers, range.suspense - doubt.income, state.minimum_unit))

@@ -337,13 +337,23 @@ void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drif
 // Reports cash that may be missing, unless the tasks of the pending transfers do that.
 void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
-  const auto add_notice = [&](std::string text, std::string advice) {  // a balance within the expected range is no warning
+  const auto add_notice = [&](std::string text,
+                              std::string advice) {  // a balance within the expected range is no warning at first
     tasks.add(problem_of(Code::CASH_MISSING, Severity::info, std::move(text), treasury.currency, std::move(advice)));
   };
   if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
+  else if (const auto since = treasury.proof.doubt ? treasury.proof.doubt->unexplained_since : std::nullopt;
+           since && cash.may_hide_loss() && is_overdue(cash, *since))
+    tasks.add(problem_of(
+        Code::CASH_MISSING, Severity::warning,
+        "The pending transfers have not explained the broker's balance since " + local_date_text(treasury, *since) + ". Up to " +
+            cash.display_amount(suspense_of(treasury)) + " may be missing.",
+        treasury.currency,
+        cash.opening_cost > Money{} ? opening_cost_remedy(cash)
+                                    : "Compare the broker's statement with the open transfers, and follow their tasks."));
   else if (cash.opening_cost > Money{})
     add_notice(cash.display_amount(cash.opening_cost) +
                    " of the opening cash may be missing at the broker. Deposits stay pending until you book the difference.",
