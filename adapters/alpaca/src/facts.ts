@@ -34,15 +34,27 @@ const descriptionOf = (activity: Activity): string => (typeof activity.descripti
 /** Taxes come last, because each refers to a dividend that Alpaca may list after it. */
 const rankOf = (activity: Activity): string => `${Number(taxes.includes(activity.activityType ?? ""))} ${activity.id}`;
 
-/** The amount of the only transfer on the fee's date, or else zero. */
+const isTransferFee = (row: Activity): boolean =>
+  fees.includes(row.activityType ?? "") && !row.symbol && !row.orderId && transferWords.test(descriptionOf(row));
+const directionOf = (fee: Activity): number =>
+  Number(/incoming|inbound|deposit/i.test(descriptionOf(fee))) - Number(/outgoing|outbound|withdraw/i.test(descriptionOf(fee)));
+
+/**
+ * The amount of the fee's transfer, or zero if that is in doubt. A day's transfers and fees are paired in order if each has one,
+ * and either the fees are equal or each is listed next to its transfer.
+ */
 function transferBeside(fee: Activity, activities: Activity[]): string {
-  const direction =
-    Number(/incoming|inbound|deposit/i.test(descriptionOf(fee))) - Number(/outgoing|outbound|withdraw/i.test(descriptionOf(fee)));
-  const [amount, other] = activities
-    .filter((row) => transfers.includes(row.activityType ?? "") && utcDate(dateOf(row)) === utcDate(dateOf(fee)))
-    .map((row) => plain(row.netAmount ?? "0"))
-    .filter((amount) => sign(amount) !== -direction);
-  return amount && !other ? amount : "0";
+  const amountOf = (row: Activity | undefined): string => plain(row?.netAmount ?? "0");
+  const isCandidate = (row: Activity): boolean =>
+    transfers.includes(row.activityType ?? "") && sign(amountOf(row)) !== -directionOf(fee);
+  const rows = activities
+    .filter((row) => isCandidate(row) || (isTransferFee(row) && directionOf(row) === directionOf(fee)))
+    .filter((row) => utcDate(dateOf(row)) === utcDate(dateOf(fee)));
+  const [wires, charges] = [rows.filter(isCandidate), rows.filter(isTransferFee)];
+  if (wires.length === 1) return amountOf(wires[0]);
+  const alternates = rows.map(isCandidate).every((isWire, index, kinds) => isWire !== kinds[index - 1]);
+  const isPaired = wires.length === charges.length && (alternates || charges.every((row) => amountOf(row) === amountOf(fee)));
+  return isPaired ? amountOf(wires[charges.indexOf(fee)]) : "0";
 }
 
 const splitsIn = (page: marketData.CorporateActions) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])];
@@ -103,8 +115,7 @@ export class Facts {
     if (symbol && type === "SPLIT") return this.split(activity, symbol, common);
     if ((transfers.includes(type) && !quantity) || (sign(amount) === 0 && !quantity)) return [];
     if (interest.includes(type)) return [{ ...common, kind: "interest", symbol: undefined }];
-    if (fees.includes(type) && !activity.symbol && !activity.orderId && transferWords.test(descriptionOf(activity)))
-      return [{ ...common, kind: "fee", transfer: transferBeside(activity, activities) }];
+    if (isTransferFee(activity)) return [{ ...common, kind: "fee", transfer: transferBeside(activity, activities) }];
     if (fees.includes(type)) return this.fee(activity, { ...common, kind: "fee" });
     if (symbol && taxes.includes(type)) return [{ ...common, kind: "withholding_tax" }];
     if (symbol && isCash) return [{ ...common, kind: "dividend", ...(await this.dividendTerms(activity, symbol)) }];

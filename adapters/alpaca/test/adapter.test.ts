@@ -276,6 +276,20 @@ test("a wire fee refers to its transfer, unless there are several transfers", as
   assert.deepEqual(transfers, ["-500", "700", "0", undefined]);
 });
 
+for (const [amounts, expected] of [
+  [[700, -25, 900, -15], ["700", "900"]],
+  [[700, 900, -25, -25], ["700", "900"]],
+  [[700, 900, -25, -15], ["0", "0"]],
+  [[700, 900, -25], ["0"]],
+] as const)
+  test(`the fees among the wires and fees ${amounts} of one day refer to ${expected}`, async () => {
+    const { adapter, mock } = await start();
+    for (const amount of amounts)
+      mock.post({ activityType: amount > 0 ? "CSD" : "FEE", netAmount: String(amount), description: "Incoming wire" });
+    const transfers = (await allFacts(adapter, { since })).map((fact) => fact.transfer);
+    assert.deepEqual(transfers, expected);
+  });
+
 test("the two activity rows of a stock split become one corporate action with an integer ratio", async () => {
   const { adapter, mock, trade } = await start();
   await trade({});
