@@ -18,16 +18,36 @@ async function send_from_list(page, hasText) {
 }
 
 export function task_tests(world) {
-  test('An operator imports an investor, sends their withdrawal from the list, and closes them', limit, async () => {
+  test('An operator imports an investor and their deposits, sends their withdrawal, and closes them', limit, async () => {
     const page = await world.page('ada');
     const equity = () => world.json('statement', 'ida').investors[0].virtual_capital;
     await page.locator('header .mode', { hasText: 'Paper' }).waitFor();
     await visit(page, 'investors');
     await press(page, 'Opening balances…');
-    const buffer = Buffer.from('investor,cash\nida,900\n');
+    const buffer = Buffer.from('investor,cash\nida,700\n');
     await page.getByLabel('CSV file').setInputFiles({ name: 'opening.csv', mimeType: 'text/csv', buffer });
     await press(page, 'Confirm import');
     await page.locator('dialog [role=status] > button.main').click();
+
+    const upload = (rows) =>
+      page.getByLabel('CSV file').setInputFiles({
+        name: 'deposits.csv',
+        mimeType: 'text/csv',
+        buffer: Buffer.from(`investor,amount,date\n${rows.map((row) => `${row},${today}\n`).join('')}`),
+      });
+    const today = world.json('time').now.slice(0, 10);
+    await press(page, 'Deposits from a file…');
+    await upload(['ida,100', 'idda,100']);
+    await page.getByText("there is no investor 'idda'").waitFor();
+    await upload(['ida,100', 'ida,100']);
+    await page.getByLabel('These are other payments').check();
+    await press(page, 'Book deposits');
+    await page.locator('dialog [role=status] > button.main').click();
+    await press(page, 'Deposits from a file…');
+    await upload(['ida,100']);
+    await page.getByText('Booked before').waitFor();
+    assert.ok(await page.getByRole('button', { name: 'Book deposits' }).isDisabled());
+    await page.keyboard.press('Escape');
 
     await press(page, 'Add investor…');
     await fill(page.locator('dialog'), { Name: 'Ida', Amount: '7000' });

@@ -149,6 +149,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   // Plans
   PlanFollowed: ({ plan }) => (plan.name ? `Follows the plan ${plan.name}` : 'Follows no plan'),
   CashKept: ({ by }) => `${by} kept a deposit as cash`,
+  PaymentDeclared: ({ keep_cash }) => (keep_cash ? 'Marked a deposit to stay in cash' : 'Marked a payment as a separate one'),
   ResizeRequested: () => 'Requested its subscriptions to adjust their positions to their capital',
   ResizeDeferred: ({ product, obstacle }) => `Postponed the adjustment of its position in ${product}${cause(obstacle)}`,
   ResizeEnded: ({ refusal }) => (refusal ? `Could not adjust its position${cause(refusal)}` : 'Finished adjusting its position'),

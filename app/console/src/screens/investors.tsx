@@ -9,6 +9,7 @@ import { Table, type Column } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { CloseInvestor } from './close_investor';
+import { DepositTableDialog } from './deposit_table';
 import { Investor } from './investor';
 import { NewInvestor } from './new_investor';
 import { OpeningBalances } from './opening_balances';
@@ -30,15 +31,16 @@ function InvestorList(): JSX.Element {
   const { at } = useRoute();
   const investors = useWatch('investors');
   const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
-  const [dialog, set_dialog] = useState<'new' | 'plan' | 'opening' | 'closing'>();
+  const [dialog, set_dialog] = useState<'new' | 'deposits' | 'plan' | 'opening' | 'closing'>();
   const close = (): void => set_dialog(undefined);
   return (
     <>
-      <header className="head">
+      <header className="head wrapping">
         <h1>Investors</h1>
         {is_operator(me) && !at && (
           <>
             <button onClick={() => set_dialog('new')}>Add investor…</button>
+            {investors.rows.length > 0 && <button onClick={() => set_dialog('deposits')}>Deposits from a file…</button>}
             {investors.rows.length > 0 && <button onClick={() => set_dialog('plan')}>New plan…</button>}
             <button onClick={() => set_dialog('opening')}>Opening balances…</button>
             {investors.rows.length > 0 && <button onClick={() => set_dialog('closing')}>Close an investor…</button>}
@@ -46,6 +48,7 @@ function InvestorList(): JSX.Element {
         )}
       </header>
       {dialog === 'new' && <NewInvestor close={close} />}
+      {dialog === 'deposits' && <DepositTableDialog close={close} />}
       {dialog === 'opening' && <OpeningBalances close={close} />}
       {dialog === 'closing' && <CloseInvestor close={close} />}
       {dialog === 'plan' && <NewPlan close={close} />}

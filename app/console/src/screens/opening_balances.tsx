@@ -3,10 +3,10 @@ import { useState } from 'react';
 import type { OpeningPreview } from '../api';
 import { post_to_account, useRequest } from '../request';
 import { CheckField } from '../parts/command_dialog';
+import { CsvField } from '../parts/csv_field';
 import { Dialog } from '../parts/dialog';
 import { Money, Quantity } from '../parts/figures';
 import { ErrorNotice } from '../parts/shown';
-import './opening_balances.css';
 
 const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
 
@@ -17,14 +17,11 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
   const [allow_difference, set_allow_difference] = useState(false);
   const preview = useRequest(send_table);
   const book = useRequest(send_table);
-  const choose = async (file: File | undefined): Promise<void> => {
-    preview.forget();
+  const choose = (text: string): void => {
     book.forget();
     set_allow_difference(false);
-    if (!file) return;
-    const text = await file.text();
     set_csv(text);
-    await preview.run({ csv: text, dry_run: true });
+    void preview.run({ csv: text, dry_run: true });
   };
   const problem = preview.problem ?? book.problem;
   return (
@@ -39,20 +36,7 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
       ) : (
         <div className="fields">
           <p>Import the cash and positions that your investors already have at the broker, with one row for each lot.</p>
-          <pre className="example" tabIndex={0}>
-            {example}
-          </pre>
-          <label>
-            CSV file
-            <input
-              type="file"
-              disabled={preview.busy || book.busy}
-              onClick={(event) => {
-                event.currentTarget.value = ''; // so that a corrected file of the same name is read again
-              }}
-              onChange={(event) => void choose(event.target.files?.[0])}
-            />
-          </label>
+          <CsvField example={example} disabled={preview.busy || book.busy} clear={preview.forget} choose={choose} />
           {preview.busy && <p role="status">Comparing with the broker…</p>}
           {preview.answer && <Comparison of={preview.answer} />}
           {preview.answer?.questions.map((question) => (
