@@ -142,7 +142,9 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
       account.pass(60'000);
       for (auto& [product, price] : prices) {
         if (any(0, 3) == 0) continue;
-        price = Price::from_units(std::max<std::int64_t>(price.units() + price.units() / 10'000 * any(-30, 30), 1'000));
+        const std::int64_t move_max = account.now.ns % ns_per_day == 0 ? 600 : 30;  // so that many days end with a breach
+        price =
+            Price::from_units(std::max<std::int64_t>(price.units() + price.units() / 10'000 * any(-move_max, move_max), 1'000));
         naive.held[product].second = price;
       }
       if (account.now.ns % ns_per_day == 0) {  // a bar that closes at midnight is the previous day's last price

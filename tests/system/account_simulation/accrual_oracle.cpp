@@ -203,7 +203,10 @@ void AccrualOracle::check() const {
         violate("interest and borrow fees follow each day's balances", holder.first, holder.second, "has", std::to_string(error),
                 "too much in", accrual_key.first, accrual_key.second);
   for (auto [fact, surplus] : period_amounts_) {
-    for (const auto& [holder, share] : shares_of(fact)) surplus[holder] -= share;
+    const Amounts shares = shares_of(fact);
+    // If a correction has left no balance of the amount's sign, the earlier shares stay.
+    if (shares.empty()) surplus = {{{}, sum_of_holders(surplus) - as_long_double(*fact.broker_amount)}};
+    for (const auto& [holder, share] : shares) surplus[holder] -= share;
     for (const auto& [holder, error] : surplus)
       if (std::abs(error) > 1e-6L)
         violate("an amount without a rate is shared by each day's balances", holder.first, holder.second, "has",

@@ -172,8 +172,11 @@ void FeeChecks::on_change(const LedgerChange& change) {
   }
   for (Valuation& later : payer.valuations) {
     const bool is_accrual = change.row && change.fact == 0;
-    if (is_accrual ? later.occasion != Occasion::day_end || later.at != change.effective_at : later.at <= change.effective_at)
-      continue;
+    // A day that waits for its marks books only the difference from a provider's share that was accrued meanwhile.
+    const Time day_end = change.kind == FactKind::provider_share && awaited_day_end_ == day_end_
+                             ? std::min(change.effective_at, day_end_)
+                             : change.effective_at;
+    if (is_accrual ? later.occasion != Occasion::day_end || later.at != day_end : later.at <= change.effective_at) continue;
     later.equity += amount * (change.currency.empty() ? 1 : later.euro_rate);
     if (change.quantity != Quantity{})
       later.equity += as_long_double(change.quantity) *

@@ -77,18 +77,31 @@ void import_newcomer(AccountingWorld& world, Random& random) {
   world.log().coverage.count("opening balances checked");
 }
 
-void check_closed(AccountingWorld& world, InvestorId investor) {
+// The fees that other investors have paid to this one since the closing. A later payout includes them.
+Money fees_earned_since_closing(const AccountingWorld& world, InvestorId investor, Offset from) {
+  Money earned;
+  for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
+    for (const Event& event : entry->events) {
+      if (const auto* done = std::get_if<InvestorClosed>(&event.body); done && done->investor == investor) earned = {};
+      if (const auto* cash = std::get_if<CashAttributed>(&event.body))
+        for (const CashRow& row : cash->rows) earned += row.investor == investor && row.earned ? row.cash : Money{};
+    }
+  return earned;
+}
+
+void check_closed(AccountingWorld& world, InvestorId investor, Money earned) {
   constexpr std::string_view invariant = "a closed investor keeps no position, currency debt or free cash";
   for (const auto& [id, holding] : world.oracle().subscriptions()) {
     if (holding.investor != investor) continue;
     if (abs(holding.position) >= accounting_universe().definition(holding.product).lot)
       violate(invariant, id, "holds", holding.position);
-    const bool is_covered_dust =
-        holding.euros > -one_cent && world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros);
+    const bool can_buy_a_euro = world.oracle().equity(investor) >= world.oracle().in_dollars(Money::whole(1));  // the pair's lot
+    const bool is_covered_dust = (holding.euros > -one_cent || !can_buy_a_euro) &&
+                                 world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros);
     if (holding.euros < Money{} && !is_covered_dust) violate(invariant, id, "has euros of", holding.euros);
   }
   const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
-  const Money remaining = world.oracle().equity(investor) - world.oracle().receivables(investor);
+  const Money remaining = world.oracle().equity(investor) - world.oracle().receivables(investor) - earned;
   if (remaining > Money::whole(20) && std::ranges::none_of(world.oracle().investors(), is_insolvent))  // parts of lots remain
     violate(invariant, investor, "is left with", remaining);
   world.log().coverage.count("closed investor checked");
@@ -113,7 +126,7 @@ void close_some_investor(AccountingWorld& world, Random& random) {
   if (!closed) return;
   if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor}))
     for (int round = 0; round < 4; ++round) world.fill_and_deliver();
-  check_closed(world, investor);
+  check_closed(world, investor, fees_earned_since_closing(world, investor, from));
 }
 
 // Creates an investor, usually charges them more than they have, and checks the write-off of the debt.

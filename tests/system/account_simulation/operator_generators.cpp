@@ -2,6 +2,7 @@
 // components). `World` is the simulated account, and its oracle is an independent ledger.
 #include <algorithm>
 
+#include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "tests/system/account_simulation/generators.hpp"
@@ -219,6 +220,14 @@ void assign_every_drift(World& world) {
     resolve = assignment_of(world, drift);
     resolve.subscription = subscription;
     world.command(resolve);
+    // A surplus that equals a recent payout cannot be assigned. The remedy is to record it as a deposit.
+    const auto& recent = world.node().state<Reconciliation>(world.node().shard()).pending.recent;
+    const auto is_equal_payout = [amount = drift.amount](const PendingTransfer& posted) {
+      return posted.kind == PendingKind::payout && posted.amount == amount;
+    };
+    if (!world.oracle().open_drifts().contains(number) || std::ranges::none_of(recent, is_equal_payout)) continue;
+    world.broker().change_silently({}, {}, -drift.amount);  // the model broker adds each recorded deposit
+    world.command(DepositFunds{world.next_key(), manager, drift.amount});
   }
 }
 

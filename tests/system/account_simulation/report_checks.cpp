@@ -47,7 +47,8 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     const long double net = as_long_double(final_equity) - fees.unassessed_performance_fee(statement.investor);
     const long double expected = net / as_long_double(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
-    if (std::abs(as_long_double(shown) - expected) > 1e-5L)
+    // Fees are booked in whole cents, which shows in the return of a small deposit.
+    if (std::abs(as_long_double(shown) - expected) > std::max(1e-5L, 0.01L / as_long_double(own->second.front())))
       violate("the returns agree with the oracle", statement.investor, "has", shown, "instead of", std::to_string(expected));
   });
 }

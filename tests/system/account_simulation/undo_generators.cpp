@@ -36,13 +36,15 @@ class AccountCopy {
 
   // Approves the input if necessary, and returns its denial.
   std::optional<CommandDenied> submit(Message input) {
+    const bool confirms_cash = std::holds_alternative<WithdrawFunds>(input);  // no other payout may make the copies differ
     std::optional<CommandDenied> denial;
     for (std::vector<Message> inputs{std::move(input)}; !inputs.empty();)
       for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
         for (const Event& event : entry.events) {
           costs_.on_event(event.body);
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
-          if (const auto* check = std::get_if<VenueStateRequested>(&event.body); check && check->cause == "withdrawal")
+          if (const auto* check = std::get_if<VenueStateRequested>(&event.body);
+              check && confirms_cash && check->cause == "withdrawal")
             inputs.emplace_back(ReconciliationCompleted{check->request, true});  // a copy has no broker
           if (const auto* failed = std::get_if<EntityStopped>(&event.body))
             violate(undo_invariant, text_of(failed->entity), failed->cause);
@@ -80,14 +82,14 @@ AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random
   return fact;
 }
 
-// Creates a drift (reconciliation break) in both copies. Returns the command that assigns it, which is the mistake.
+// Creates a drift (reconciliation break). Returns the command that assigns it, which is the mistake. The control has no drift,
+// because an open one would defer its fees.
 Message mistaken_assignment(const SubscriptionBook& book, AccountCopy& mistaken, AccountCopy& control, Random& random) {
   const Quantity quantity = Quantity::whole(random.below(7) - 3);
   const Price price = mark_of(control.treasury(), book);
   const Money amount = quantity == Quantity{} ? Money::whole(-17) : Money{};
-  for (AccountCopy* copy : {&mistaken, &control})
-    copy->submit(
-        VenueFactReported{ExecutionId("mistake"), {}, book.product, quantity, price, amount, "", "transfer", copy->now()});
+  mistaken.submit(
+      VenueFactReported{ExecutionId("mistake"), {}, book.product, quantity, price, amount, "", "transfer", mistaken.now()});
   const auto& drifts = mistaken.treasury().drifts;
   return ResolveDrift{mistaken.key(), universe().operator_name, drifts.empty() ? 0 : drifts.rbegin()->first,
                       "a guess",      book.subscription,        quantity == Quantity{} ? std::nullopt : std::optional(price)};
@@ -166,6 +168,8 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   world.log().record_input(undo);
   world.log().record_event({{}, 0, undo});
   if (const auto denied = mistaken.submit(undo)) {
+    // The fees of a closed recipient are paid out by themselves.
+    if (denied->rule == Code::PAID_OUT && mistaken.treasury().leavers.contains(FeeChecks::recipient())) return;
     if (mistaken.treasury().bookings.count == serial) violate("the newest booking can be undone", name, denied->reason);
     return;
   }
@@ -177,6 +181,21 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
     if (abs(amount - expected[figure]) > tolerance)
       violate(undo_invariant, "after", name, figure, "is", amount, "instead of", expected[figure]);
   world.log().coverage.count(name.substr(0, name.find(' ')) + " undone");
+}
+
+void record_table_of_deposits(AccountingWorld& world, InvestorId investor, std::int64_t day, Money amount) {
+  const std::vector<Payment> rows{{world.next_key(), investor, amount, date_text(day)},
+                                  {world.next_key(), investor, amount + amount, date_text(world.now().ns / ns_per_day)}};
+  const auto credit_of = [&](const std::vector<Payment>& table) {
+    const Money before = world.broker().equity();
+    world.command(RecordDeposits{world.next_key(), universe().operator_name, table});
+    return world.broker().equity() - before;
+  };
+  const Money invalid = credit_of({rows.front(), {world.next_key(), InvestorId("nobody"), amount, date_text(day)}});
+  const Money valid = credit_of(rows);  // zero if it needs an approval
+  if (invalid != Money{} || (valid != Money{} && valid != fraction_of(amount, 3, 1)) || credit_of(rows) != Money{})
+    violate("a table books all its deposits once, or none", investor, "is credited", invalid, "and", valid);
+  if (valid != Money{}) world.log().coverage.count("table of deposits booked");
 }
 
 // The investor has been in the account since before the value date. tests/lib/node has the cases of new ones.
@@ -198,6 +217,7 @@ void transfer_with_value_date(AccountingWorld& world, Random& random) {
                          std::ranges::none_of(copy.treasury().fees.history.kept, is_within_day);
   world.publish_all_prices();
   if (withdraws) world.reconcile();
+  if (!withdraws && day % 2 == 0) return record_table_of_deposits(world, investor, day, some_amount(random, 9'000));
   const BookingKind kind = withdraws ? BookingKind::withdrawal : BookingKind::deposit;
   world.command(
       AmendBooks{world.next_key(), universe().operator_name, kind, investor, some_amount(random, 9'000), date_text(day)});
@@ -220,7 +240,7 @@ void post_accruals(AccountingWorld& world, Random& random) {
 // Columns: name, relative frequency, the message types that the step covers, and its function.
 std::vector<AccountingGenerator> undo_generators() {
   return {{"undo a mistake", 4, {"ReverseBooking"}, undo_steps::undo_a_mistake},
-          {"transfer with a value date", 4, {"AmendBooks"}, undo_steps::transfer_with_value_date},
+          {"transfer with a value date", 4, {"AmendBooks", "RecordDeposits"}, undo_steps::transfer_with_value_date},
           {"post the accruals", 2, {}, undo_steps::post_accruals}};
 }
 
