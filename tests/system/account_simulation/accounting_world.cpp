@@ -253,6 +253,7 @@ bool AccountingWorld::check_new_entries() {
   bool accepted = true;
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) log_.record_event(event);
+  node_.report_state_violation();
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) {
       fees_.on_event(event.body);

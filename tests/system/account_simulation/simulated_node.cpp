@@ -10,6 +10,7 @@
 #include "messages/stored_codec.hpp"
 #include "node/account/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
+#include "tests/system/account_simulation/state_checks.hpp"
 
 namespace tally::account_simulation {
 
@@ -59,11 +60,19 @@ void SimulatedNode::submit_with_prices(Message input) {
   host_->watches().complete(input, messages);
   messages.push_back(std::move(input));
   may_crash_ = entries_until_crash_ && !has_injected_failure_ && stopped().empty();
+  has_lost_input_ = has_lost_input_ || std::holds_alternative<InputQuarantined>(messages.back());
   host_->submit(std::move(messages), clock_);
+  check_states();
   if (!std::exchange(may_crash_, false) || *entries_until_crash_ > 0) return;
   entries_until_crash_.reset();
   has_crashed_ = true;
   recover();
+}
+
+void SimulatedNode::check_states() try {
+  if (stopped().empty() && !has_lost_input_ && !state_violation_) check_entity_states(*host_, shard());
+} catch (const Violation& violation) {
+  state_violation_ = violation;
 }
 
 void SimulatedNode::submit(Message input) {
@@ -85,6 +94,7 @@ void SimulatedNode::run_due_inputs() {
   for (int count = 0; count < inputs_max; ++count) {
     if (std::vector<Message> triggered_watches = host_->reached(); !triggered_watches.empty()) {
       host_->submit(std::move(triggered_watches), clock_);
+      check_states();
       continue;
     }
     const std::optional<Deadline> deadline = next_deadline();

@@ -29,6 +29,10 @@ class SimulatedNode {
   // From now on, the prices of entry orders are capped as at a broker whose quotes have this status.
   void set_quote_status(QuoteStatus status) { quote_status_ = status; }
   void run_due_inputs();
+  // Throws the first violation that an entity's state has shown after an input. Call it once the new events are logged.
+  void report_state_violation() const {
+    if (state_violation_) throw Violation(*state_violation_);
+  }
   std::optional<Deadline> next_deadline() const { return host_->core().next_deadline(); }
 
   // Replaces the host with one that recovers from the journal, and checks that it has the same state.
@@ -58,6 +62,7 @@ class SimulatedNode {
  private:
   std::unique_ptr<DeterministicHost> make_host();
   void recover();
+  void check_states();
   void submit_with_prices(Message input);
   void append_quote(ProductId product, std::vector<Message>& messages) const;
 
@@ -71,6 +76,8 @@ class SimulatedNode {
   bool may_crash_ = false;  // during the present input
   bool has_crashed_ = false;
   bool has_injected_failure_ = false;
+  bool has_lost_input_ = false;  // an operator has quarantined one
+  std::optional<Violation> state_violation_;
   std::unique_ptr<DeterministicHost> host_;
 };
 

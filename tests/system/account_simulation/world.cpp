@@ -287,6 +287,7 @@ void World::check_new_entries(const Message* input) {
       log_.record_event(event);
       events.push_back(&event.body);
     }
+  node_.report_state_violation();
   bool tables_changed = false;
   for (const EntryPtr& entry : entries) {
     for (const Event& event : entry->events) on_event(event.body, entry->at);
