@@ -194,6 +194,7 @@ Scenario payment_scenario_of(std::uint64_t seed) {
   Scenario scenario;
   scenario.seed = seed;
   scenario.payments = true;
+  scenario.plans = seed % 2 == 1;
   const bool off_book = random.chance(80);
   scenario.wire_fees = off_book && random.chance(50);
   std::vector<std::size_t> weighted_choices;

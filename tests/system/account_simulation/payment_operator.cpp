@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/rules/payments/recent_deposits.hpp"
+#include "actors/subscription/subscription.hpp"
 #include "market/calendar/zone.hpp"
+#include "node/operations/answers/payment_declaration.hpp"
 
 namespace tally::account_simulation {
 namespace {
@@ -33,7 +34,8 @@ Money amount_after(const std::string& text, std::string_view marker) {
   return Money::parse(digits);
 }
 
-Message parse_command_line(const std::string& line, const IdempotencyKey& key, Time now) {
+Message parse_command_line(PaymentWorld& world, const std::string& line) {
+  const IdempotencyKey key = world.next_key();
   const std::vector<std::string> words = split_at(line, " ");
   const OperatorId by = universe().operator_name;
   const std::string reason = text_after(line, "--reason '", '\''), date = text_after(line, "--date ");
@@ -45,15 +47,16 @@ Message parse_command_line(const std::string& line, const IdempotencyKey& key, T
     const BookingKind kind = words[1] == "deposit" ? BookingKind::deposit : BookingKind::withdrawal;
     return AmendBooks{key, by, kind, InvestorId(words.at(2)), Money::parse(words.at(3)), date};
   }
+  if (line.starts_with("investor rebalance")) return RebalanceInvestors{key, by, InvestorId(words.at(2))};
   if (line.starts_with("investor release-reserve")) return ReleaseReserve{key, by, InvestorId(words.at(2))};
   if (line.starts_with("subscription release")) {
-    const InvestorId owner = universe().investors.at(std::stoull(words.at(2).substr(1)));
+    const InvestorId owner = world.node().state<Subscription>(Symbol(words.at(2))).investor;
     return ReleaseCapital{key, owner, SubscriptionId(words[2]), Money::parse(words.at(3))};
   }
   if (line.starts_with("flatten")) return FlattenPositions{key, by, "overdrawn", {ScopeKind::investor, bearer.symbol()}};
   if (line.starts_with("fact")) {
     const bool is_charge = words.at(1) == "charge";
-    AccountFact fact{is_charge ? FactKind::account_charge : FactKind::interest, now};
+    AccountFact fact{is_charge ? FactKind::account_charge : FactKind::interest, world.now()};
     fact.broker_amount = is_charge ? -Money::parse(words.at(2)) : Money::parse(words.at(2));
     fact.reference = text_after(line, "--reference ");
     if (!bearer.empty()) fact.investor = bearer;
@@ -216,6 +219,8 @@ constexpr RemedyPhrase remedy_phrases[] = {
     {"Otherwise run `tally transfer sent", run_as_printed},
     {"Run `tally subscription release", run_as_printed},
     {"Run `tally flatten", run_in_open_market},
+    {"Run `tally investor rebalance", run_in_open_market},
+    {"Compare the broker's statement with the open transfers", skip_sentence},
     {"This task then names", skip_sentence},
     {"The closed investor then owes it", skip_sentence},
     {"To bear it yourself", skip_sentence},
@@ -256,8 +261,13 @@ bool follow_remedy(PaymentWorld& world, const HealthProblem& task) {
 
 void run_command_line(PaymentWorld& world, const std::string& line, Movement* subject) {
   const bool is_another = line.ends_with("--another");
-  const IdempotencyKey key = is_another ? another_payment_key(world.next_key()) : world.next_key();
-  const std::optional<CommandDenied> denial = world.command(parse_command_line(line, key, world.now()), subject);
+  const Message command = parse_command_line(world, line);
+  std::optional<CommandDenied> denial;
+  if (std::optional<Payment> payment = payment_in(command)) {
+    payment->another = is_another;
+    denial = world.command(DeclarePayment{payment->key, *payment});
+  }
+  if (!denial) denial = world.command(command, subject);
   if (!denial) return;
   if (is_another || !denial->reason.ends_with("--another")) violate("a remedy's command is accepted", line, denial->reason);
   if (subject->booked == Money{}) return run_command_line(world, line + " --another", subject);

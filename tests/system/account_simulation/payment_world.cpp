@@ -8,6 +8,7 @@
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "tests/system/account_simulation/payment_operator.hpp"
@@ -16,6 +17,8 @@ namespace tally::account_simulation {
 namespace {
 
 constexpr Price constant_price = Price::whole(100);
+
+InvestorId plan_follower() { return universe().investors[2]; }
 
 const ProductDefined& traded_stock() { return universe().definition(ProductId("ACME")); }
 
@@ -43,10 +46,19 @@ void PaymentWorld::open_account() {
   node_.submit(traded_stock());
   publish_market();
   command(ChangeLimits{next_key(), universe().operator_name, generous_limits()});
+  if (scenario_.plans) offer_plan();
   for (const InvestorId investor : universe().investors) {
     Movement& deposit = bank_.add({MovementKind::deposit, investor, Money::whole(investor == manager() ? 160'000 : 40'000)});
     move_now(deposit);
-    command(DepositFunds{next_key(), investor, deposit.amount}, &deposit);
+    if (scenario_.plans && investor == plan_follower())
+      command(FollowPlan{.key = next_key(),
+                         .by = universe().operator_name,
+                         .investor = investor,
+                         .plan = PlanId("main"),
+                         .deposit = deposit.amount},
+              &deposit);
+    else
+      command(DepositFunds{next_key(), investor, deposit.amount}, &deposit);
   }
   const SubscriptionTerms terms{Ratio::parse("0.1"), Ratio::whole(1), {}, Money::whole(100'000), false, true};
   for (const std::size_t i : {0U, 1U})
@@ -56,6 +68,14 @@ void PaymentWorld::open_account() {
   if (scenario_.seed % 3 == 0) command(SetTransferPolicy{next_key(), universe().operator_name, {true}});
   pass_hours(1);
   log_.text.clear();
+}
+
+// The plan has 60 % in the stock, 20 % with a flat source, and 20 % in cash.
+void PaymentWorld::offer_plan() {
+  const SubscriptionTerms terms{Ratio::parse("0.1"), Ratio::whole(1), {}, {}, false, true};
+  const PlanPart held{universe().sources[0], {traded_stock().product}, Ratio::parse("0.6"), terms};
+  const PlanPart flat{universe().sources[1], {traded_stock().product}, Ratio::parse("0.2"), terms};
+  command(SetPlan{next_key(), universe().operator_name, {PlanId("main"), {held, flat}}});
 }
 
 void PaymentWorld::settle() {
@@ -189,6 +209,7 @@ void PaymentWorld::check_new_entries() {
   read_model_.follow(checked_through_);
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) log_.record_event(event);
+  node_.report_state_violation();
   for (const EntryPtr& entry : entries)
     for (const Event& event : entry->events) on_event(event.body);
   if (!payouts_without_transfer_.empty())
@@ -208,6 +229,11 @@ void PaymentWorld::on_event(const Message& event) {
   if (const auto* order = std::get_if<OrderCommanded>(&event)) fill(*order);
   if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) on_booking(*booked);
   if (const auto* updated = std::get_if<TransferUpdated>(&event)) on_transfer(*updated);
+  if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::deposit) check_investment(*due);
+  if (const auto* settled = std::get_if<WithdrawalSettled>(&event);
+      settled && settled->investor == plan_follower())  // the proceeds of a sale that a hold keeps from being paid stay cash
+    unplanned_ +=
+        !settled->immediate ? settled->paid : std::min(settled->asked - settled->paid, statement_for(plan_follower()).unallotted);
   if (const auto* closing = std::get_if<InvestorClosingStarted>(&event)) departed_investors_.insert(closing->investor);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
     cash_was_reconciled_ = completed->cash.has_value();
@@ -217,6 +243,7 @@ void PaymentWorld::on_event(const Message& event) {
   }
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
     if (command_movement_) command_movement_->booked += cash->broker_cash;
+    for (const CashRow& row : cash->rows) unplanned_ += row.investor == plan_follower() ? abs(row.amount()) : Money{};
     if (cash->kind == FactKind::interest)
       for (const CashRow& row : cash->rows) bank_.share_interest(row.investor, row.amount());
   }
@@ -247,6 +274,11 @@ void PaymentWorld::on_booking(const InvestorLedgerUpdated& booked) {
   }
   if (movement == command_movement_) inputs_.emplace_back(RequestReconciliation{next_key(), reconciling::booking_cause});
   if (booked.amount > Money{}) departed_investors_.erase(booked.investor);  // a deposit reopens the investor
+  if (booked.investor == plan_follower()) {
+    std::erase_if(uninvested_, [&](const auto& deposit) { return deposit.second == movement; });  // it is reversed
+    if (!is_payout && booked.amount > Money{}) uninvested_[booked.key] = movement;
+    if (is_payout ? booked.value_at || booked.reverses : booked.reverses && !movement->pending) unplanned_ += abs(booked.amount);
+  }
   if (!is_payout) return;
   payouts_[booked.key] = movement;
   movement->left_early = movement->moved && !booked.value_at;
@@ -323,6 +355,27 @@ void PaymentWorld::check_holds(const AccountStatement& statement) {
   if (statement.cash_missing > Money{}) log_.coverage.count(payouts_stopped ? "large loss" : "small loss");
 }
 
+void PaymentWorld::check_investment(const InvestmentDue& due) {
+  const auto deposit = uninvested_.extract(due.key);
+  if (!deposit || !deposit.mapped()->moved || deposit.mapped()->is_mistyped())
+    violate("a deposit is invested once, after it has arrived", due.key);
+}
+
+void PaymentWorld::check_follower() {
+  const PlanRegister& plans = node_.state<Treasury>(node_.shard()).plans;
+  if (!plans.followers.contains(plan_follower())) return;
+  do pass_hours(1);
+  while (is_weekend() || node_.has_open_intents());
+  if (!uninvested_.empty()) violate("a deposit is invested once, after it has arrived", uninvested_.begin()->first, "is left");
+  const InvestorStatement line = statement_for(plan_follower());
+  Money invested;
+  for (const SubscriptionStatement& part : line.subscriptions) invested += notional(constant_price, part.position);
+  const Money slack = fraction_of(line.virtual_capital, 2, 100) + notional(constant_price, traded_stock().lot) + unplanned_;
+  if (abs(invested - fraction_of(line.virtual_capital, 6, 10)) > slack)
+    violate("payments leave a follower near the weights", invested, "of", line.virtual_capital, "is invested");
+  log_.coverage.count("follower checked");
+}
+
 void PaymentWorld::check_settled() {
   constexpr std::string_view invariant = "after the remedies, the books equal the oracle's";
   for (const auto& [investor, equity] : bank_.equities()) {
@@ -336,6 +389,7 @@ void PaymentWorld::check_settled() {
   if (const Money total = read_model_.statement().totals.equity; total != bank_.balance())
     violate(invariant, "the investors own", total, "of", bank_.balance());
   bank_.release_amounts();
+  check_follower();
 }
 
 }  // namespace tally::account_simulation

@@ -46,6 +46,7 @@ class PaymentWorld {
 
  private:
   void open_account();
+  void offer_plan();
   void publish_market();
   void submit(const Message& input);
   void check_new_entries();
@@ -57,6 +58,8 @@ class PaymentWorld {
   void check_reconciliation();
   void check_holds(const AccountStatement& statement);
   void check_settled();
+  void check_investment(const InvestmentDue& due);
+  void check_follower();
 
   const Scenario& scenario_;
   HistoryLog& log_;
@@ -77,6 +80,8 @@ class PaymentWorld {
   Movement* command_movement_ = nullptr;
   std::optional<CommandDenied> denial_;
   std::map<IdempotencyKey, Movement*> payouts_;
+  std::map<IdempotencyKey, const Movement*> uninvested_;  // the follower's deposits
+  Money unplanned_;                                       // the follower's other cash flows, to which no plan responds
   std::map<std::uint64_t, Movement*> transfers_;
   std::set<const Movement*> payouts_without_transfer_;  // booked payouts without a transfer
   std::set<std::uint64_t> open_transfers_;

@@ -23,7 +23,7 @@ struct Scenario {
   std::uint64_t seed = 0;
   // Run the accounting simulation: weeks of corporate actions and fees at a reliable broker. It ignores the venue's settings.
   bool accounting = false;
-  bool payments = false;        // run the payment simulation, which uses only `wire_fees`
+  bool payments = false;        // run the payment simulation, which uses only `wire_fees` and `plans`
   bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
