@@ -144,6 +144,7 @@ void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t 
                  "lending_income shared by days",
                  "interest shared by days",
                  "dated withdrawal",
+                 "table of deposits booked",
                  "fees checked",
                  "opening balances checked",
                  "closed investor checked",
@@ -167,6 +168,7 @@ void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t 
 
 void check_payment_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached({"posted by the balance", "balance explained by transfers", "When the broker shows it"}, seeds);
+  check_reached({"follower checked"}, seeds / 4);
   check_reached({"crash", "payout held: MARKET_CLOSED", "small loss", "large loss", "interest moves", "refund moves",
                  "payout confirmed early", "LeaverPayoutDue", "DEPOSIT_DUPLICATE", "If the bank took a fee",
                  "If both are one payment", "If you recorded a wrong amount", "If it will not arrive", "If you have already sent",
@@ -264,6 +266,7 @@ TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers a
   run_with_coverage(range, "Plans keep*", seeds_for_coverage / 20, [](const CheckReached& check_reached, std::uint64_t seeds) {
     check_reached({"whole division checked", "weights checked", "rebalanced size checked"}, seeds);
     check_reached({"investment: recall", "protected position grown", "SlotAssigned", "StopTriggered"}, 2);
+    check_reached({"payout checked", "group checked after a payout", "weight restored after a payout"}, 2);
   });
 }
 
@@ -274,6 +277,11 @@ TEST_CASE("An exit at a spot venue ends although another subscription is short b
 
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
   run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("An exit is repeated if a drift enlarges its rest, and a stale reconciliation posts no newer deposit") {
+  for (const std::uint64_t seed : {700153U, 700462U})
+    run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
 TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {

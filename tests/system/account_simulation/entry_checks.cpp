@@ -46,9 +46,8 @@ void EntryChecks::on_event(const Message& event, Time at) {
   track_halts(event, at);
   if (const auto* reached = std::get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
-  if (const auto* withdrawal = std::get_if<WithdrawalRequested>(&event))
-    for (const WithdrawalRow& row : withdrawal->rows)
-      if (models_.at(row.subscription).terms.investor == withdrawal->investor) end_entry(row.subscription);
+  if (const auto* cancel = std::get_if<IntentCancelRequested>(&event))
+    models_.at(cancel->intent.subscription).is_resized = cancel->withdrawal_at.has_value();
 
   if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !is_for_exit(*deferred)) check_deferral(*deferred);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_intent(*intent, at);
@@ -147,6 +146,7 @@ void EntryChecks::extend_wait(const EntryDeferred& deferred) {
   };
   if (obstacle == Code::DAILY_LOSS_PAUSE) extend_deadline(deferred.at + 8 * ns_per_day);
   if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") extend_deadline(deferred.at + 60 * ns_per_s);
+  if (obstacle == Code::EXIT_OPEN && std::exchange(model.is_resized, false)) extend_deadline(deferred.at + 60 * ns_per_s);
   if (obstacle == "MARKET_CLOSED" && model.quote.status == QuoteStatus::queueing)
     extend_deadline(model.quote.opens_at + ns_per_day);
 }

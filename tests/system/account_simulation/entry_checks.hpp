@@ -33,6 +33,7 @@ class EntryChecks {
     Time quoted_at{};
     Direction direction{};                 // the direction of `signal`
     std::set<IdempotencyKey> purchases{};  // deposits, rebalances and late entries that may add to the position
+    bool is_resized = false;               // a withdrawal has cancelled its order, which is sent again with the remaining capital
   };
 
   void on_signal(const SignalReceived& signal, SubscriptionId subscription);

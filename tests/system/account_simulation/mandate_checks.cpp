@@ -9,6 +9,11 @@
 namespace tally::account_simulation {
 
 void MandateChecks::on_event(const Message& event) {
+  if (const auto* request = std::get_if<WithdrawalRequested>(&event))
+    for (const WithdrawalRow& row : request->rows) to_release_[{row.subscription, request->key}] = row.amount;
+  if (const auto* released = std::get_if<CapitalReleased>(&event))
+    to_release_[{released->subscription, released->key}] -= released->amount;
+
   if (const auto* signal = std::get_if<SignalReceived>(&event)) return on_signal(*signal);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) return check_entry(*intent);
   if (const auto* released = std::get_if<CapitalReleased>(&event)) return check_release(*released);
@@ -32,6 +37,9 @@ void MandateChecks::on_event(const Message& event) {
     mandate.exiting = true;
   }
   if (const auto* closed = std::get_if<LossLimitClosed>(&event)) mandates_.at(closed->subscription).exiting = false;
+  if (const auto* exited = std::get_if<SubscriptionExited>(&event)) mandates_.at(exited->subscription).exiting = false;
+  if (const auto* margin = std::get_if<MarginUpdated>(&event); margin && margin->status == MarginStatus::closed_out)
+    for (const SubscriptionId subscription : margin->subscriptions) mandates_.at(subscription).exiting = true;
 }
 
 // ---- terms
@@ -126,7 +134,7 @@ Money MandateChecks::notional_allowed(const Mandate& mandate, Money equity) cons
 void MandateChecks::check_entry(const IntentCreated& intent) {
   const SubscriptionId subscription = intent.intent.subscription;
 
-  if (intent.open == Quantity{}) return;
+  if (intent.open == Quantity{}) return check_sale(intent);
   if (forbidden_rolls_.contains({subscription, intent.signal}))
     violate("a roll never reopens what flatten closed", subscription, "opens", intent.open, intent.product);
   if (oracle_.entity_has_stopped()) return;  // a stopped entity may have decided on an older state
@@ -144,6 +152,21 @@ void MandateChecks::check_entry(const IntentCreated& intent) {
   if (needed > notional_allowed(mandate, equity + Money::whole(1)))
     violate("an entry stays within the subscription's own capital and leverage", subscription, "opens", needed, "on an equity of",
             equity);
+}
+
+// A sale may exceed the need by its costs, and by the smallest order twice: once for itself, and once for a rest below that.
+void MandateChecks::check_sale(const IntentCreated& intent) const {
+  const SubscriptionId subscription = intent.intent.subscription;
+  const auto amount = to_release_.find({subscription, intent.signal});
+  if (intent.reason != IntentReason::withdrawal || amount == to_release_.end() || oracle_.entity_has_stopped()) return;
+  const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+  const auto value_of = [&](Quantity quantity) { return market_value(intent.product, intent.price, quantity); };
+  const Money held = value_of(book.balances.position(intent.product));
+  const Money needed =
+      abs(held) - notional_allowed(mandates_.at(subscription), book.balances.cash + held - amount->second - book.fees);
+  const Money smallest_order = Money::whole(150) + value_of(universe().definition(intent.product).lot);
+  if (abs(value_of(intent.close)) > fraction_of(std::max(needed, Money{}) + smallest_order + smallest_order, 106, 100))
+    violate("a payout sells little more than it pays", subscription, "sells", value_of(intent.close), "instead of", needed);
 }
 
 void MandateChecks::check_release(const CapitalReleased& released) const {

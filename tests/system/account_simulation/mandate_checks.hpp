@@ -13,7 +13,7 @@ class MandateChecks {
     Ratio risk_ceiling = Ratio::whole(1);
     bool switched_off = false;  // by an operator
     std::optional<Money> loss_limit;
-    bool exiting = false;    // the position is being closed because the loss limit was reached
+    bool exiting = false;    // the position is being closed for its loss limit or a close-out
     bool flattened = false;  // an operator has flattened it, and no ordinary signal has arrived since
   };
 
@@ -32,6 +32,7 @@ class MandateChecks {
   void on_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
   void on_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate);
   void check_entry(const IntentCreated& intent);
+  void check_sale(const IntentCreated& intent) const;
   void check_release(const CapitalReleased& released) const;
   Money notional_allowed(const Mandate& mandate, Money equity) const;
 
@@ -43,6 +44,7 @@ class MandateChecks {
   std::map<IdempotencyKey, Message> commands_;
   std::set<std::pair<SubscriptionId, IdempotencyKey>> forbidden_rolls_;
 
+  std::map<std::pair<SubscriptionId, IdempotencyKey>, Money> to_release_;  // for a withdrawal
   VenuePermissionsReported permissions_;
 };
 

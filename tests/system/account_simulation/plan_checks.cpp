@@ -85,6 +85,10 @@ void PlanChecks::track_deposits(const Message& event) {
     deposits_[key] = {booked->amount, !scenario_.reports_cash || transfer_of_deposit_key(booked->key) != 0,
                       followers_.contains(booked->investor) && !kept_as_cash_.contains(key)};
   }
+  if (const auto* declared = std::get_if<PaymentDeclared>(&event); declared && declared->keep_cash)
+    track_deposits(CashKept{{}, {}, declared->investor, declared->key, 0, {}});
+  if (const auto* released = std::get_if<CapitalReleased>(&event); released && is_plan_step(released->key))
+    for (auto& [key, deposit] : deposits_) deposit.gathered += deposit.gather_step == released->key ? released->amount : Money{};
   if (const auto* kept = std::get_if<CashKept>(&event)) {
     kept_as_cash_.insert({kept->investor, kept->deposit});
     for (auto& [key, deposit] : deposits_) {
@@ -117,6 +121,7 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
     if ((!follows && command.investor != row.investor) || !rebalanced_.insert({row.investor, due.key}).second)
       violate("a rebalance acts once, on the investors that it names", due.key, row.investor);
   }
+  if (due.step == InvestmentStep::gather) deposits_[{due.rows.front().investor, due.key}].gather_step = plan_step_key(due.number);
   if (due.step != InvestmentStep::deposit) return;
   const InvestmentRow& row = due.rows.front();
   Deposit& deposit = deposits_[{row.investor, due.key}];
@@ -124,10 +129,10 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
   if (!std::exchange(deposit.awaits_investment, false) || deposit.amount != row.amount ||
       followers_.at(row.investor) != due.plan.name)
     violate("a follower's deposit is invested once, unless it is kept as cash", due.key, row.amount);
-  DepositAllocation& allocation = allocations_[plan_step_key(due.number)] = {row.investor, row.amount};
+  DepositAllocation& allocation = allocations_[plan_step_key(due.number)] = {row.investor, row.amount + deposit.gathered};
   for (const auto& [key, other] : deposits_)
     if (key.first == row.investor && (other.awaits_investment || !other.has_arrived)) allocation.reserved += other.amount;
-  for (const PlanPart& part : due.plan.parts) allocation.shares.push_back({part});
+  for (const PlanPart& part : due.plan.parts) allocation.shares.push_back({part, {}, {}, smallest_orders(due, part)});
   record_starting_equities(allocation);
 }
 
@@ -149,6 +154,31 @@ std::optional<std::vector<SubscriptionId>> PlanChecks::members_of(InvestorId inv
   return members;
 }
 
+std::optional<Money> PlanChecks::equity_of(InvestorId investor, const PlanPart& part) const {
+  const auto members = members_of(investor, part);
+  const auto group = members && !members->empty() ? holdings_.at(members->front()).terms.group : std::nullopt;
+  if (!members || (group && !pools_.at(*group).is_known)) return std::nullopt;
+  Money equity = group ? pools_.at(*group).cash : Money{};
+  for (const SubscriptionId member : *members) equity += std::max(ledger_.equity(member), Money{});  // free cash covers a debt
+  return equity;
+}
+
+// An entry's value is at most its capital times the risk fraction over the stop ratio. A tenth is added for costs and reserves.
+Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part) const {
+  Ratio risk = part.terms.risk_fraction;
+  for (const auto& [subscription, holding] : holdings_)
+    if (holding.terms.investor == due.rows.front().investor && holding.terms.source == part.source)
+      risk = std::min(risk, holding.terms.terms.risk_fraction);
+  Money capital;
+  for (const SourceDirection& open : due.sources) {
+    if (open.source != part.source || std::ranges::count(part.products, open.product) == 0) continue;
+    const LotTerms& lot = *std::ranges::find(due.lots, open.product, &LotTerms::product);
+    capital +=
+        fraction_of(fraction_of(lot.value, lot.lots_min * 11, 10), std::max(open.stop_ratio_max, risk).units(), risk.units());
+  }
+  return capital;
+}
+
 Money PlanChecks::unpooled_cash(InvestorId investor) const {
   Money cash = ledger_.free_cash(investor);
   for (const auto& [group, pool] : pools_)
@@ -166,16 +196,8 @@ void PlanChecks::record_starting_equities(DepositAllocation& allocation) const {
         (ledger_.equity(subscription) < Money{} || holding.terms.source == delivery_source()))
       allocation.cash.reset();
   for (PartAllocation& share : allocation.shares) {
-    const auto members = members_of(allocation.investor, share.part);
-    const auto group = members && !members->empty() ? holdings_.at(members->front()).terms.group : std::nullopt;
-    if (!members || (group && !pools_.at(*group).is_known)) {
-      allocation.cash.reset();
-      share.equity.reset();
-      continue;
-    }
-    Money equity = group ? pools_.at(*group).cash : Money{};
-    for (const SubscriptionId member : *members) equity += ledger_.equity(member);
-    share.equity = std::max(equity, Money{});
+    share.equity = equity_of(allocation.investor, share.part);
+    if (!share.equity) allocation.cash.reset();
   }
 }
 
@@ -195,11 +217,11 @@ void PlanChecks::record_allotment(const IdempotencyKey& step, SignalSourceId sou
 }
 
 void PlanChecks::track_capital(const Message& event) {
-  const auto* withdrawal = std::get_if<WithdrawalRequested>(&event);
+  if (const auto* payout = std::get_if<PayoutRequested>(&event); payout && payout->immediate)
+    payouts_.insert({payout->investor, payout->key});
   const auto* closing = std::get_if<InvestorClosingStarted>(&event);
   for (auto& [group, pool] : pools_)
-    if (pool.is_known && ((withdrawal && withdrawal->investor == pool.investor) ||
-                          (closing && closing->investor == pool.investor) || unpooled_cash(pool.investor) < Money{}))
+    if (pool.is_known && ((closing && closing->investor == pool.investor) || unpooled_cash(pool.investor) < Money{}))
       pool.is_known = false;
   if (const auto* group = std::get_if<GroupUpdated>(&event)) {
     record_allotment(group->key, group->source, {}, group->capital);
@@ -212,12 +234,13 @@ void PlanChecks::track_capital(const Message& event) {
     else
       record_allotment(in->key, held.source, held.product, in->amount);
   }
-  if (const auto* out = std::get_if<CapitalReleased>(&event); out && out->amount != Money{})
+  if (const auto* out = std::get_if<CapitalReleased>(&event);
+      out && out->amount != Money{} && !payouts_.contains({out->investor, out->key}))
     if (const auto& group = holdings_.at(out->subscription).terms.group) pools_.at(*group).cash += out->amount;
 }
 
 // A part that received money must not end with a higher ratio of equity to weight than any other part. Free cash counts as a part
-// with the remaining weight.
+// with the remaining weight. A part may give up less than its smallest order, so that another one buys a lot with it.
 void PlanChecks::check_allocation(const DepositAllocation& allocation) const {
   constexpr std::string_view invariant = "a deposit goes to the parts that are furthest below their weight";
   constexpr Money rounding = Money::whole(1);  // the oracle's figures include the buffer, which is below a cent for each booking
@@ -236,12 +259,15 @@ void PlanChecks::check_allocation(const DepositAllocation& allocation) const {
     shares.push_back(cash);
     log_.coverage.count("whole division checked");
   }
+  Money remainders;
+  for (const PartAllocation& share : shares) remainders += share.order;
   for (const PartAllocation& funded : shares)
     for (const PartAllocation& other : shares) {
-      if (!funded.equity || !other.equity || funded.added <= rounding || other.part.weight == Ratio{}) continue;
-      const Money equity_max =
-          fraction_of(*other.equity + other.added + rounding, funded.part.weight.units(), other.part.weight.units());
-      if (*funded.equity + funded.added > equity_max + rounding)
+      const Money slack = rounding + (funded.order > Money{} ? remainders : Money{});
+      if (!funded.equity || !other.equity || funded.added <= slack || other.part.weight == Ratio{}) continue;
+      const Money equity_max = fraction_of(*other.equity + other.added + other.order + rounding, funded.part.weight.units(),
+                                           other.part.weight.units());
+      if (*funded.equity + funded.added > equity_max + slack)
         violate(invariant, allocation.investor, "adds", funded.added, "to", *funded.equity, "in", funded.part.source, "but",
                 other.added, "to", *other.equity, "in", other.part.source);
     }
@@ -318,9 +344,11 @@ void PlanChecks::track_stops(const Message& event) {
 }
 
 void PlanChecks::check_sale(const IntentCreated& intent) const {
-  constexpr std::string_view invariant = "a deposit sells nothing, and only an operator's rebalance reduces a position";
+  constexpr std::string_view invariant =
+      "a deposit sells nothing, and only a payout or an operator's rebalance reduces a position";
   const SubscriptionId subscription = intent.intent.subscription;
   if (intent.reason == IntentReason::rebalance) {
+    if (payouts_.contains({intent.investor, intent.signal})) return log_.coverage.count("weight restored after a payout");
     if (!rebalanced_.contains({intent.investor, intent.signal}) || intent.by != rebalances_.at(intent.signal).by)
       violate(invariant, subscription, "sells for", intent.signal);
     return log_.coverage.count("position reduced by a rebalance");
@@ -334,7 +362,9 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   const SubscriptionId subscription = intent.intent.subscription;
   Holding& holding = holdings_.at(subscription);
   const bool grows = abs(intent.target) > abs(intent.open);
-  if (entity_has_stopped_) return;  // a stopped entity may have decided on an older state
+  if (payouts_.contains({intent.investor, intent.signal})) violate("a payout buys nothing", subscription, intent.signal);
+  if (side_of(subscription) == 0) holding.stop_ratio.reset();  // a fee in the coin may have left a fraction of a lot
+  if (entity_has_stopped_) return;                             // a stopped entity may have decided on an older state
   holding.direction = static_cast<std::int8_t>(sign(intent.open));
   if (!grows) holding.stop_ratio = side_of(subscription) == 0 ? intent.stop_loss_ratio : std::nullopt;
   if (!investments_.contains({intent.investor, intent.signal})) return;

@@ -45,6 +45,8 @@ class PlanChecks {
   const std::map<SubscriptionId, Holding>& holdings() const { return holdings_; }
   // The investor's subscriptions in this part. None if one is inactive, or if the account may choose among several.
   std::optional<std::vector<SubscriptionId>> members_of(InvestorId investor, const PlanPart& part) const;
+  // With the pool of a group. None if that or the members are not known.
+  std::optional<Money> equity_of(InvestorId investor, const PlanPart& part) const;
 
  private:
   using DepositKey = std::pair<InvestorId, IdempotencyKey>;
@@ -52,11 +54,14 @@ class PlanChecks {
     Money amount;
     bool has_arrived = false;
     bool awaits_investment = false;
+    IdempotencyKey gather_step{};
+    Money gathered{};  // the remainders of the investor's parts, which are invested with it
   };
   struct PartAllocation {
     PlanPart part;
     std::optional<Money> equity{};  // before the deposit; none: unknown
     Money added{};
+    Money order{};  // the capital that the smallest purchases of its open sources need
   };
   // How one deposit is spread over the parts of a plan.
   struct DepositAllocation {
@@ -71,7 +76,7 @@ class PlanChecks {
   struct Pool {
     InvestorId investor;
     Money cash{};
-    bool is_known = true;  // until a payout or a charge draws on it
+    bool is_known = true;  // until a closing or a charge draws on it
   };
 
   void track_membership(const Message& event);
@@ -83,6 +88,7 @@ class PlanChecks {
   void track_stops(const Message& event);
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
+  Money smallest_orders(const InvestmentDue& due, const PlanPart& part) const;
   void record_starting_equities(DepositAllocation& allocation) const;
   void record_allotment(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount);
   void check_allocation(const DepositAllocation& allocation) const;
@@ -104,6 +110,7 @@ class PlanChecks {
   std::map<IdempotencyKey, DepositAllocation> allocations_;  // by the key of their allotments
   std::map<IdempotencyKey, RebalanceInvestors> rebalances_;
   std::set<DepositKey> rebalanced_;
+  std::set<DepositKey> payouts_;      // immediate withdrawals
   std::set<DepositKey> investments_;  // deposits, recalls and rebalances
   std::set<IdempotencyKey> flattens_;
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;

@@ -115,7 +115,11 @@ template <class AnyWorld>
 void top_up(AnyWorld& world, Random& random) {
   const InvestorId investor = some_follower(world.plans(), random);
   const DepositFunds deposit{world.next_key(), investor, some_amount(random, random.chance(85) ? 30'000 : 100)};
-  if (random.chance(10)) world.command(KeepCash{world.next_key(), universe().operator_name, investor, deposit.key});
+  if (const std::int64_t dice = random.below(100); dice < 4)
+    world.command(KeepCash{world.next_key(), universe().operator_name, investor, deposit.key});
+  else if (dice < 10)
+    world.command(
+        DeclarePayment{deposit.key, {.key = deposit.key, .investor = investor, .amount = deposit.amount, .keep_cash = true}});
   if (random.chance(85)) publish_prices(world);
   world.command(deposit);
   if (random.chance(7)) world.command(KeepCash{world.next_key(), universe().operator_name, investor});
@@ -162,7 +166,12 @@ void crash_while_investing(World& world, Random& random) {
   (random.chance(50) ? top_up<World> : rebalance<World>)(world, random);
 }
 
-void rebalance_undisturbed(AccountingWorld& world, Random& random) { check_undisturbed_rebalance(world, some_plan(random)); }
+void rebalance_undisturbed(AccountingWorld& world, Random& random) {
+  const std::vector<InvestorId> on_plan = check_undisturbed_rebalance(world, some_plan(random));
+  if (on_plan.empty() || random.chance(30)) return;
+  const InvestorId investor = random.one_of(on_plan);
+  check_undisturbed_payout(world, investor, 1 + random.below(random.chance(50) ? 10 : 70));
+}
 
 // Invests while protective stop orders rest at the broker. Then the stops fill, and more money is invested.
 void invest_with_resting_stops(AccountingWorld& world, Random& random) {
@@ -232,7 +241,7 @@ template <class Row, class AnyWorld>
 std::vector<Row> common_rows() {
   return {{.name = "set a plan", .weight = 0, .produces = {"SetPlan"}, .generate = set_plan<AnyWorld>},
           {.name = "follow a plan", .weight = 0, .produces = {"FollowPlan"}, .generate = follow_plan<AnyWorld>},
-          {.name = "top up", .weight = 0, .produces = {"KeepCash"}, .generate = top_up<AnyWorld>},
+          {.name = "top up", .weight = 0, .produces = {"KeepCash", "DeclarePayment"}, .generate = top_up<AnyWorld>},
           {.name = "rebalance", .weight = 0, .produces = {"RebalanceInvestors"}, .generate = rebalance<AnyWorld>},
           {.name = "signal the parts", .weight = 0, .produces = {}, .generate = signal_parts<AnyWorld>},
           {.name = "grow by hand", .weight = 0, .produces = {"EnterLate"}, .generate = increase_position_manually<AnyWorld>}};

@@ -19,7 +19,10 @@ Scenario accounting_plan_scenario_of(std::uint64_t seed);
 void finish_plans(World& world);
 void finish_plans(AccountingWorld& world);
 
-// Rebalances a plan while nothing else happens, and checks the result (rebalance_checks.cpp).
-void check_undisturbed_rebalance(AccountingWorld& world, PlanId plan);
+// Rebalances a plan while nothing else happens, and checks the result (weight_checks.cpp). Returns the investors whose weights
+// could be checked.
+std::vector<InvestorId> check_undisturbed_rebalance(AccountingWorld& world, PlanId plan);
+// Withdraws a percentage of such an investor's equity, and checks the sales and the weights.
+void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::int64_t percent);
 
 }  // namespace tally::account_simulation

@@ -1,0 +1,197 @@
+// Account simulation checks of a rebalance or a payout during which no price moves and nobody else trades. Each part of the
+// investment plan must end at its weight. A part with `slots` divides its capital among that many positions. The oracle is an
+// independent ledger.
+#include <algorithm>
+
+#include "actors/subscription/subscription.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
+
+namespace tally::account_simulation {
+namespace {
+
+bool comes_to_rest(AccountingWorld& world) {
+  const auto waits = [&](const auto& one) {
+    const Subscription::State& state = world.node().state<Subscription>(one.first.symbol());
+    return state.pending || state.loss_exit || (unwanted(state) && abs(state.position) >= state.lot) ||
+           state.stage != Subscription::Stage::none;
+  };
+  for (int round = 0; round < 3; ++round) {
+    world.fill_and_deliver();
+    if (world.is_idle() && world.plans().first_unfinished_work(world.node()).empty() &&
+        std::ranges::none_of(world.plans().holdings(), waits))
+      return true;
+  }
+  return false;
+}
+
+Money dollar_value(AccountingWorld& world, ProductId product, Quantity quantity) {
+  const Money value = abs(traded_value(product, world.broker().price(product), quantity));
+  return product == euro_share ? world.oracle().in_dollars(value) : value;
+}
+
+// Checks that the position has the size of a new entry with `target` as capital. Derivatives are skipped, because margins and
+// strikes also limit their size, and AccountingWorld checks that for every entry.
+void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, Money target, Money slack) {
+  const PlanChecks::Holding& holding = world.plans().holdings().at(subscription);
+  const ProductDefined& product = accounting_universe().definition(holding.terms.product);
+  const Quantity position = world.oracle().subscriptions().at(subscription).position;
+  if (abs(position) < product.lot || !holding.stop_ratio || product.contract || product.margin) return;
+  const SubscriptionTerms& terms = holding.terms.terms;
+  const Ratio exposure =
+      std::min(fraction_of(terms.risk_fraction, Ratio::whole(1).units(), holding.stop_ratio->units()), terms.leverage_max);
+  const Money value = dollar_value(world, product.product, position);
+  if (abs(value - times_ratio(target, exposure)) >
+      dollar_value(world, product.product, product.lot) + times_ratio(slack, exposure))
+    violate("a rebalanced position has the size of an entry, within a lot", subscription, "holds", value, "instead of",
+            times_ratio(target, exposure));
+  world.log().coverage.count("rebalanced size checked");
+}
+
+// The capital that the plan's dearest lot needs, at the widest stop ratio of these histories.
+Money capital_of_dearest_lot(AccountingWorld& world, const InvestmentPlan& plan) {
+  Money capital;
+  for (const PlanPart& part : plan.parts)
+    for (const ProductId product : part.products) {
+      const Ratio risk = part.terms.risk_fraction, stop = std::max(Ratio::parse("0.12"), risk);
+      const Money value = dollar_value(world, product, accounting_universe().definition(product).lot);
+      capital = std::max(capital, fraction_of(value, stop.units(), risk.units()));
+    }
+  return capital;
+}
+
+// The equity to which the weights apply. None if something else has a claim on it.
+std::optional<Money> planned_equity_of(AccountingWorld& world, InvestorId investor, const InvestmentPlan& plan) {
+  const AccountingOracle& oracle = world.oracle();
+  std::set<SubscriptionId> planned;
+  for (const PlanPart& part : plan.parts) {
+    const auto members = world.plans().members_of(investor, part);
+    if (!members) return std::nullopt;
+    planned.insert(members->begin(), members->end());
+  }
+  Money total = oracle.equity(investor);
+  for (const auto& [subscription, holding] : world.plans().holdings()) {
+    if (holding.terms.investor != investor) continue;
+    if (holding.terms.loss_limit || holding.terms.source == delivery_source()) return std::nullopt;
+    if (planned.contains(subscription)) continue;
+    if (holding.terms.group) return std::nullopt;  // its pool
+    total -= std::max(oracle.equity(oracle.subscriptions().at(subscription)), Money{});
+  }
+  return std::max(total, Money{});
+}
+
+// Checks each part's equity against its weight. `slack` is the tolerance of one position.
+void check_weights(AccountingWorld& world, std::string_view invariant, InvestorId investor, const InvestmentPlan& plan,
+                   Money total, Money slack) {
+  for (const PlanPart& part : plan.parts) {
+    const std::optional<Money> equity = world.plans().equity_of(investor, part);
+    const Money target = times_ratio(total, part.weight);
+    if (equity && abs(*equity - target) > fraction_of(slack, std::ssize(part.products), 1))
+      violate(invariant, investor, "has", *equity, "instead of", target, "in", part.source, part.products.front());
+  }
+}
+
+// The tolerance is one lot plus the trading costs and the receivables, none of which a rebalance can move between parts.
+bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, const InvestmentPlan& plan, Money costs) {
+  const std::optional<Money> total = planned_equity_of(world, investor, plan);
+  if (!total) return false;
+  const Money slack = capital_of_dearest_lot(world, plan) + costs + world.oracle().receivables(investor);
+  check_weights(world, "a rebalance restores the plan's weights, within a lot", investor, plan, *total, slack);
+  const auto holds_slot = [&](SubscriptionId subscription) {
+    const AccountingOracle::Holding& member = world.oracle().subscriptions().at(subscription);
+    return abs(member.position) >= accounting_universe().definition(member.product).lot;
+  };
+  for (const PlanPart& part : plan.parts) {
+    const std::vector<SubscriptionId> members = *world.plans().members_of(investor, part);
+    const auto slots = std::max<std::int64_t>({1, part.slots, std::ranges::count_if(members, holds_slot)});
+    for (const SubscriptionId member : members)
+      check_rebalanced_size(world, member, fraction_of(times_ratio(*total, part.weight), 1, slots), slack);
+  }
+  world.log().coverage.count("weights checked");
+  return true;
+}
+
+// The equity behind the sold share of each position, less one lot of each.
+Money equity_behind_sales(const AccountingOracle& before, const AccountingOracle& after, InvestorId investor) {
+  long double sum = 0;
+  for (const auto& [subscription, earlier] : before.subscriptions()) {
+    const Quantity sold = abs(earlier.position) - abs(after.subscriptions().at(subscription).position) -
+                          accounting_universe().definition(earlier.product).lot;
+    if (earlier.investor == investor && sold > Quantity{})
+      sum += as_long_double(before.equity(earlier)) * as_long_double(sold) / as_long_double(abs(earlier.position));
+  }
+  return Money::whole(static_cast<std::int64_t>(sum));
+}
+
+void check_rebalance_orders(const AccountingWorld& world, Offset from) {
+  std::set<std::pair<ProductId, bool>> ordered;
+  bool buys = false;
+  for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
+    for (const Event& event : entry->events) {
+      if (const auto* due = std::get_if<InvestmentDue>(&event.body)) buys = due->step == InvestmentStep::purchase;
+      if (const auto* ended = std::get_if<IntentsReturned>(&event.body); ended && ended->batch.product == euro_pair)
+        ordered.erase({euro_share, true});  // the purchases that have waited for their currency share another order
+      const auto* order = std::get_if<OrderCommanded>(&event.body);
+      if (order && order->batch.product != euro_pair && !ordered.emplace(order->batch.product, buys).second)
+        violate("a rebalance sends at most one sale and one purchase for each product", order->batch.product);
+    }
+}
+
+}  // namespace
+
+std::vector<InvestorId> check_undisturbed_rebalance(AccountingWorld& world, PlanId plan) {
+  world.publish_all_prices();
+  world.reconcile();
+  if (!comes_to_rest(world)) return {};
+  const AccountingOracle before = world.oracle();
+  const Offset from = world.journal().end(universe().account.symbol()) + 1;
+  if (!world.command(RebalanceInvestors{world.next_key(), universe().operator_name, {}, plan}) || !comes_to_rest(world))
+    return {};
+  check_rebalance_orders(world, from);
+
+  const auto& followers = world.plans().followers();
+  const auto takes_part = [&](InvestorId investor) { return followers.contains(investor) && followers.at(investor) == plan; };
+  for (const auto& [subscription, earlier] : before.subscriptions()) {
+    const AccountingOracle::Holding& current = world.oracle().subscriptions().at(subscription);
+    // The broker takes some commissions in the coin, whose holders are paid for it.
+    const bool is_same = earlier.product == fee_coin
+                             ? world.oracle().equity(earlier.investor) > before.equity(earlier.investor) - one_cent
+                             : current.position == earlier.position && current.euros == earlier.euros;
+    if (!takes_part(earlier.investor) && !is_same) violate("a rebalance takes nothing from another investor", subscription);
+  }
+  std::vector<InvestorId> checked;
+  for (const auto& [investor, earlier] : before.investors()) {
+    const Money costs = before.equity(investor) - world.oracle().equity(investor);
+    if (takes_part(investor) && check_rebalanced_investor(world, investor, world.plans().plans().at(plan), abs(costs)))
+      checked.push_back(investor);
+    if (!takes_part(investor) && costs > one_cent && investor != FeeChecks::recipient())  // the payers' fees are assessed again
+      violate("a rebalance takes nothing from another investor", investor, "loses", costs);
+  }
+  return checked;
+}
+
+void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::int64_t percent) {
+  const InvestmentPlan& plan = world.plans().plans().at(world.plans().followers().at(investor));
+  const Money planned = *planned_equity_of(world, investor, plan), receivables = world.oracle().receivables(investor);
+  const Money amount = multiple_of(fraction_of(planned - receivables, percent, 100), one_cent);
+  const AccountingOracle before = world.oracle();
+  const WithdrawFunds command{world.next_key(), investor, amount, true, one_cent, universe().operator_name};
+  if (!world.command(command) || !comes_to_rest(world)) return;
+  const auto payout = std::ranges::find(world.transfers(), command.key, [](const auto& one) { return one.second.key; });
+  if (payout != world.transfers().end() && payout->second.status == TransferStatus::requested) return;  // it needs an approval
+  const bool is_solvent =
+      std::ranges::all_of(before.investors(), [&](const auto& one) { return before.equity(one.first) >= Money{}; });
+  if (is_solvent && planned > Money::whole(100) && (payout == world.transfers().end() || payout->second.amount != amount))
+    violate("a payout that the plan covers is paid in full", investor, "has asked for", amount);
+
+  const Money total = *planned_equity_of(world, investor, plan), costs = abs(planned - total - amount);
+  if (const Money sold = equity_behind_sales(before, world.oracle(), investor);
+      sold > fraction_of(amount + costs, 105, 100) + fraction_of(planned, 1, 100))
+    violate("a payout sells little more than it pays", investor, "sells", sold, "for", amount);
+  const Money slack = fraction_of(total, 2, 100) + capital_of_dearest_lot(world, plan) + costs + receivables;
+  check_weights(world, "a payout leaves a follower near the weights", investor, plan, total, slack);
+  world.log().coverage.count("payout checked");
+  for (const PlanPart& part : plan.parts)
+    if (part.slots > 0 && world.plans().equity_of(investor, part)) world.log().coverage.count("group checked after a payout");
+}
+
+}  // namespace tally::account_simulation
