@@ -216,8 +216,7 @@ class Run:
             if seen.alarms:
                 self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
-            # An order in many slices may take longer than the reaction time, and more requests than a minute allows.
-            if len(self.broker.fills) > fills or self.broker.is_rate_limited:
+            if len(self.broker.fills) > fills:  # an order in many slices may take longer than the reaction time
                 first_seen = {}
             with self.broker.lock:
                 first_seen = {violation: first_seen.get(violation, seen.time)
