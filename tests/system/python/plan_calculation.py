@@ -7,36 +7,19 @@ and invests all its capital. Costs are per share, so each investor's books are e
 from __future__ import annotations
 
 from collections import defaultdict
-from dataclasses import dataclass, field
-from decimal import ROUND_FLOOR, Decimal
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from math import ceil
+
+from plan_allocation import CENT, COST_RATE, MINIMUM_ORDER, ZERO, Allocation, Part, cents, level, smallest_order
 
 Prices = dict[str, Decimal]
 
-ZERO, CENT = Decimal(0), Decimal("0.01")
 SINGLES = {"SPY": Decimal("0.4"), "IBM": Decimal("0.2")}
 ROTATION, ROTATION_WEIGHT, SLOTS = ["AAPL", "EEM", "QQQ"], Decimal("0.3"), 2
 CASH_WEIGHT = 1 - sum(SINGLES.values()) - ROTATION_WEIGHT
 RATES = {"management": Decimal("0.02"), "performance": Decimal("0.2"), "hurdle": Decimal("0.05")}
 COMMISSION = HALF_SPREAD = CENT
-SLIPPAGE_RESERVE = Decimal("1.005")
-
-
-def cents(amount: Decimal) -> Decimal:
-    return round(amount, 12).quantize(CENT, ROUND_FLOOR)
-
-
-def divide(amount: Decimal, parts: list[tuple[Decimal, Decimal]]) -> list[Decimal]:
-    """Divides `amount` among `parts`, which are (weight, equity) pairs, starting with the most underweight.
-
-    It bisects for the level of equity per weight to which `amount` can raise them.
-    """
-    def shares(level: Decimal) -> list[Decimal]:
-        return [max(level * weight - max(equity, ZERO), ZERO) for weight, equity in parts]
-    low, high = ZERO, Decimal(10**9)
-    for _ in range(80):
-        middle = (low + high) / 2
-        low, high = (middle, high) if sum(shares(middle)) < amount else (low, middle)
-    return [cents(share) for share in shares(low)]
 
 
 @dataclass
@@ -48,6 +31,9 @@ class Pocket:
 
     def equity(self, price: Decimal = ZERO) -> Decimal:
         return self.cash + self.position * price - sum(self.owed.values())
+
+    def idle(self, price: Decimal) -> Decimal:
+        return self.equity(price) - abs(self.position) * price
 
 
 class Books:
@@ -71,26 +57,71 @@ class Books:
 
     def invest_deposit(self, directions: dict[str, int], prices: Prices) -> None:
         amount, self.in_transit, self.is_invested = self.in_transit, ZERO, True
-        self._invest(amount, directions, prices)
+        parts = self._parts(directions, prices, reserved=amount)
+        spare = {part.name: cents(min(max(part.equity - part.held * part.price, ZERO),
+                                      smallest_order(part.price) * part.price * (1 + COST_RATE))) for part in parts if part.price}
+        stripped = [replace(part, equity=(rest := part.equity - spare.get(part.name, ZERO)), locked=min(part.locked, rest))
+                    for part in parts]
+
+        def invest(among: list[Part], cash: Decimal) -> Allocation:
+            return Allocation(among, cash).deposit(cash, [*ROTATION, "free slots"])
+        if invest(stripped, amount + sum(spare.values())).invested() > invest(parts, amount).invested() + amount / 100:
+            for product in SINGLES.keys() & spare.keys():
+                self._allot(product, -spare[product])
+                amount += spare[product]
+        allocation = invest(self._parts(directions, prices, reserved=amount), amount)
+        self._fund(allocation, directions, prices, MINIMUM_ORDER)
 
     def rebalance(self, directions: dict[str, int], prices: Prices) -> None:
-        total, buyers = self.equity(prices) - self.in_transit, dict(directions)
+        allocation = Allocation(self._parts(directions, prices, sells=True)).rebalanced()
+        buys = any(part.shares > part.held for part in allocation.counted)
+        for part in allocation.parts:
+            if part.name in self.pockets:
+                self._reduce(part, part.shares * part.price if buys and part.price else part.capital, prices)
+        sold = {part.name for part in allocation.counted if part.shares < part.held}
+        buyers = {product: direction for product, direction in directions.items() if product not in sold}
+        self._fund(Allocation(self._parts(directions, prices)).spend_free_cash(buys or bool(sold)), buyers, prices, ZERO)
+
+    def withdraw(self, amount: Decimal, directions: dict[str, int], prices: Prices) -> None:
+        self._accrue_performance_fee(prices)
+        allocation = Allocation(self._parts({}, prices, sells=True), -amount)
+        allocation.pay_out(amount)
+        from_cash = [replace(part, capital=part.equity, locked=min(part.held * part.price, part.equity))
+                     for part in allocation.parts]
+        sold = ZERO
+        for part in allocation.parts if level(from_cash, -amount) else from_cash:
+            if part.name in self.pockets:
+                sold += self._release(part.name, cents(max(self._equity_in(part.name, prices) - part.capital, ZERO)), prices)
+            if part.name in [*ROTATION, "free slots"]:
+                self.pool += cents(part.capital - part.equity)
+        self._book_payout(amount, prices)
+        allocation = Allocation(self._parts({}, prices, sells=True))
+        allocation.restore(max(amount - sold, ZERO))
+        if sellers := [part for part in allocation.counted if part.shares < part.held]:
+            for part in sellers:
+                self._reduce(part, part.capital, prices)
+            self._fund(Allocation(self._parts(directions, prices)).spend_free_cash(buys=False), {}, prices, ZERO)
+
+    def leave(self, prices: Prices) -> Decimal:
+        """Returns the payout."""
         for product, pocket in self.pockets.items():
-            price, target = prices[product], total * SINGLES.get(product, ROTATION_WEIGHT / SLOTS)
-            surplus, excess = pocket.equity(price) - target, abs(pocket.position) - int(target / price)
-            if excess > 0:
-                self._trade(pocket, -excess * buyers.pop(product), price)
-            self._allot(product, -cents(max(min(surplus, pocket.equity(price) - abs(pocket.position) * price), ZERO)))
-        self.pool = ZERO
-        self._invest(self.free.equity() - self.in_transit, buyers, prices, rebalances=True)
+            self._trade(pocket, -pocket.position, prices[product])
+        self._accrue_performance_fee(prices)
+        payout = self.equity(prices)
+        for fee in self.charged:
+            self.charged[fee] += self.accrued(fee)
+        self.free, self.pockets = Pocket(), {product: Pocket() for product in self.pockets}
+        self.management = self.high_water_mark = self.pool = ZERO
+        self.is_invested = False
+        return payout
 
     def exit(self, product: str, price: Decimal) -> None:
         pocket = self.pockets[product]
         self._trade(pocket, -pocket.position, price)
         self._refill_pool()
 
-    def enter(self, directions: dict[str, int], prices: Prices) -> None:
-        """Opens the positions that are still flat."""
+    def enter(self, directions: dict[str, int], prices: Prices, minimums: Prices) -> None:
+        """Opens the positions that are still flat. An order that is shared with other investors has no minimum."""
         self._refill_pool()
         flat = [product for product in directions if self.is_invested and not self.pockets[product].position]
         if members := [product for product in flat if product in ROTATION]:
@@ -99,7 +130,7 @@ class Books:
             for product in members:
                 self._allot(product, cents(capital - self._equity_in(product, prices)))
         for product in flat:
-            self._grow(product, directions[product], prices[product])
+            self._grow(product, directions[product], prices[product], minimums.get(product, ZERO))
         self._refill_pool()
 
     def end_day(self, closes: Prices, ends_period: bool) -> None:
@@ -131,23 +162,68 @@ class Books:
         for (pocket, _), weight in zip(priced, weights if change else []):
             pocket.owed[fee] += change * weight / sum(weights)
 
-    def _invest(self, amount: Decimal, directions: dict[str, int], prices: Prices, rebalances: bool = False) -> None:
-        *singles, rotation, _ = divide(amount, [
-            *((weight, self._equity_in(product, prices)) for product, weight in SINGLES.items()),
-            (ROTATION_WEIGHT, self._rotation_equity(prices)),
-            (CASH_WEIGHT, self.free.equity() - self.pool - self.in_transit - amount)])
-        shares = dict(zip(SINGLES, singles))
-        if rotation:
-            self.pool += rotation
-            held = [product for product in ROTATION if self.pockets[product].position]
-            rest = sum((self._equity_in(product, prices) for product in ROTATION if product not in held), ZERO)
-            shares.update(zip(held, divide(self.pool, [*((Decimal(1), self._equity_in(product, prices)) for product in held),
-                                                       (Decimal(SLOTS - len(held)), rest)])))
-        for product, share in shares.items():
-            self._allot(product, share)
-            if (share or rebalances) and product in directions:
-                self._grow(product, directions[product], prices[product])
-        self.enter(directions, prices)
+    def _accrue_performance_fee(self, prices: Prices) -> Decimal:
+        gain = self.equity(prices) + self.accrued("performance") - self.high_water_mark - self.hurdle
+        fee = max(gain, ZERO) * RATES["performance"]
+        self._spread("performance", cents(fee), prices)
+        return fee
+
+    def _book_payout(self, amount: Decimal, prices: Prices) -> None:
+        """A withdrawal of a fraction of the equity pays that fraction of the performance fee."""
+        fee = self._accrue_performance_fee(prices)
+        fraction = amount / (self.equity(prices) + cents(fee) - fee)
+        self.free.cash -= amount + cents(fee * fraction)
+        self.charged["performance"] += cents(fee * fraction)
+        self.high_water_mark *= 1 - fraction
+        self.hurdle *= 1 - fraction
+        self._spread("performance", cents(fee * (1 - fraction)), prices)
+        self.pool = max(min(self.pool, self.free.cash), ZERO)
+
+    def _parts(self, directions: dict[str, int], prices: Prices, reserved: Decimal = ZERO, sells: bool = False) -> list[Part]:
+        def part_of(product: str, weight: Decimal) -> Part:
+            price, held = prices[product], abs(self.pockets[product].position)
+            equity = max(self._equity_in(product, prices), ZERO)
+            is_saving = product in directions and equity < smallest_order(price) * price * (1 + COST_RATE)
+            return Part(product, weight, equity, price if held or is_saving else ZERO, held, ZERO if sells else equity, equity)
+        slots = [part_of(product, ROTATION_WEIGHT / SLOTS) for product in ROTATION if self.pockets[product].position]
+        slots.append(Part("free slots", ROTATION_WEIGHT * (SLOTS - len(slots)) / SLOTS, ZERO))
+        level(slots, self.pool)
+        return [*(part_of(product, weight) for product, weight in SINGLES.items()),
+                *(replace(slot, equity=slot.capital) for slot in slots),
+                Part("cash", CASH_WEIGHT, self.free.equity() - self.pool - self.in_transit - reserved)]
+
+    def _fund(self, allocation: Allocation, buyers: dict[str, int], prices: Prices, minimum: Decimal) -> None:
+        slots = [part for part in allocation.parts if part.name in [*ROTATION, "free slots"]]
+        change = cents(sum((slot.capital - slot.equity for slot in slots), ZERO))
+        self.pool += change
+        for part in allocation.parts:
+            buys = part.name in buyers and (part.shares > part.held or not part.held)
+            if buys or part.name in SINGLES:
+                self._allot(part.name, -cents(max(self._equity_in(part.name, prices), ZERO) - part.capital))
+            if buys:
+                self._grow(part.name, buyers[part.name], prices[part.name], minimum)
+        members = {product: direction for product, direction in buyers.items() if product in ROTATION and change}
+        self.enter(members, prices, dict.fromkeys(members, minimum))
+
+    def _sell(self, product: str, shares: int, prices: Prices) -> None:
+        pocket = self.pockets[product]
+        self._trade(pocket, shares if pocket.position < 0 else -shares, prices[product])
+
+    def _reduce(self, part: Part, capital: Decimal, prices: Prices) -> None:
+        """Makes the part's sale, and releases its equity above `capital`."""
+        pocket, price = self.pockets[part.name], prices[part.name]
+        surplus = pocket.equity(price) - min(capital, part.capital - abs(part.shares - part.held) * price * COST_RATE)
+        self._sell(part.name, max(part.held - part.shares, 0), prices)
+        self._allot(part.name, -cents(max(min(surplus, pocket.idle(price)), ZERO)))
+
+    def _release(self, product: str, amount: Decimal, prices: Prices) -> Decimal:
+        """Returns the value of the sale that was needed."""
+        pocket, price, shares = self.pockets[product], prices[product], 0
+        if amount > max(pocket.idle(price), ZERO):
+            shares = max(ceil((amount - pocket.idle(price)) / (1 - COST_RATE) / price), smallest_order(price))
+            self._sell(product, shares, prices)
+        self._allot(product, -amount)
+        return shares * price
 
     def _equity_in(self, product: str, prices: Prices) -> Decimal:
         return self.pockets[product].equity(prices[product])
@@ -160,10 +236,10 @@ class Books:
         self.pockets[product].cash += amount
         self.pool -= amount * (product in ROTATION)
 
-    def _grow(self, product: str, direction: int, price: Decimal) -> None:
-        pocket = self.pockets[product]
-        unused = max(pocket.equity(price) - abs(pocket.position) * price, ZERO)
-        self._trade(pocket, direction * int(unused / SLIPPAGE_RESERVE / price), price)
+    def _grow(self, product: str, direction: int, price: Decimal, minimum: Decimal) -> None:
+        shares = int(self.pockets[product].idle(price) / (1 + COST_RATE) / price)
+        if shares * price >= minimum:
+            self._trade(self.pockets[product], direction * shares, price)
 
     def _trade(self, pocket: Pocket, quantity: int, price: Decimal) -> None:
         pocket.position += quantity

@@ -1,4 +1,4 @@
-"""An end-to-end test of a year of an investment plan with monthly deposits, against an independent calculation."""
+"""An end-to-end test of a year of an investment plan with monthly payments, against an independent calculation."""
 
 import unittest
 

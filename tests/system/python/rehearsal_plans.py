@@ -1,6 +1,7 @@
-"""Three investors on one plan, on the whole stack and real prices. Each day is compared with plan_calculation.py.
+"""Five investors on one plan, on the whole stack and real prices. Each day is compared with plan_calculation.py.
 
-Three providers signal a long, a short and a rotation. The manager types one command for each deposit, and one final rebalance.
+Three providers signal a long, a short and a rotation. Investors top up, save 100 at a time, withdraw and leave. The run ends
+with a rebalance.
 """
 
 from __future__ import annotations
@@ -18,7 +19,8 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
-from plan_calculation import COMMISSION, RATES, ROTATION, ROTATION_WEIGHT, SINGLES, SLOTS, Books, Prices, cents
+from plan_allocation import MINIMUM_ORDER, cents
+from plan_calculation import COMMISSION, RATES, ROTATION, ROTATION_WEIGHT, SINGLES, SLOTS, Books, Prices
 from rehearsal_accounts import DAILY_BARS
 from rehearsal_stops import EpisodePlan, require
 from support import TALLY
@@ -26,13 +28,15 @@ from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, HOUR, MINUTE, ShiftedClock, from_iso, to_iso
 from tallystick.rehearsal.invariants import Observation, check_final_books, check_resting_stops
-from tallystick.rehearsal.plan import Bar, RehearsalError
+from tallystick.rehearsal.plan import Bar, RehearsalError, SizeLimits
 from tallystick.rehearsal.record import AccountRecord
 from tallystick.rehearsal.run import TICKS
 from tallystick.rehearsal.stack import ACCOUNT, Stack
 
 SOURCES = {"SPY": "long", "IBM": "short", **dict.fromkeys(ROTATION, "rotation")}
-INVESTORS = ["ann", "bob", "cy"]
+INVESTORS = ["ann", "bob", "cy", "dee", "eve"]
+RETIREE, SAVERS = "ann", ["dee", "eve"]
+LEAVERS = {"cy": 0.7, "eve": 0.9}  # after this share of the days
 STOP_RATIO = Decimal("0.06")
 MOMENTUM_DAYS = 20
 WAKE, NOON, EVENING = 15 * HOUR, 17 * HOUR, 21 * HOUR + 30 * MINUTE
@@ -53,7 +57,8 @@ class RealPrices(EpisodePlan):
         super().__init__(SOURCES)
         self.bar_length, self.timeframe = DAY, "1d"
         self.start, self.end = from_iso(span.first), from_iso(span.end)
-        self.backtest["venue"].update(per_unit=COMMISSION, per_order_min=0)
+        # With a spread, a payout's fee would depend on whether a fill or a quote is the newest price.
+        self.backtest["venue"].update(per_unit=COMMISSION, per_order_min=0, half_spread_ticks=0)
         for product in SOURCES:
             with gzip.open(DAILY_BARS / f"equity/{product}.csv.gz", "rt") as file:
                 self.bars[product] = [Bar(from_iso(date), *(round(Decimal(number), 2) for number in numbers))
@@ -103,12 +108,18 @@ class PlanRun:
                 self.pass_night(days[number - 1], day)
             if number % self.span.cycle == 3:
                 self.send_signals(day)
+            if number % self.span.cycle == 4:
+                self.withdraw(RETIREE)
+            for investor, share in LEAVERS.items():
+                if number == int(len(days) * share):
+                    self.pay(f"investor close {investor} --yes --wait 0", self.books[investor].leave(self.opens))
             self.compare()
             if day == days[-1]:
                 return self.rebalance()
             self.pass_session(bars)
             for i, investor in enumerate(INVESTORS):
-                if number % self.span.cycle == i * self.span.cycle // len(INVESTORS) and number + 4 < len(days):
+                deposits = number == 0 if investor == RETIREE else number + 3 < int(len(days) * LEAVERS.get(investor, 1)) - 1
+                if deposits and number % self.span.cycle == i * self.span.cycle // len(INVESTORS):
                     self.deposit(investor, day, days[number + self.random.randint(1, 3)])
 
     def pass_night(self, yesterday: int, day: int) -> None:
@@ -129,7 +140,6 @@ class PlanRun:
             for books in self.books.values():
                 books.end_day(self.closes, ends_period=to_iso(midnight)[8:10] == "01")
         self.stop_out(self.opens, self.opens)
-        self.invest_arrivals()
         self.broker.failure = ""
         for program in programs:
             program.freeze(False)
@@ -179,38 +189,62 @@ class PlanRun:
             self.counts["rotations"] += 1
             self.signal(product, 0)
             self.exit(product, self.opens[product])
+        minimums = dict.fromkeys(self.directions, MINIMUM_ORDER)  # only a saver can still be flat in these
         for product, direction in {"SPY": 1, "IBM": -1, **dict.fromkeys(self.chosen, 1)}.items():
             self.signal(product, direction)
             if product not in self.directions:
                 self.directions[product] = direction
                 self.levels[product] = direction * cents(self.opens[product] * (direction - STOP_RATIO))
         for books in self.books.values():
-            books.enter(self.directions, self.opens)
+            books.enter(self.directions, self.opens, minimums)
         self.await_rest()
 
     def deposit(self, investor: str, day: int, arrival_day: int) -> None:
         """Records a deposit in the evening. The money reaches the broker on `arrival_day`.
 
-        Only a first deposit arrives at night. A later one arrives at noon, because its division depends on prices, and the prices
-        known when the laptop wakes are unpredictable.
+        It arrives at noon, because its division depends on prices, and those known when the laptop wakes are unpredictable.
         """
         self.broker.advance_to(day + EVENING)
         self.await_rest()
         is_new = investor not in self.books
         amount = Decimal(self.random.randint(20_000, 90_000) if is_new else self.random.randint(1_000, 30_000))
+        if investor in SAVERS:  # equal amounts that are pending together would need a confirmation
+            amount, arrival_day = Decimal(100), min(step for step in self.broker.plan.steps if step > day)
         self.counts["deposits"] += 1
         line = f"investor {'add' if is_new else 'deposit'} {investor} {amount} --key deposit-{self.counts['deposits']}"
         self.type(line)
         if self.has_crashes and self.random.random() < 0.3:
             self.restart()
             self.type(line)
-        self.arrivals[investor] = arrival_day + (8 * HOUR if is_new else NOON)
+        self.arrivals[investor] = arrival_day + NOON
         self.broker.transfer(amount, self.arrivals[investor] - self.broker.clock.now())
         self.books.setdefault(investor, Books()).record_deposit(amount)
         self.await_rest()
 
+    def withdraw(self, investor: str) -> None:
+        """The cash covers the smaller amounts, so their sales follow the payment."""
+        books = self.books[investor]
+        amount = cents(books.equity(self.opens) * [5, 15, 1][self.counts["withdrawals"] % 3] / 100)
+        self.counts["withdrawals"] += 1
+        books.withdraw(amount, self.directions, self.opens)
+        self.pay(f"investor withdraw {investor} {amount} --immediate", amount)
+
+    def pay(self, line: str, amount: Decimal) -> None:
+        """Runs a command that may return before its payout, and sends the money that the account then lists."""
+        self.stack.run_as_printed(["tally", *shlex.split(line), "--by", "ada", "--data", "node"])
+        self.await_rest("MONEY_TO_SEND", "RESERVE_HELD")
+        for task in Observation(self.stack, None).tasks:
+            if "release-reserve" in task["remedy"]:  # this broker charges no borrow fee
+                self.type(f"investor release-reserve {task['subject']}")
+                self.await_rest("MONEY_TO_SEND")
+        payouts = [row for row in json.loads(self.stack.operate("transfer", "list")) if row["kind"] == "withdrawal"]
+        require(sum(Decimal(row["amount"]) for row in payouts), amount, f"the payouts of `{line}`")
+        self.broker.transfer(-amount)
+        self.type("transfer confirm " + " ".join(str(row["number"]) for row in payouts))
+        self.await_rest()
+
     def rebalance(self) -> None:
-        for books in self.books.values():
+        for books in filter(lambda books: books.is_invested, self.books.values()):
             books.rebalance(self.directions, self.opens)
         self.arm_crash()
         fills = len(self.broker.fills)
@@ -239,7 +273,7 @@ class PlanRun:
         self.broker.release_order(lost=True)
         self.stack.start()
 
-    def await_rest(self) -> None:
+    def await_rest(self, *expected_tasks: str) -> None:
         """Lets time pass until the broker holds the calculated positions and stops, and the status needs no operator action."""
         wanted = {product: sum(books.pockets[product].position for books in self.books.values()) for product in SOURCES}
         stops = {product: (-position, self.levels[product]) for product, position in wanted.items() if position}
@@ -249,13 +283,15 @@ class PlanRun:
                 self.counts["crashes"] += 1
                 self.crash = ""
                 self.restart()
-                return self.await_rest()
+                return self.await_rest(*expected_tasks)
             journal_end = self.stack.journal_end()
             self.broker.advance_to(self.broker.clock.now() + tick)
             self.stack.settle()
             seen = Observation(self.stack, None)
-            faults = [row["text"] for row in seen.problems + seen.tasks if row["code"] != "PERIOD_TO_CLOSE"]
-            faults += [row["reason"] for row in seen.mismatches.values() if row["rule"] != "PROTECTIVE_STOP"]
+            faults = [row["text"] for row in seen.problems + seen.tasks
+                      if row["code"] not in ("PERIOD_TO_CLOSE", *expected_tasks)]
+            faults += [row["reason"] for row in seen.mismatches.values()
+                       if row["rule"] != "PROTECTIVE_STOP" and row["investor"] not in [*SAVERS, *LEAVERS]]
             with self.broker.lock:
                 faults += [row.text for row in check_resting_stops(seen, self.broker)]
                 resting = {order.product: (order.quantity, order.stop) for order in self.broker.open_orders()}
@@ -286,7 +322,8 @@ def run_plan(seed: int, span: str = "weeks", has_crashes: bool = False) -> tuple
     """Returns whether the seed passed, and its report. The seed draws the amounts, the bank's delays and the crashes."""
     programs, plan = TALLY.resolve().parent, RealPrices(SPANS[span])
     directory = Path(tempfile.mkdtemp(prefix=f"tally-plans-{seed}-"))
-    adapter = MockAdapter(BrokerRules(buying_power=Decimal(2), stop_blocks_opposite=seed % 2 == 1))
+    adapter = MockAdapter(BrokerRules(buying_power=Decimal(2), stop_blocks_opposite=seed % 2 == 1,
+                                      sizes=dict.fromkeys(SOURCES, SizeLimits(min_notional=MINIMUM_ORDER))))
     broker = MockBroker(plan, ShiftedClock(directory / "clock", plan.start + WAKE), adapter.rules)
     try:
         with ExitStack() as cleanup:
