@@ -60,11 +60,13 @@ TEST_CASE("A deposit bears no management fee for a day that ended before it") {
   CHECK(a.earned() == money("101"));
 }
 
-TEST_CASE("An investor who has left at a lower price pays no fee on the earlier close") {
+TEST_CASE("A payout waits for the previous day's closing marks, so that it bears that day's fee") {
   WaitingAccount a;
   REQUIRE(a.withdraw("ann", "1000000", true).empty());
-  REQUIRE(a.paid("ann") == money("1000000"));
+  CHECK(a.rig.last<PayoutHeld>().rule == Code::FEES_PENDING);
+  CHECK(a.paid("ann") == Money{});
   a.close_at("110");
+  CHECK(a.paid("ann") == money("998000"));
   CHECK(a.equity("ann") == Money{});
   a.check_books();
 }

@@ -289,3 +289,18 @@ TEST_CASE_METHOD(PlanAccount, "A plan ignores an addition that was denied becaus
   rebalance();
   CHECK(holds() == "66 A, 44 B, 0 free");
 }
+
+TEST_CASE_METHOD(PlanAccount, "A saver's remainders are spent together, so less than one lot stays idle") {
+  signal("C", 1);
+  signal("D", 1);
+  change({part("A", "0.4"), part("B", "0.3"), part("C", "0.2"), part("D", "0.1")});
+  add("bob", 40);
+  for (int month = 1; month < 25; ++month) {
+    deposit(40);
+    Money idle = books().unallotted;
+    for (const auto& [subscription, holding] : books().holdings) idle += holding.stake.cash;
+    CHECK(idle < Money::whole(100));
+  }
+  CHECK(holds() == "4 A, 3 B, 2 C, 1 D, 0 free");
+  check_settled();
+}

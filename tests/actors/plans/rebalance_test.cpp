@@ -153,14 +153,14 @@ TEST_CASE_METHOD(PlanAccount, "A position can still exit after the broker has re
   CHECK(holds() == "40 B, 0 free");
 }
 
-TEST_CASE_METHOD(PlanAccount, "A withdrawal's sale below the broker's minimum leaves the position able to exit") {
+TEST_CASE_METHOD(PlanAccount, "A withdrawal's sale is at least the broker's minimum, and the position can still exit") {
   change({part("A", "1")});
   add("bob", 10'000);
   set_market("A", true, 1'000);
   run(WithdrawFunds{key(), bob, Money::whole(100), true});
   pass(300);
-  CHECK(holds() == "100 A, 0 free");
-  CHECK(alerts("WITHDRAWAL_REDUCED") == 1);
+  CHECK(holds() == "90 A, 0 free");
+  CHECK(paid() == "100");
   signal("A", 0);
   CHECK(position("bob-source-A") == "0");
 }
@@ -212,5 +212,15 @@ TEST_CASE_METHOD(PlanAccount, "A foreign part buys its currency first, and sells
   rebalance();
   CHECK(holds() == "50 A, 100 US, 0 free");
   CHECK(of("bob-source-US").foreign->cash == Money{});
+  check_settled();
+}
+
+TEST_CASE_METHOD(PlanAccount, "A rebalance keeps a lot whose sale would end further from the weights") {
+  add("bob", 500);
+  move("A", "100.5");
+  const std::size_t before = orders();
+  rebalance();
+  CHECK(holds() == "3 A, 2 B, 0 free");
+  CHECK(orders() == before);
   check_settled();
 }
