@@ -45,6 +45,12 @@ struct BankAccount : FactAccount {
   AmendBooks dated(BookingKind kind, const char* name, std::int64_t amount) {
     return {key(), ada, kind, InvestorId(name), Money::whole(amount), local_date_text(treasury(), rig.now)};
   }
+  // Returns the denial of a person's record of a payout that has left today.
+  std::string declare_payout(const char* name, std::int64_t amount) {
+    Payment payment{key(), InvestorId(name), Money::whole(amount), local_date_text(treasury(), rig.now)};
+    payment.kind = PaymentType::withdrawal;
+    return submit(DeclarePayment{payment.key, payment});
+  }
   std::string assign_to(const char* name) {
     ResolveDrift command = resolution();
     command.investor = InvestorId(name);
@@ -233,14 +239,18 @@ TEST_CASE("A pending transfer follows its booking to another investor") {
 
 TEST_CASE("A deposit is credited once whatever the order of its steps, and an equal one only if it is marked as separate") {
   const std::string order = GENERATE("ARC", "RAC", "ACR", "ADC", "DAC", "ACD");  // announce, record, confirm, record with a date
-  CAPTURE(order);
-  BankAccount account;
+  const bool declares = GENERATE(false, true);
+  CAPTURE(order, declares);
+  BankAccount account(declares ? newest_rules : 9);
   if (GENERATE(false, true)) account.submit(SetTransferPolicy{account.key(), account.ada, {true}});
   std::uint64_t transfer = 0;
-  const auto take = [&](char action, const IdempotencyKey& key) {
+  const auto take = [&](char action, const IdempotencyKey& key, bool another = false) {
     AmendBooks dated = account.dated(BookingKind::deposit, "bob", 5'000);
     dated.key = key;
     if (action == 'A') return void(transfer = account.announce("bob", 5'000));
+    Payment payment{key, dated.investor, dated.amount, action == 'D' ? dated.date : "", "", another};
+    if (action == 'C') std::tie(payment.kind, payment.transfer) = std::pair(PaymentType::confirmation, transfer);
+    if (declares && !account.submit(DeclarePayment{key, payment}).empty()) return;
     account.submit(action == 'C'   ? Message(AdvanceTransfer{key, account.ada, transfer, TransferAction::confirm})
                    : action == 'R' ? Message(DepositFunds{key, dated.investor, dated.amount})
                                    : Message(dated));
@@ -253,7 +263,7 @@ TEST_CASE("A deposit is credited once whatever the order of its steps, and an eq
   CHECK(account.rig.last<CommandDenied>().rule == Code::DEPOSIT_DUPLICATE);
   CHECK(account.equity("bob") == Money::whole(55'000));
   const IdempotencyKey key = account.key();
-  take(order.back(), another_payment_key(key));
+  take(order.back(), declares ? key : another_payment_key(key), true);
   take(order.back(), key);  // the client retries with its own key
   CHECK(account.rig.all<CommandDenied>().size() == 1);
   CHECK(account.drift_after_balance_change(5'000) == 0);
@@ -290,11 +300,12 @@ TEST_CASE("A payout that left the broker before it was booked is charged once") 
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 4'000)) == "WITHDRAWAL_IN_PROGRESS");
   REQUIRE(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)).empty());
   CHECK(account.drift_after_balance_change(0) == 0);
-  CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)) == "WITHDRAWAL_DUPLICATE");
+  CHECK(account.declare_payout("bob", 5'000) == "WITHDRAWAL_DUPLICATE");
   CHECK(account.equity("bob") == Money::whole(45'000));
   CHECK(account.open().empty());
   CHECK(account.treasury().payouts.empty());
   account.drift_after_balance_change(-5'000);
+  CHECK(account.declare_payout("bob", 5'000).empty());
   CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 5'000)).empty());
   account.check_books();
 }
@@ -307,7 +318,7 @@ TEST_CASE("Cash that was already missing does not post an equal payout, and is n
   CHECK(account.drift_after_balance_change(0) == -1'000 - fee);
   REQUIRE(account.open().size() == 1);
   CHECK(account.assign_to("bob") == "RESOLUTION_REFUSED");
-  CHECK(account.submit(account.dated(BookingKind::withdrawal, "bob", 1'000 + fee)) == "WITHDRAWAL_DUPLICATE");
+  CHECK(account.declare_payout("bob", 1'000 + fee) == "WITHDRAWAL_DUPLICATE");
   account.step(account.newest());
   CHECK(account.drift_after_balance_change(0) == -fee);
 }
@@ -389,4 +400,15 @@ TEST_CASE("Deposits that record a surplus at the broker are posted") {
   account.reconcile();
   CHECK(account.cash_drift() == Money::whole(70'000));
   CHECK(account.solvency("ann").held_back() + account.solvency("bob").held_back() == Money{});
+}
+
+TEST_CASE("A missing standing order does not hold up a deposit that is in every explanation of the balance") {
+  BankAccount account;
+  account.deposit("bob", 200);
+  account.deposit("cy", 200);
+  account.deposit("dee", 50'000);
+  CHECK(account.drift_after_balance_change(50'200) == 0);
+  CHECK(account.open().size() == 2);
+  CHECK(account.held("dee") == 0);
+  CHECK(account.held("bob") + account.held("cy") == 400);
 }

@@ -90,7 +90,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - LateEntryRequested: passes on one command, once.
   //  - ReconciliationCompleted: spends one response of the broker.
   //  - StopLevelCrossed: the book asks again only after a back-off, whose deadline is a new input.
-  //  - BooksAmended, ShortfallWrittenOff: follow once from one command.
+  //  - BooksAmended, DepositsChecked, ShortfallWrittenOff: follow once from one command.
   //  - PlanFollowed, InvestmentDue: follow once from one command or deadline.
   //  - ResizeDeferred, ResizeEnded: lead only to a deadline.
   static const std::set<std::string> spend = {
@@ -102,7 +102,8 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
-      "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded"};
+      "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded",
+      "DepositsChecked"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

@@ -68,6 +68,8 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.json("statement ann")["investors"][0]["suspense"], "10000")
         self.await_task("TRANSFER_OPEN")
         self.assertEqual([task["severity"] for task in self.cash_tasks() if "may be missing" in task["text"]], ["info"])
+        self.day("2026-03-10")
+        self.eventually(lambda: [task["severity"] for task in self.cash_tasks() if task["code"] == "CASH_MISSING"] == ["warning"])
         self.run_line("transfer confirm 1000002")
         self.await_task("CASH_MISSING")
         self.refused("reconcile")
