@@ -82,6 +82,8 @@ class AllocationBuilder {
     if (lot.value > Money{}) count_lots(share, part, member, lot, source);
     result_.parts.push_back(share);
     result_.places.push_back({part, &member, lot.lot, source != nullptr});
+    if (inputs_.flow == Flow::payout && source && share.held > 0)
+      result_.places.back().can_be_restored = capital_per_lot(member.holding->terms, lot, *source, weight) > Money{};
   }
 
   const SourceDirection* open_source(SignalSourceId source, ProductId product) const {
@@ -130,7 +132,13 @@ class AllocationBuilder {
       capital = required_equity(holding->stake, lot.lot, mark_of(state_, member.product), terms.leverage_max);
     else if (source && (held == 0 || sign(position) == source->direction.value))
       capital = capital_per_lot(terms, lot, *source, share.weight);
-    if (capital == Money{} && inputs_.flow == Flow::restore) capital = Money::from_units(share.equity.units() / held);
+    const Money equity_per_lot = Money::from_units(share.equity.units() / std::max<std::int64_t>(held, 1));
+    const bool borrows = position < Quantity{} || terms.leverage_max > Ratio::whole(1);
+    if (inputs_.flow == Flow::payout && borrows)
+      capital = std::min(capital, equity_per_lot);            // a loss may have raised its leverage
+    if (inputs_.flow == Flow::restore && capital == Money{})  // no signal of the source would allow a larger position
+      capital = std::max(equity_per_lot,
+                         source ? scaled(lot.value, source->stop_ratio_min, terms.risk_fraction, Rounding::up) : Money{});
     if (capital == Money{}) return;
 
     const bool is_capped =

@@ -27,7 +27,7 @@ Quantity exposure_to_keep(const State& state, const Moment& moment) {
 
 // What is free of what is left, in whole minimum units.
 Money releasable(const State& state, const Moment& moment) {
-  const Money free = free_cash(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));
+  const Money free = free_cash(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
   return std::min(left_to_release(state), whole_units(free, state.withdrawal->minimum_unit).whole);
 }
 
@@ -85,10 +85,11 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   // Closing would free nothing, unless the position is a delivery, which ties up the investor's free cash.
   if (liquid <= Money{} && state.source != delivery_source()) return finish_withdrawal(state, moment, out);
 
-  const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
-  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));
+  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
   const Money short_by = std::max(left + required - liquid, Money::from_units(1));
   const Quantity reduction = covers_costs ? sale_for_withdrawal(state, short_by) : legacy_sale_for_withdrawal(state, short_by);
+  if (covers_costs && reduction == Quantity{}) return finish_withdrawal(state, moment, out);
+  const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;
   intent.close = state.position > Quantity{} ? -reduction : reduction;

@@ -282,6 +282,7 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   if (row.index < request.lots.size()) {
     const LotTerms& terms = request.lots[row.index];
     if (state.lot == Quantity{}) state.lot = terms.lot;  // it has had no signal
+    state.withdrawal->position_before = state.position;
     state.withdrawal->lots_min = terms.lots_min;
     state.withdrawal->cost_rate = terms.cost_rate;
     state.withdrawal->keeps_entry = equity(state, state.price) - mine.amount >= small_balance_limit(request.minimum_unit);

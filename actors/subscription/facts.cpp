@@ -142,6 +142,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (wishes::works(state)) wishes::record_split_ratio(*state.intent, event);
   wishes::convert_prices(state, event);
   if (state.stop && state.stop->terms) convert_stop_level(*state.stop->terms, event);
+  if (state.withdrawal) state.withdrawal->position_before = {};
   if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
   if (event.reversal) return wishes::reverse_conversion(state, event, own_row);
   Lots before = state.lots;

@@ -1,15 +1,29 @@
 // Sizes a withdrawal's sale. Each lot frees the equity that it required, less its trading costs.
 #include "actors/subscription/sale_size.hpp"
+#include "actors/rules/proportion.hpp"
 
 #include <algorithm>
 
 namespace tally::wishes {
 
+Ratio leverage_after_withdrawal(const State& state) {
+  constexpr std::int64_t excess_max = 100;  // times the limit; such a position has almost no equity
+  const Ratio limit = leverage_allowed(state);
+  const Quantity before = state.withdrawal->position_before;
+  const bool borrows = before < Quantity{} || limit > Ratio::whole(1);
+  if (!borrows || sign(before) != sign(state.position)) return limit;
+  const Money capital = equity(state, state.price) - receivables(state) + state.withdrawal->released;
+  const Money required = required_equity(state, before, state.price, limit);
+  if (required <= capital || capital.units() <= required.units() / excess_max) return limit;
+  const Money scaled_limit = proportion_of(Money::from_units(limit.units()), required.units(), capital.units());
+  return Ratio::from_units(static_cast<std::int64_t>(scaled_limit.units()) + 1);
+}
+
 Quantity sale_for_withdrawal(const State& state, Money short_by) {
   const Subscription::Withdrawal& withdrawal = *state.withdrawal;
   const Quantity all = abs(state.position);
-  const Money required = required_equity(state, state.lot, state.price, leverage_allowed(state));
-  if (required == Money{}) return all;  // without a price, no part of the position can be valued
+  const Money required = required_equity(state, state.lot, state.price, leverage_after_withdrawal(state));
+  if (required == Money{}) return {};
 
   Ratio cost_rate = withdrawal.cost_rate;
   if (withdrawal.rounds > 0) {  // the costs were higher than assumed, and a minimum commission is due again

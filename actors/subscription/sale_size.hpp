@@ -5,7 +5,11 @@
 
 namespace tally::wishes {
 
-// The unsigned quantity whose sale frees `short_by` after its costs. It is at least the broker's minimum.
+// The leverage that the position may keep. If a loss has taken it above its limit, it only shrinks in proportion to its equity.
+Ratio leverage_after_withdrawal(const State& state);
+
+// The unsigned quantity whose sale frees `short_by` after its costs. It is at least the broker's minimum. It is zero if the
+// position cannot be valued.
 Quantity sale_for_withdrawal(const State& state, Money short_by);
 
 // The same before rules version 10. It ignores the costs, and its last round closes the position.

@@ -149,6 +149,7 @@ struct Subscription {
     std::int64_t lots_min = 1;             // these two as in LotTerms
     Ratio cost_rate{};
     Money fees_before{};                   // the subscription's fees when it began
+    Quantity position_before{};            // zero: not known
   };
 
   // The pair that converts its foreign cash.
@@ -413,7 +414,7 @@ BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                        old_shares, withdrawn, paused, resized))
 BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (),
                       (key, asked, released, minimum_unit, rounds, conversions, awaits_open, waits, keeps_entry, lots_min, cost_rate,
-                       fees_before))
+                       fees_before, position_before))
 BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))

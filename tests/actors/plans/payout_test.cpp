@@ -119,3 +119,14 @@ TEST_CASE_METHOD(PayoutAccount, "A payout that began under rules 9 is completed 
   CHECK(holds() == "54 A, 36 B, 0 free");
   check_settled();
 }
+
+TEST_CASE_METHOD(PayoutAccount, "A small withdrawal shrinks a losing short or leveraged position only in proportion") {
+  const bool is_short = GENERATE(false, true);
+  submit(subscription("C", 10'000, is_short ? 1 : 2));
+  signal("C", is_short ? -1 : 1);
+  move("C", is_short ? "120" : "90");
+  withdraw("390", true);
+  CHECK(paid() == "390");
+  CHECK(position("C") == (is_short ? "-95" : "190"));
+  check_books();
+}

@@ -10,9 +10,13 @@ namespace tally::account_simulation {
 
 void MandateChecks::on_event(const Message& event) {
   if (const auto* request = std::get_if<WithdrawalRequested>(&event))
-    for (const WithdrawalRow& row : request->rows) to_release_[{row.subscription, request->key}] = row.amount;
+    for (const WithdrawalRow& row : request->rows) {
+      const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(row.subscription);
+      withdrawals_[{row.subscription, request->key}] = {row.amount, book.balances.position(book.product)};
+    }
   if (const auto* released = std::get_if<CapitalReleased>(&event))
-    to_release_[{released->subscription, released->key}] -= released->amount;
+    if (const auto open = withdrawals_.find({released->subscription, released->key}); open != withdrawals_.end())
+      open->second.released += released->amount;
 
   if (const auto* signal = std::get_if<SignalReceived>(&event)) return on_signal(*signal);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) return check_entry(*intent);
@@ -157,13 +161,13 @@ void MandateChecks::check_entry(const IntentCreated& intent) {
 // A sale may exceed the need by its costs, and by the smallest order twice: once for itself, and once for a rest below that.
 void MandateChecks::check_sale(const IntentCreated& intent) const {
   const SubscriptionId subscription = intent.intent.subscription;
-  const auto amount = to_release_.find({subscription, intent.signal});
-  if (intent.reason != IntentReason::withdrawal || amount == to_release_.end() || oracle_.entity_has_stopped()) return;
+  const auto open = withdrawals_.find({subscription, intent.signal});
+  if (intent.reason != IntentReason::withdrawal || open == withdrawals_.end() || oracle_.entity_has_stopped()) return;
   const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
   const auto value_of = [&](Quantity quantity) { return market_value(intent.product, intent.price, quantity); };
   const Money held = value_of(book.balances.position(intent.product));
-  const Money needed =
-      abs(held) - notional_allowed(mandates_.at(subscription), book.balances.cash + held - amount->second - book.fees);
+  const Money needed = abs(held) - notional_allowed(mandates_.at(subscription), book.balances.cash + held - open->second.amount +
+                                                                                    open->second.released - abs(book.fees));
   const Money smallest_order = Money::whole(150) + value_of(universe().definition(intent.product).lot);
   if (abs(value_of(intent.close)) > fraction_of(std::max(needed, Money{}) + smallest_order + smallest_order, 106, 100))
     violate("a payout sells little more than it pays", subscription, "sells", value_of(intent.close), "instead of", needed);
@@ -177,6 +181,12 @@ void MandateChecks::check_release(const CapitalReleased& released) const {
   const auto has_margin = [&](Price price) {
     const Money value = market_value(book.product, price, position);
     const Money equity = book.balances.cash + value + fraction_of(abs(value), 1, 100) + one_cent;  // with slippage
+    // A withdrawal need not restore the leverage limit, but must not raise the leverage above it.
+    if (const auto open = withdrawals_.find({released.subscription, released.key});
+        open != withdrawals_.end() && equity > Money{} &&
+        static_cast<long double>(abs(position).units()) * static_cast<long double>((equity + open->second.released).units()) <=
+            static_cast<long double>(abs(open->second.position).units()) * static_cast<long double>(equity.units()))
+      return true;
     return equity >= Money{} && abs(value) <= notional_allowed(mandates_.at(released.subscription), equity);
   };
   // A subscription values its position at the last price that it has received, which may be that of a trade.

@@ -26,6 +26,12 @@ class MandateChecks {
   const Mandate& of(SubscriptionId subscription) const { return mandates_.at(subscription); }
 
  private:
+  struct Withdrawal {
+    Money amount;
+    Quantity position;  // when it was requested
+    Money released{};
+  };
+
   void on_signal(const SignalReceived& signal);
   void on_ceiling(const InvestorCeilingSet& ceiling);
   void on_update(const SubscriptionUpdated& updated);
@@ -44,7 +50,7 @@ class MandateChecks {
   std::map<IdempotencyKey, Message> commands_;
   std::set<std::pair<SubscriptionId, IdempotencyKey>> forbidden_rolls_;
 
-  std::map<std::pair<SubscriptionId, IdempotencyKey>, Money> to_release_;  // for a withdrawal
+  std::map<std::pair<SubscriptionId, IdempotencyKey>, Withdrawal> withdrawals_;
   VenuePermissionsReported permissions_;
 };
 

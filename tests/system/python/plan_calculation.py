@@ -19,7 +19,7 @@ SINGLES = {"SPY": Decimal("0.4"), "IBM": Decimal("0.2")}
 ROTATION, ROTATION_WEIGHT, SLOTS = ["AAPL", "EEM", "QQQ"], Decimal("0.3"), 2
 CASH_WEIGHT = 1 - sum(SINGLES.values()) - ROTATION_WEIGHT
 RATES = {"management": Decimal("0.02"), "performance": Decimal("0.2"), "hurdle": Decimal("0.05")}
-COMMISSION = HALF_SPREAD = CENT
+COMMISSION = 2 * CENT
 
 
 @dataclass
@@ -34,6 +34,10 @@ class Pocket:
 
     def idle(self, price: Decimal) -> Decimal:
         return self.equity(price) - abs(self.position) * price
+
+    def equity_per_share(self, price: Decimal) -> Decimal:
+        """For a withdrawal, which leaves a losing short its leverage."""
+        return min(price, self.equity(price) / -self.position) if self.position < 0 else price
 
 
 class Books:
@@ -56,7 +60,7 @@ class Books:
         self.high_water_mark += amount
 
     def invest_deposit(self, directions: dict[str, int], prices: Prices) -> None:
-        amount, self.in_transit, self.is_invested = self.in_transit, ZERO, True
+        amount, self.in_transit, self.is_invested = min(self.in_transit, cents(self.free.equity() - self.pool)), ZERO, True
         parts = self._parts(directions, prices, reserved=amount)
         spare = {part.name: cents(min(max(part.equity - part.held * part.price, ZERO),
                                       smallest_order(part.price) * part.price * (1 + COST_RATE))) for part in parts if part.price}
@@ -84,7 +88,7 @@ class Books:
 
     def withdraw(self, amount: Decimal, directions: dict[str, int], prices: Prices) -> None:
         self._accrue_performance_fee(prices)
-        allocation = Allocation(self._parts({}, prices, sells=True), -amount)
+        allocation = Allocation(self._payout_parts(prices), -amount)
         allocation.pay_out(amount)
         from_cash = [replace(part, capital=part.equity, locked=min(part.held * part.price, part.equity))
                      for part in allocation.parts]
@@ -94,6 +98,7 @@ class Books:
                 sold += self._release(part.name, cents(max(self._equity_in(part.name, prices) - part.capital, ZERO)), prices)
             if part.name in [*ROTATION, "free slots"]:
                 self.pool += cents(part.capital - part.equity)
+        self._refill_pool()
         self._book_payout(amount, prices)
         allocation = Allocation(self._parts({}, prices, sells=True))
         allocation.restore(max(amount - sold, ZERO))
@@ -192,6 +197,10 @@ class Books:
                 *(replace(slot, equity=slot.capital) for slot in slots),
                 Part("cash", CASH_WEIGHT, self.free.equity() - self.pool - self.in_transit - reserved)]
 
+    def _payout_parts(self, prices: Prices) -> list[Part]:
+        return [replace(part, price=self.pockets[part.name].equity_per_share(part.price)) if part.price else part
+                for part in self._parts({}, prices, sells=True)]
+
     def _fund(self, allocation: Allocation, buyers: dict[str, int], prices: Prices, minimum: Decimal) -> None:
         slots = [part for part in allocation.parts if part.name in [*ROTATION, "free slots"]]
         change = cents(sum((slot.capital - slot.equity for slot in slots), ZERO))
@@ -215,12 +224,15 @@ class Books:
         surplus = pocket.equity(price) - min(capital, part.capital - abs(part.shares - part.held) * price * COST_RATE)
         self._sell(part.name, max(part.held - part.shares, 0), prices)
         self._allot(part.name, -cents(max(min(surplus, pocket.idle(price)), ZERO)))
+        self._refill_pool()
 
     def _release(self, product: str, amount: Decimal, prices: Prices) -> Decimal:
         """Returns the value of the sale that was needed."""
         pocket, price, shares = self.pockets[product], prices[product], 0
         if amount > max(pocket.idle(price), ZERO):
-            shares = max(ceil((amount - pocket.idle(price)) / (1 - COST_RATE) / price), smallest_order(price))
+            tied = pocket.equity_per_share(price)
+            missing = amount + abs(pocket.position) * tied - pocket.equity(price)
+            shares = max(ceil(missing / (tied - price * COST_RATE)), smallest_order(price))
             self._sell(product, shares, prices)
         self._allot(product, -amount)
         return shares * price
@@ -243,5 +255,5 @@ class Books:
 
     def _trade(self, pocket: Pocket, quantity: int, price: Decimal) -> None:
         pocket.position += quantity
-        pocket.cash -= quantity * price + abs(quantity) * (HALF_SPREAD + COMMISSION)
+        pocket.cash -= quantity * price + abs(quantity) * COMMISSION
         self.commissions += abs(quantity) * COMMISSION
