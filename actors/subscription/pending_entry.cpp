@@ -143,9 +143,10 @@ void defer_released_entry(const State& state, const RuleId& rule, std::string_vi
     return;
   if (rule == rules::entry_expired && !intent.newer_signal) return expire_entry(state, {}, moment, out);
   const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
+  const std::int64_t wait_ns = unwanted(state) ? longest_closure_ns : short_wait_ns;  // a reversal's exit may wait for the open
   if (resized)  // resume_after_exit() retries it when the withdrawal has ended. A queued order may have outlasted its signal
     emit_deferral(state, Code::EXIT_OPEN, state.position + rest, moment.now + ns_per_s,
-                  std::max(state.heard->expires_at.value_or(moment.now), moment.now + short_wait_ns), moment, out);
+                  std::max(state.heard->expires_at.value_or(moment.now), moment.now + wait_ns), moment, out);
   else if (paused)
     defer_entry(state, Code::DAILY_LOSS_PAUSE, {}, state.position + rest, moment, out);
   else

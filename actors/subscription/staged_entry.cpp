@@ -66,8 +66,8 @@ SlotStatus slot_status(const State& state, const Moment& moment) {
     // After a split or a settlement, the quantity of an open exit no longer matches the position.
     if (groups_await_delayed_exits(moment.rules) && !opens(*state.intent) && (state.ended || unwanted(state)))
       return SlotStatus::exiting;
-    const bool keeps_position =
-        opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
+    const bool keeps_position = opens(*state.intent) ? !state.intent->cancelling || (state.intent->resized && !held_flat(state))
+                                                     : state.position + outstanding(state) != Quantity{};
     return keeps_position ? SlotStatus::held : SlotStatus::exiting;
   }
   if (closable(state, held(state))) return unwanted(state) ? SlotStatus::exiting : SlotStatus::held;

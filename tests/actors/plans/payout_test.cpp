@@ -130,3 +130,17 @@ TEST_CASE_METHOD(PayoutAccount, "A small withdrawal shrinks a losing short or le
   CHECK(position("C") == (is_short ? "-95" : "190"));
   check_books();
 }
+
+TEST_CASE_METHOD(PayoutAccount, "A queued reversal still enters after a partial withdrawal") {
+  submit(subscription("C", 10'000));
+  signal("C", 1);
+  unfilled = {"C"};
+  signal("C", -1);
+  withdraw("500", true);
+  pass(600);
+  unfilled.clear();
+  pass(60);
+  CHECK(paid() == "500");
+  CHECK(position("C") == "-95");
+  check_books();
+}

@@ -146,7 +146,7 @@ void EntryChecks::extend_wait(const EntryDeferred& deferred) {
   };
   if (obstacle == Code::DAILY_LOSS_PAUSE) extend_deadline(deferred.at + 8 * ns_per_day);
   if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") extend_deadline(deferred.at + 60 * ns_per_s);
-  if (obstacle == Code::EXIT_OPEN && std::exchange(model.is_resized, false)) extend_deadline(deferred.at + 60 * ns_per_s);
+  if (obstacle == Code::EXIT_OPEN && std::exchange(model.is_resized, false)) extend_deadline(deferred.at + 7 * ns_per_day);
   if (obstacle == "MARKET_CLOSED" && model.quote.status == QuoteStatus::queueing)
     extend_deadline(model.quote.opens_at + ns_per_day);
 }
