@@ -163,11 +163,22 @@ void PlanStep::sell_after_payout() {
 void PlanStep::refill_after_payout() {
   if (state_.progress->keeps_lots) return;
   PlanAllocation allocation = allocation_for(Flow::level, spare_cash());
+  allocation.parts.back().locked += positive_part(spare_cash() - state_.progress->gathered);  // only the proceeds move
   allocate_by_weight(allocation.parts, {Flow::level, due_.minimum_unit});
   fund_parts(allocation);
 }
 
 // ---- allotting
+
+// A payout buys nothing. But if a source has entered while the payout had taken its capital, that entry is completed.
+bool PlanStep::may_buy(const Part& part, const Member& member) const {
+  const auto is_own = [&](const SourceDirection& open) {
+    return open.source == part.planned->source && open.product == member.product;
+  };
+  if (due_.step == InvestmentStep::refill)
+    return std::ranges::any_of(due_.sources, is_own) && std::ranges::none_of(state_.progress->sources, is_own);
+  return due_.step == InvestmentStep::purchase || !due_.plan.waits_for_signal;
+}
 
 void PlanStep::fund_parts(const PlanAllocation& allocation) {
   for (const bool reducing : {true, false}) {  // reductions first, so that the pools never exceed the unallotted cash
@@ -188,8 +199,8 @@ void PlanStep::fund_parts(const PlanAllocation& allocation) {
 
 void PlanStep::fund_part(Part& part, const PlanAllocation& allocation, std::size_t first, Money change) {
   const bool rebalances = due_.step == InvestmentStep::purchase;
-  const bool trades_now = rebalances || (due_.step == InvestmentStep::deposit && !due_.plan.waits_for_signal);
-  if (due_.step == InvestmentStep::refill && std::ranges::any_of(part.members, [](const Member& member) {
+  const bool refills = due_.step == InvestmentStep::refill;
+  if (refills && std::ranges::any_of(part.members, [](const Member& member) {
         return !member.holding || (member.is_listed && member.is_retired());
       })) {  // only a deposit or a rebalance starts a subscription
     if (part.group) change_pool(*part.group, nullptr, change);
@@ -197,18 +208,18 @@ void PlanStep::fund_part(Part& part, const PlanAllocation& allocation, std::size
   }
   create_members(part, change);
   if (!part.group) allot(part.members.front(), change);
-  if (!trades_now) return;
   for (std::size_t i = first; allocation.places[i].part == &part; ++i) {
     const AllocationPart& share = allocation.parts[i];
     if (const Member* member = allocation.places[i].member) {
       const Money added = share.capital - positive_part(member->equity);
       // A flat subscription always tries, because it may have to join again, and its price may have fallen.
-      if (share.held > 0 ? share.lots == share.held : added == Money{} && !rebalances) continue;
+      if (share.held > 0 && !refills ? share.lots == share.held : added == Money{} && !rebalances) continue;
+      if (!may_buy(part, *member)) continue;
       if (part.group) allot(*member, added);
       request_increase(*member);
     } else if (share.weight > Ratio{}) {  // the free slots, whose capital stays in the pool until a member enters
       for (const Member& other : part.members)
-        if (!other.holds_slot() && other.is_listed && other.is_active()) request_increase(other);
+        if (!other.holds_slot() && other.is_listed && other.is_active() && may_buy(part, other)) request_increase(other);
     }
   }
 }

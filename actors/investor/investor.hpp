@@ -156,8 +156,9 @@ struct Investor {
   // What one step of the plan passes on to the next (investing.cpp).
   struct PlanProgress {
     IdempotencyKey deposit{};  // the newest one for which remainders were gathered
-    IdempotencyKey gather_step{};
-    Money gathered{};
+    IdempotencyKey gather_step{};  // that step, or the sales after a payout
+    Money gathered{};              // the capital that it has released
+    std::vector<SourceDirection> sources{};  // those that were open at the payout
     std::uint64_t prices = 0;  // a digest of the prices and weights of the last rebalance
     Money settled_distance{};  // these two as in its ResizeRequested
     bool keeps_lots = false;
@@ -274,7 +275,7 @@ BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit,
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
                       (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited, awaits_open,
                        requested_at, traded))
-BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (), (deposit, gather_step, gathered, prices, settled_distance, keeps_lots))
+BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (), (deposit, gather_step, gathered, sources, prices, settled_distance, keeps_lots))
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,

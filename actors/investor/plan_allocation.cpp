@@ -48,12 +48,15 @@ class AllocationBuilder {
   bool pays_out() const { return inputs_.flow == Flow::payout || inputs_.flow == Flow::restore; }
 
   void add_group(const Part& part, Ratio weight) {
-    const std::int64_t in_use = std::ranges::count_if(part.members, &Member::holds_slot),
-                       slots = std::max(part.planned->slots, in_use);
+    const auto uses_slot = [&](const Member& member) {  // a payout can wait for the proceeds of an exit
+      return member.holds_slot() ||
+             (inputs_.flow == Flow::payout && member.holding && member.holding->slot == SlotStatus::exiting);
+    };
+    const std::int64_t in_use = std::ranges::count_if(part.members, uses_slot), slots = std::max(part.planned->slots, in_use);
     const std::size_t first = result_.parts.size();
     AllocationPart free_slots{Ratio::from_units(weight.units() / slots * (slots - in_use)), {}};
     for (const Member& member : part.members) {
-      if (member.holds_slot()) {
+      if (uses_slot(member)) {
         add_member(&part, member, Ratio::from_units(weight.units() / slots));
       } else if (member.equity > Money{}) {
         const bool is_emptied = member.is_dropped() || (member.holding->terms.active && member.holding->slot == SlotStatus::free);

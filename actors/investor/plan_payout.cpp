@@ -54,6 +54,10 @@ std::optional<std::vector<WithdrawalRow>> divide_payout(const Investor::State& s
     if (const Money pooled = -allocation.change(i) - released; place.part && pooled > Money{})
       from_pools[*place.part->group] += pooled;
   }
+  Money from_free_cash = -allocation.change(allocation.parts.size() - 1);
+  for (const GroupId dropped : portfolio.dropped_groups)
+    if (const Money pooled = std::min(from_free_cash, state.groups.at(dropped).pool); pooled > Money{})
+      from_free_cash -= from_pools[dropped] = pooled;
   for (const auto& [name, pooled] : from_pools) {
     const Investor::Group& group = state.groups.at(name);
     const std::string cause = std::string(cleared.key.text()) + ' ' + group.pool.text();

@@ -27,6 +27,7 @@ class PlanStep {
   void buy_for_rebalance();
   void sell_after_payout();
   void refill_after_payout();
+  bool may_buy(const Part& part, const Member& member) const;
   PlanAllocation allocation_for(Flow flow, Money cash) const;
   void request_sale(const PlanAllocation& allocation, std::size_t index, Money capital, bool states_size);
   void fund_parts(const PlanAllocation& allocation);

@@ -217,6 +217,7 @@ void Investor::evolve(State& state, const InvestmentDue& due) {
   if (due.step != InvestmentStep::gather && !is_sale_step(due.step)) return;
   PlanProgress& progress = state.progress ? *state.progress : state.progress.emplace();
   if (due.step == InvestmentStep::gather) return void(progress = {due.key, plan_step_key(due.number)});
+  if (due.step == InvestmentStep::restore) progress = {.gather_step = plan_step_key(due.number), .sources = due.sources};
   if (const std::uint64_t prices = price_digest(due); std::exchange(progress.prices, prices) != prices)
     progress.settled_distance = {};
   progress.keeps_lots = due.step == InvestmentStep::restore;  // until it requests a sale

@@ -180,10 +180,13 @@ void update_plan_register(TreasuryState& state, const SubscriptionUpdated& updat
 }
 
 void update_plan_register(TreasuryState& state, const FillSplit& fill) {
-  for (const SplitRow& row : fill.rows)
-    if (const auto payout = state.payouts.find(row.investor); payout != state.payouts.end() && fill.base_currency.empty())
-      payout->second.sold +=
-          fill.currency.empty() ? abs(row.cash) : in_account_currency(abs(row.cash), rate_of(state, fill.currency));
+  for (const SplitRow& row : fill.rows) {
+    const auto payout = state.payouts.find(row.investor);
+    if (payout == state.payouts.end() || !fill.base_currency.empty()) continue;
+    const Money value = fill.currency.empty() ? abs(row.cash) : in_account_currency(abs(row.cash), rate_of(state, fill.currency));
+    const Ratio leverage = std::max(state.book_of(row.intent.subscription).leverage_max, Ratio::whole(1));
+    payout->second.sold += scaled(value, Ratio::whole(1), leverage, Rounding::down);  // the capital that the sale has freed
+  }
 }
 
 // The part of a payout that came from cash may have left the positions above their weights.

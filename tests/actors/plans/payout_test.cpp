@@ -144,3 +144,38 @@ TEST_CASE_METHOD(PayoutAccount, "A queued reversal still enters after a partial 
   CHECK(position("C") == "-95");
   check_books();
 }
+
+TEST_CASE_METHOD(PayoutAccount, "A flat part that has funded a payout still makes its next trade") {
+  signal("B", 0);
+  add("bob", 20'000);
+  set_market("A", false);
+  const std::int64_t amount = GENERATE(4'000, 8'000);
+  take(amount);
+  signal("B", 1);
+  set_market("A", true);
+  pass(60);
+  CHECK(holds() == (amount == 4'000 ? "96 A, 64 B, 0 free" : "72 A, 48 B, 0 free"));
+  check_settled();
+}
+
+TEST_CASE_METHOD(PayoutAccount, "A position that is sized by risk keeps its exposure after a withdrawal") {
+  PlanPart sized = part("A", "1", 4);
+  sized.terms.risk_fraction = Ratio::parse("0.2");
+  change({sized});
+  add("bob", 20'000);
+  CHECK(take(15'000) == "100 A, 0 free");
+}
+
+TEST_CASE_METHOD(PayoutAccount, "A group whose members are exiting gives its share of a withdrawal") {
+  signal("C", 1);
+  change({part("A", "0.6"), rotation("0.4")});
+  add("bob", 20'000);
+  unfilled = {"B", "C"};
+  for (const char* product : {"B", "C"}) signal(product, 0);
+  run(WithdrawFunds{key(), bob, Money::whole(10'000), true});
+  unfilled.clear();
+  pass(10);
+  CHECK(paid() == "10000");
+  CHECK(holds() == "60 A, 0 free");
+  check_settled();
+}

@@ -121,6 +121,8 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
     if ((!follows && command.investor != row.investor) || !rebalanced_.insert({row.investor, due.key}).second)
       violate("a rebalance acts once, on the investors that it names", due.key, row.investor);
   }
+  if (due.step == InvestmentStep::restore)
+    for (const SourceDirection& open : due.sources) open_at_payout_.emplace(due.key, open.source, open.product);
   if (due.step == InvestmentStep::gather) deposits_[{due.rows.front().investor, due.key}].gather_step = plan_step_key(due.number);
   if (due.step != InvestmentStep::deposit) return;
   const InvestmentRow& row = due.rows.front();
@@ -362,7 +364,9 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   const SubscriptionId subscription = intent.intent.subscription;
   Holding& holding = holdings_.at(subscription);
   const bool grows = abs(intent.target) > abs(intent.open);
-  if (payouts_.contains({intent.investor, intent.signal})) violate("a payout buys nothing", subscription, intent.signal);
+  if (payouts_.contains({intent.investor, intent.signal}) &&
+      open_at_payout_.contains({intent.signal, intent.source, intent.product}))
+    violate("a payout buys nothing", subscription, intent.signal);
   if (side_of(subscription) == 0) holding.stop_ratio.reset();  // a fee in the coin may have left a fraction of a lot
   if (entity_has_stopped_) return;                             // a stopped entity may have decided on an older state
   holding.direction = static_cast<std::int8_t>(sign(intent.open));

@@ -112,6 +112,7 @@ class PlanChecks {
   std::set<DepositKey> rebalanced_;
   std::set<DepositKey> payouts_;      // immediate withdrawals
   std::set<DepositKey> investments_;  // deposits, recalls and rebalances
+  std::set<std::tuple<IdempotencyKey, SignalSourceId, ProductId>> open_at_payout_;
   std::set<IdempotencyKey> flattens_;
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
   bool entity_has_stopped_ = false;
