@@ -92,11 +92,10 @@ void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subs
                   bool restores_debt = false) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, subscription, investor)];
   book.cash += amount;
-  // Only a provider's share depends on where an investor's capital is.
-  if (amount < Money{} && !book.in_group &&
-      (!values_missed_days(state.rules) || fee_terms_of(state.fees, {investor, FactKind::provider_share, book.source})))
-    state.waiting.note_revalued(investor);
-  record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group || restores_debt);
+  if (amount < Money{} && !book.in_group && !values_missed_days(state.rules)) state.waiting.note_revalued(investor);
+  // While a day waits for its marks, a release charges no provider's share. It stays accrued, so that day's gain is unchanged.
+  const bool waits = values_missed_days(state.rules) && !state.waiting.ends.empty();
+  record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group || restores_debt || waits);
 }
 
 // Adds to `drift.payable` the amount that each investor would pay if `amount` were allocated pro rata now.
@@ -224,7 +223,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, updated.subscription, updated.investor)];
   if (state.accounts[book.investor].investor != updated.investor) return;
   if (!book.is_receiver) book.source = updated.source;
-  if (updated.previous_product) state.waiting.note_revalued(updated.investor);
+  if (updated.previous_product && !values_missed_days(state.rules)) state.waiting.note_revalued(updated.investor);
   if (updated.terms.active) state.leavers.erase(updated.investor);
   track_terms_for_margin(state, book, updated.terms);
   book.product = updated.product;

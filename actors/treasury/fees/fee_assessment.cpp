@@ -87,8 +87,9 @@ class InvestorAssessment {
       if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
       Stake measured = &valuation_books_ == &state_ ? stake : stake_of(valuation_books_, valuation_books_.book_of(subscription));
       measured.payable = stake.payable;
-      sources_.push_back(
-          {subscription, book.source, equity(measured, mark_of(valuation_books_, book)), round_down_cash(at_least_zero(free))});
+      sources_.push_back({subscription, book.source,
+                          equity(measured, mark_of(valuation_books_, valuation_books_.book_of(subscription))),
+                          round_down_cash(at_least_zero(free))});
     }
   }
 

@@ -24,6 +24,14 @@ void undo_later_change(TreasuryState& books, const LaterChange& change) {
   book_subscription_cash(books, subscription, change.currency, -change.cash, {});
 }
 
+// A subscription that has rolled since still held its earlier contract.
+void undo_later_roll(TreasuryState& books, const LaterChange& change) {
+  if (change.product.empty() || change.subscription.empty()) return;
+  SubscriptionBook& book = books.subscriptions[books.subscription_index.at(change.subscription)];
+  const bool is_conversion = !books.markets.at(change.product).terms.base_currency.empty();
+  if (!is_conversion && stake_of(books, book).position == Quantity{}) book.product = change.product;
+}
+
 // Sets the product's price and FX rate to their closing values, unless the books have values from later on the same day.
 void set_closing_price(TreasuryState& books, const ClosingMark& mark, Time day_end) {
   const auto found = books.markets.find(mark.product);
@@ -49,6 +57,8 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
   books.waiting = {};
   for (const LaterChange& change : state.waiting.changes)
     if (change.at >= close.day_end) undo_later_change(books, change);
+  for (const LaterChange& change : state.waiting.changes)
+    if (change.at >= close.day_end && values_missed_days(state.rules)) undo_later_roll(books, change);
   for (const ClosingMark& mark : close.marks) set_closing_price(books, mark, close.day_end);
   for (auto& [product, market] : books.markets)
     if (market.priced_at > close.day_end) market.priced_at = {};  // no closing price: mark it stale, so no fee is charged

@@ -33,8 +33,8 @@ BOOST_DESCRIBE_STRUCT(LaterChange, (), (at, investor, subscription, product, cur
 struct WaitingDays {
   std::set<Time> ends{};
   std::vector<LaterChange> changes{};
-  // Investors who have since withdrawn capital or rolled a contract. Those changes cannot be undone for the valuation, so their
-  // fees use current marks.
+  // Investors whose withdrawal was recorded since. It cannot be undone for the valuation, so their fees use current marks. Before
+  // rules version 10, a release of capital or a roll counted too.
   std::set<InvestorId> revalued{};
   std::optional<Time> next_end{};  // of the first day whose deadline has not been handled; none before rules version 10
 

@@ -14,8 +14,9 @@ class WaitingAccount : public FactAccount {
   explicit WaitingAccount(FactKind kind = FactKind::performance_fee, const char* rate = "0.2") {
     days(29);
     trade("ann", "1000");
-    REQUIRE(
-        submit(SetFeeTerms{key(), OperatorId("ada"), {{kind, Ratio::parse(rate), InvestorId("manager"), {}, {}, 1}}}).empty());
+    const SignalSourceId source = kind == FactKind::provider_share ? SignalSourceId("ann") : SignalSourceId{};
+    REQUIRE(submit(SetFeeTerms{key(), OperatorId("ada"), {{kind, Ratio::parse(rate), InvestorId("manager"), {}, source, 1}}})
+                .empty());
     month_end = await_day();
   }
   Time await_day() {
@@ -31,7 +32,7 @@ class WaitingAccount : public FactAccount {
 }  // namespace
 
 TEST_CASE("A period's fee uses its closing marks, whatever happens before they arrive") {
-  WaitingAccount a;
+  WaitingAccount a(GENERATE(FactKind::performance_fee, FactKind::provider_share));
   SECTION("the price moves") { a.price("130"); }
   SECTION("the position is sold") { a.trade("ann", "-1000", "125"); }
   SECTION("the position grows") { a.trade("ann", "500", "90"); }
@@ -39,6 +40,14 @@ TEST_CASE("A period's fee uses its closing marks, whatever happens before they a
   SECTION("the shares split") {
     REQUIRE(a.book(a.split(4, 1)).empty());
     a.price("27");
+  }
+  SECTION("capital is released") {
+    REQUIRE(a.submit(ReleaseCapital{a.key(), InvestorId("ann"), SubscriptionId("ann"), Money::whole(500'000)}).empty());
+  }
+  SECTION("the subscription rolls") {
+    a.trade("ann", "-1000", "125");
+    ChangeSubscription roll{a.key(), SubscriptionId("ann"), InvestorId("ann"), a.of("ann").terms, {}, a.define("Q", "50")};
+    REQUIRE(a.submit(roll).empty());
   }
   SECTION("the investor deposits") { a.deposit("ann", 50'000); }
   SECTION("more days end, and the node restarts") {
