@@ -36,7 +36,9 @@ const Transfer* similar_payout(const TransfersState& state, const Payment& payme
       if (payout.kind != TransferKind::withdrawal || payout.investor != payment.investor) continue;
       if (payout.status == TransferStatus::approved && payout.amount == payment.amount) return nullptr;
       if (payout.status < TransferStatus::collected || payout.status > TransferStatus::confirmed) continue;
-      const bool is_near = std::abs(at - payout.requested_at) < bank_delay_ns && state.payments.missing_cash < payment.amount;
+      const std::int64_t age = at - payout.requested_at;  // it may have waited for its sales before the bank's delay
+      const bool is_near =
+          -bank_delay_ns < age && age < bank_delay_ns + same_entry_ns && state.payments.missing_cash < payment.amount;
       if (may_differ_by_fee(payout.amount, payment.amount) && (payout.is_open() || is_near)) similar = &payout;
     }
   return state.has_balance ? similar : nullptr;
@@ -76,15 +78,38 @@ bool repeats_recorded_deposit(const TransfersState& state, const Payment& row, c
   };
   if (!row.another && std::ranges::any_of(table, is_copy)) return true;
   return !row.another && value_at && has_deposit(state, row.investor, [&](const BookedDeposit& deposit) {
-    return deposit.amount == row.amount && std::abs(*value_at - deposit.value_at) < same_entry_ns + ns_per_day &&
+    const bool was_recorded_late = deposit.value_at == deposit.at && deposit.at > *value_at;  // and without a date
+    const std::int64_t window = was_recorded_late ? bank_delay_ns : same_entry_ns + ns_per_day;
+    return deposit.amount == row.amount && std::abs(*value_at - deposit.value_at) < window &&
            std::ranges::count(table, deposit.key, &Payment::key) == 0;
   });
 }
 
 }  // namespace
 
+std::optional<Payment> dated_payment(const AmendBooks& dated) {
+  if (dated.number != 0 || (dated.kind != BookingKind::deposit && dated.kind != BookingKind::withdrawal)) return std::nullopt;
+  const PaymentType kind = dated.kind == BookingKind::deposit ? PaymentType::deposit : PaymentType::withdrawal;
+  return Payment{.key = dated.key, .investor = dated.investor, .amount = dated.amount, .date = dated.date, .kind = kind};
+}
+
 std::optional<Resemblance> earlier_payment(const TransfersState& state, const Payment& payment, Time now) {
   return is_booked_payment(state, payment) ? std::nullopt : resemblance_of(state, payment, value_time(payment), now);
+}
+
+std::optional<Resemblance> booked_since_request(const TransfersState& state, const Transfer& request, Time now) {
+  const auto held = state.payments.held.find(request.key);
+  if (held == state.payments.held.end() || request.kind != TransferKind::amendment || !declares_payments(state.rules))
+    return std::nullopt;
+  for (const Payment& payment : held->second) {
+    const bool is_new_row = payment.key != request.key && !is_booked_payment(state, payment);
+    if (earlier_payment(state, payment, now) || (is_new_row && repeats_recorded_deposit(state, payment, held->second)))
+      return Resemblance{
+          payment.kind == PaymentType::deposit ? Code::DEPOSIT_DUPLICATE : Code::WITHDRAWAL_DUPLICATE,
+          "the payment of " + recorded_money_text(payment.amount) + " by " + std::string(payment.investor.text()) +
+              " seems to be booked already. Cancel this request. If it is another payment, request it again as one"};
+  }
+  return std::nullopt;
 }
 
 bool is_booked_payment(const TransfersState& state, const Payment& payment) {
@@ -167,6 +192,12 @@ void Transfers::decide(const State& state, const RecordDeposits& command, const 
   for (const Payment& row : checked.rows)
     if (row.another) out(PaymentDeclared{row.key, row.investor, true});
   if (!checked.rows.empty()) out(std::move(checked));
+}
+
+void Transfers::evolve(State& state, const BookingHeld& held) {
+  if (!held.deposits.empty()) state.payments.held[held.key] = held.deposits;
+  if (const auto payment = held.amendment ? dated_payment(*held.amendment) : std::nullopt)
+    state.payments.held[held.key] = {*payment};
 }
 
 void Transfers::evolve(State& state, const PaymentDeclared& declared) {

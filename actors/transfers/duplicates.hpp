@@ -11,8 +11,14 @@ struct Resemblance {
   std::string reason;  // with the remedy
 };
 
+// None unless the command records a deposit or a withdrawal.
+std::optional<Payment> dated_payment(const AmendBooks& dated);
+
 // None if the payment is new, is declared as another one, or is a retry.
 std::optional<Resemblance> earlier_payment(const TransfersState& state, const Payment& payment, Time now);
+
+// The same for a request that is being approved, because its payment may have been booked while it waited.
+std::optional<Resemblance> booked_since_request(const TransfersState& state, const Transfer& request, Time now);
 
 bool is_booked_payment(const TransfersState& state, const Payment& payment);
 bool is_declared_separate(const TransfersState& state, InvestorId investor, const IdempotencyKey& key);

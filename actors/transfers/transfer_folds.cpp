@@ -138,6 +138,7 @@ void Transfers::evolve(State& state, const TransferUpdated& updated) {
   const bool is_new = ordinal > count;
   count = std::max(count, ordinal);
   state.steps = updated.step;
+  if (transfer.kind == TransferKind::amendment && !transfer.is_open()) state.payments.held.erase(transfer.key);
   if (!updated.key.empty())
     state.answered.add(transfer_key_fingerprint(is_new ? transfer.investor : InvestorId{}, updated.key),
                        static_cast<std::uint32_t>(updated.digest));

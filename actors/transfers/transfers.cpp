@@ -92,6 +92,7 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
                       std::string(command.by.text()) + " made this request, so another operator must approve it");
   if (transfer.kind == TransferKind::withdrawal && (command.amount != transfer.amount || command.payee != transfer.payee))
     return steps.deny(Code::APPROVAL_MISMATCH, "the approval must state the amount and payee of " + transfer_text(transfer));
+  if (const auto earlier = booked_since_request(state, transfer, moment.now)) return steps.deny(earlier->rule, earlier->reason);
   if (transfer.command.policy && !accepts_policy(state, transfer.command.policy->policy, steps)) return;
   if (const auto& reversal = transfer.command.deposit) {
     const Transfer* deposit = state.find(transfer_of_deposit_key(reversal->key));

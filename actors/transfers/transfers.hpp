@@ -43,10 +43,11 @@ BOOST_DESCRIBE_STRUCT(BookedDeposit, (), (key, amount, at, value_at))
 struct PaymentHistory {
   std::map<InvestorId, std::vector<BookedDeposit>> deposits{};  // the newest last
   KeyFingerprints booked{};
-  KeyFingerprints separate{};  // declared as another payment
-  Money missing_cash{};        // at the last reconciliation
+  KeyFingerprints separate{};                             // declared as another payment
+  Money missing_cash{};                                   // at the last reconciliation
+  std::map<IdempotencyKey, std::vector<Payment>> held{};  // by the key of a request that waits for approval
 };
-BOOST_DESCRIBE_STRUCT(PaymentHistory, (), (deposits, booked, separate, missing_cash))
+BOOST_DESCRIBE_STRUCT(PaymentHistory, (), (deposits, booked, separate, missing_cash, held))
 
 struct TransfersState {
   TransferPolicy policy;
@@ -126,6 +127,7 @@ struct Transfers {
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State& state, const InvestorOpened& opened) { state.import_key = opened.key; }
+  static void evolve(State&, const BookingHeld&);
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State& state, const ShardStarted& started) { state.rules = started.rules; }
 

@@ -87,3 +87,16 @@ TEST_CASE("A table causes the same fees as its deposits one by one") {
   CHECK(together.equities() == apart.equities());
   together.check_books();
 }
+
+TEST_CASE_METHOD(TableAccount, "An approval is denied if its deposit was booked while it waited") {
+  submit(SetTransferPolicy{key(), ada, {true, Money::whole(100)}});
+  const Payment paid = row("ann", 200, 5);
+  REQUIRE((GENERATE(false, true)
+               ? record({paid})
+               : submit(AmendBooks{key(), ada, BookingKind::deposit, paid.investor, paid.amount, paid.date})) == "");
+  const std::uint64_t request = rig.last<TransferUpdated>().transfer.number;
+  submit(AnnounceDeposit{key(), ada, paid.investor, paid.amount});
+  submit(AdvanceTransfer{key(), ada, request + 1, TransferAction::confirm});
+  CHECK(submit(AdvanceTransfer{key(), OperatorId("olga"), request}) == "DEPOSIT_DUPLICATE");
+  CHECK(equities() == "1200 1000");
+}

@@ -61,10 +61,7 @@ std::optional<Payment> payment_in(const Message& command) {
                    .kind = PaymentType::confirmation,
                    .transfer = step->transfer};
   const auto* dated = std::get_if<AmendBooks>(&command);
-  if (!dated || dated->number != 0 || (dated->kind != BookingKind::deposit && dated->kind != BookingKind::withdrawal))
-    return std::nullopt;
-  const PaymentType kind = dated->kind == BookingKind::deposit ? PaymentType::deposit : PaymentType::withdrawal;
-  return Payment{.key = dated->key, .investor = dated->investor, .amount = dated->amount, .date = dated->date, .kind = kind};
+  return dated ? dated_payment(*dated) : std::nullopt;
 }
 
 CommandResult submit_payment(NodeAccess& node, Message& command, PaymentFlags flags, const std::string& producer) {
