@@ -19,7 +19,9 @@ inline void require_typed_yes(const std::string& action) {
 }
 
 // Whether somebody can see a question and answer it.
-inline bool has_terminal_user() { return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0; }
+inline bool has_terminal_user() {
+  return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
+}
 
 inline bool answers_yes(const std::string& question) {
   std::cerr << question << " [y/N] ";

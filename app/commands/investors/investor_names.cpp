@@ -22,7 +22,7 @@ struct ListedInvestor {
 };
 BOOST_DESCRIBE_STRUCT(ListedInvestor, (), (investor, name, plan, equity, closed))
 
-// None if the text is an id, or there is nobody to look for. The command itself reports an account that cannot be read, and a
+// None if the text is an id, or there is no account yet. The command itself reports an account that cannot be read, and a
 // halt must not fail here.
 std::optional<InvestorDirectory> directory_to_search(const CommandLine& line, const std::string& text) try {
   if (text.empty() || !data_directory(line.where).has_journal()) return std::nullopt;
@@ -30,7 +30,7 @@ std::optional<InvestorDirectory> directory_to_search(const CommandLine& line, co
   ShardReading reading(*opened.journal, opened.account);
   const TreasuryState& treasury = reading.state<Treasury>(opened.account);
   const auto has_id = [&](const InvestorAccount& account) { return account.investor.text() == text; };
-  if (treasury.accounts.empty() || std::ranges::any_of(treasury.accounts, has_id)) return std::nullopt;
+  if (std::ranges::any_of(treasury.accounts, has_id)) return std::nullopt;
   return InvestorDirectory(treasury, account_books(*opened.journal, opened.account, {}));
 } catch (const std::exception&) {
   return std::nullopt;
@@ -72,6 +72,7 @@ void resolve_investor_names(const SelectedCommand& command, const CommandLine& l
     const std::optional<InvestorDirectory> directory = directory_to_search(line, *text);
     if (!directory) continue;
     if (const std::optional<InvestorId> investor = directory->find(*text)) {
+      if (option == "--of") std::cerr << "tally: '" << *text << "' is the investor " << investor->text() << ".\n";
       *text = investor->text();
       continue;
     }
@@ -82,7 +83,7 @@ void resolve_investor_names(const SelectedCommand& command, const CommandLine& l
                                           .append(unknown)
                                           .append(" See `tally investor list`, or use `tally investor add`."));
     const bool creates = creates_investor(command, option);
-    if (creates && !line.json && has_terminal_user()) {
+    if (creates && !line.json && !command.has("--key") && has_terminal_user()) {
       if (!answers_yes("There is " + unknown + " Create a new investor '" + *text + "'?"))
         throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
     } else if (!suggestion.empty()) {

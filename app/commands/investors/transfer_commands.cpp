@@ -136,6 +136,8 @@ void advance_transfers(const CommandLine& line, TransferAction action, const Tra
       if (!state.find(number))
         throw Denied("denied TRANSFER_UNKNOWN: there is no transfer " + std::to_string(number) +
                      ", so none was changed. See `tally transfer list --all`");
+      else if (options.keep_cash && state.find(number)->kind != TransferKind::deposit)
+        throw CommandFailed(exit_usage, "--keep-cash applies only to deposits. Confirm the other transfers by themselves.");
   }
   std::string denials;
   for (const std::uint64_t number : numbers) {

@@ -37,6 +37,10 @@ std::string too_long_text_in(const Message& command) {
         if constexpr (std::same_as<M, BookFact>)
           for (const std::string* text : {&body.fact->currency, &body.fact->symbol, &body.fact->reference})
             if (text->size() > command_text_max) found = "fact";
+        [[maybe_unused]] const auto is_long =
+            [](const Payment& row) { return std::max(row.date.size(), row.reference.size()) > command_text_max; };
+        if constexpr (std::same_as<M, DeclarePayment>) return std::string(is_long(body.payment) ? "payment" : "");
+        if constexpr (std::same_as<M, RecordDeposits>) return std::string(std::ranges::any_of(body.rows, is_long) ? "rows" : "");
         return found;
       },
       command);

@@ -113,7 +113,7 @@ boundary::Context AdmissionContext::boundary_context() {
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context) {
   auto* fact = std::get_if<BookFact>(&command);
   if (fact) *fact = BookFact{fact->key, fact->by, fact->fact};
-  make_keys_opaque(command);
+  if (context.can_record(DeclarePayment{})) make_keys_opaque(command);  // older rules would not recognize a retry
   if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
   if (context.entry_expiry_ns) write_entry_window(command, context.now, *context.entry_expiry_ns);
   fit_to_format(command, context);

@@ -15,6 +15,8 @@ inline void make_keys_opaque(Message& command) {
   escape(std::get_if<WithdrawFunds>(&command));
   escape(std::get_if<AmendBooks>(&command));
   escape(std::get_if<FollowPlan>(&command));
+  if (auto* kept = std::get_if<KeepCash>(&command); kept && decode_key(kept->deposit).transfer == 0)
+    kept->deposit = opaque_key(kept->deposit);
   if (auto* declared = std::get_if<DeclarePayment>(&command)) escape(&declared->payment);
   if (auto* table = std::get_if<RecordDeposits>(&command))
     for (Payment& row : table->rows) escape(&row);

@@ -108,7 +108,8 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         waiting_payouts.erase(cleared->investor);
         held_back[cleared->investor] = cleared->held_back;
       }
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && alert->rule == Code::DEPOSIT_DUPLICATE)
+      if (const auto* alert = std::get_if<AlertTriggered>(&event.body);
+          alert && (alert->rule == Code::DEPOSIT_DUPLICATE || alert->rule == Code::WITHDRAWAL_DUPLICATE))
         remarks.push_back(alert->text);
       if (const auto* released = std::get_if<ReserveReleased>(&event.body))
         remarks.push_back("released a reserve of " + money_for_people(released->amount));

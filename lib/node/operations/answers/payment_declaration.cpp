@@ -4,6 +4,7 @@
 #include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/transfers/duplicates.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "node/account/admission/opaque_keys.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
@@ -37,6 +38,10 @@ std::optional<CommandAnswer> declare(NodeAccess& node, Message& command, Declare
     if (payment.another) command = as_another_payment(command).value_or(command);
     return std::nullopt;
   }
+  // A dated withdrawal that has completed a waiting one is booked under that one's key.
+  if (payment.kind == PaymentType::withdrawal &&
+      reading.state<Treasury>(node.account()).bookings.keys.find(fingerprint_of(payment.key.text())))
+    return std::nullopt;
   if (earlier_payment(transfers, payment, reading.core().now))
     payment.another = payment.kind != PaymentType::withdrawal && balance_shows_second_payment(node, command, producer);
   else if (!payment.another && !payment.keep_cash)
@@ -65,7 +70,9 @@ std::optional<Payment> payment_in(const Message& command) {
 }
 
 CommandResult submit_payment(NodeAccess& node, Message& command, PaymentFlags flags, const std::string& producer) {
-  make_keys_opaque(command);
+  if (opaque_key(key_of(command)) != key_of(command) &&
+      declares_payments(ShardReading(*node.journal(), node.account()).state<Transfers>(node.account()).rules))
+    make_keys_opaque(command);
   std::optional<Payment> payment = payment_in(command);
   if (payment && (flags.origin == PaymentOrigin::person || flags.another || flags.keep_cash)) {
     payment->another = flags.another;
