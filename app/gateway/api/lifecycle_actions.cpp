@@ -30,8 +30,9 @@ struct DepositsToBook {
   std::optional<bool> dry_run;
   std::optional<bool> another;
   std::optional<bool> keep_cash;
+  std::optional<bool> day_first;  // for dates such as 02/03/2026
 };
-BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash))
+BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash, day_first))
 
 struct InvestorToClose {
   std::string investor;
@@ -53,12 +54,14 @@ HttpAnswer deposit_table_response(RequestContext& context) {
   auto command = lifecycle_command<RecordDeposits>(context, {{"message", "RecordDeposits"}, {"rows", boost::json::array()}});
   const TemporaryUpload file(body.csv);
   check_unpacked_size("the table", file.path());
+  TableOptions format;
+  if (body.day_first) format.time = *body.day_first ? "day-first" : "month-first";
   DepositTable table;
   try {
     const auto preview_lock = acquire_preview_lock();
     AccountDryRun trial({context.data.path, {}, account});
-    table = preview_deposit_table(trial, file.path(), {}, {PaymentOrigin::person, body.another == true, body.keep_cash == true},
-                                  command);
+    table = preview_deposit_table(trial, file.path(), format,
+                                  {PaymentOrigin::person, body.another == true, body.keep_cash == true}, command);
   } catch (const InputError& error) {
     throw BadRequest(uploaded_table_error(error));
   }

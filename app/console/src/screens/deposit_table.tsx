@@ -9,9 +9,11 @@ import { Money } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
 import { ErrorNotice } from '../parts/shown';
 
-type Upload = { csv: string; another: boolean; dry_run?: boolean };
+type Upload = { csv: string; another: boolean; day_first?: boolean; dry_run?: boolean };
 
 const example = 'investor,amount,date,reference\nAnn Lee,200,2026-03-02,March\nbob,150.50,2026-03-03';
+
+const flag_advice = / If they are other .*--another| Pass --time .*month-first/g; // the dialog has its own controls
 
 const send_table = (key: string, upload: Upload): Promise<DepositTable> => post_to_account('/deposit-tables', upload, key);
 
@@ -19,10 +21,10 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
   const [upload, set_upload] = useState<Upload>({ csv: '', another: false });
   const preview = useRequest(send_table);
   const book = useRequest(send_table);
-  const show = (csv: string, another = false): void => {
+  const show = (next: Upload): void => {
     book.forget();
-    set_upload({ csv, another });
-    void preview.run({ csv, another, dry_run: true });
+    set_upload(next);
+    void preview.run({ ...next, dry_run: true });
   };
   const problem = preview.problem ?? book.problem;
   const is_duplicate = problem?.rule === 'DEPOSIT_DUPLICATE';
@@ -38,11 +40,22 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
       ) : (
         <div className="fields">
           <p>Record several deposits at once. All rows are booked or none, and no row is booked twice.</p>
-          <CsvField example={example} disabled={preview.busy || book.busy} clear={preview.forget} choose={show} />
+          <CsvField
+            example={example}
+            disabled={preview.busy || book.busy}
+            clear={preview.forget}
+            choose={(csv) => show({ csv, another: false })}
+          />
           {preview.answer && <Deposits of={preview.answer} />}
-          {problem && <ErrorNotice problem={{ ...problem, detail: problem.detail.replace(/ If they are other .*--another/, '') }} />}
+          {problem && <ErrorNotice problem={{ ...problem, detail: problem.detail.replace(flag_advice, '') }} />}
+          {problem?.detail.includes('ambiguous date') && (
+            <>
+              <button onClick={() => show({ ...upload, day_first: true })}>The day comes first</button>
+              <button onClick={() => show({ ...upload, day_first: false })}>The month comes first</button>
+            </>
+          )}
           {(is_duplicate || upload.another) && (
-            <CheckField on={upload.another} set={(another) => show(upload.csv, another)}>
+            <CheckField on={upload.another} set={(another) => show({ ...upload, another })}>
               These are other payments than those that are booked already
             </CheckField>
           )}

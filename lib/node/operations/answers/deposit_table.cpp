@@ -46,6 +46,8 @@ void book_deposit_table(NodeAccess& node, const RecordDeposits& command, const s
       if (const auto* step = std::get_if<TransferUpdated>(&event.body); step && step->transfer.awaits_approval())
         table.transfer = step->transfer.number;
     }
+  if (!table.booked && table.transfer == 0)
+    throw Denied("this table was submitted before, so nothing was booked now. Check the open transfers, and preview it again");
 }
 
 }  // namespace tally
