@@ -18,6 +18,7 @@
 #include "node/core/alert_causes.hpp"
 #include "node/core/first_and_last_line.hpp"
 #include "node/operations/cash_tasks.hpp"
+#include "node/operations/small_savings.hpp"
 #include "node/storage/users/pending_changes.hpp"
 
 namespace tally {
@@ -129,9 +130,10 @@ void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }
 
-// Whether the mismatch needs no task, because the plan waits for the next signal or a refused purchase is already reported.
+// Whether the mismatch needs no task, because the plan waits for a signal or more money, or a refusal is already reported.
 bool is_explained_by_plan(const TreasuryState& treasury, const PositionMismatch& mismatch, ShardReading& reading) {
-  if (has_refused_purchase(reading.state<Subscription>(mismatch.subscription.symbol()))) return true;
+  const Subscription::State& state = reading.state<Subscription>(mismatch.subscription.symbol());
+  if (has_refused_purchase(state) || is_saving_for_order(treasury, state, mismatch.rule)) return true;
   const InvestmentPlan* plan = plan_of(treasury, mismatch.investor);
   if (!plan || !plan->waits_for_signal || mismatch.rule != Code::JOINED_LATE) return false;
   const auto& holdings = reading.state<Investor>(mismatch.investor.symbol()).holdings;

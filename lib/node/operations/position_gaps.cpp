@@ -7,7 +7,9 @@
 #include <algorithm>
 
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
+#include "node/operations/small_savings.hpp"
 
 namespace tally {
 namespace {
@@ -108,6 +110,7 @@ std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, co
   std::vector<PositionGap> gaps;
   for (const PositionMismatch& row : mismatches) {
     const Subscription::State& state = reading.state<Subscription>(row.subscription.symbol());
+    if (is_saving_for_order(reading.state<Treasury>(account), state, row.rule)) continue;
     const auto product = risk.products.find(state.product);
     const bool has_position =
         abs(held(state)) >= state.lot && (product == risk.products.end() || product->second.is_position(held(state)));
