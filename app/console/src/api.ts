@@ -440,6 +440,21 @@ export interface DepositAnnounced {
   reference?: string;
 }
 
+export interface DepositTable {
+  rows: PreviewedDeposit[];
+  total: Decimal;
+  booked: boolean;
+  transfer: Whole;
+}
+
+export interface DepositsToBook {
+  csv: string;
+  dry_run?: boolean;
+  another?: boolean;
+  keep_cash?: boolean;
+  day_first?: boolean;
+}
+
 export interface DestinationTest {
   destination: string;
   delivered: boolean;
@@ -1302,6 +1317,14 @@ export interface PositionStop {
   triggered: boolean;
   unrested_since?: Instant;
   note: string;
+}
+
+export interface PreviewedDeposit {
+  investor: string;
+  amount: Decimal;
+  date: string;
+  reference: string;
+  repeated: boolean;
 }
 
 export interface PreviewedOrder {
