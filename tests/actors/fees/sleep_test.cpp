@@ -44,7 +44,10 @@ struct SleepingAccount : FactAccount {
     } else {
       AccountFact news = event.kind == MissedEvent::split ? split(4, 1) : dividend("2");
       news.effective_at = event.at;
-      rig.submit(BookFact{key(), {}, news, std::nullopt, true});
+      std::optional<std::vector<FactHolder>> holders;  // a node reads those of a late fact from its journal
+      if (of("ann").position != Quantity::whole(10'000))
+        holders.emplace(1, FactHolder{InvestorId("ann"), SubscriptionId("ann"), Quantity::whole(10'000)});
+      rig.submit(BookFact{key(), {}, news, holders, true});
     }
   }
   void record_close(const MissedEvent& event) {
@@ -80,7 +83,7 @@ std::vector<MissedEvent> random_missed_days(Time first_midnight, std::mt19937_64
 }  // namespace
 
 TEST_CASE("Sleep changes no fee, in whichever order midnights, fills and facts arrive", "[histories]") {
-  for (const std::uint64_t seed : seed_rotation::history_seeds(60)) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(120)) {
     std::mt19937_64 random(seed);
     SleepingAccount awake, asleep;
     const std::vector<MissedEvent> events = random_missed_days(*awake.treasury().day_end, random);
@@ -108,6 +111,9 @@ TEST_CASE("Sleep changes no fee, in whichever order midnights, fills and facts a
     }
     CAPTURE(seed, happened, arrived);
     CHECK(awake.rig.state<Investor>("manager").unallotted > Money{});
-    CHECK(asleep.fees() == awake.fees());
+    // A fill that is reported after a later split is a drift, and no fee is charged until an operator has assigned it.
+    const bool has_drift = arrived.find('s') < arrived.find('f');
+    CHECK(asleep.treasury().drifts.empty() != has_drift);
+    CHECK_THAT(asleep.fees(), Catch::Matchers::StartsWith(has_drift ? "paid: 0," : awake.fees()));
   }
 }

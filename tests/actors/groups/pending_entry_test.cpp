@@ -116,7 +116,8 @@ TEST_CASE("A pending entry is sent when the market opens, unless it was cancelle
   CHECK(position_after([](EntryAccount& a) {
           a.submit(FlattenPositions{a.key(), a.ada, "test", {}, {SubscriptionId("A")}});
         }) == "0");
-  CHECK(position_after([](EntryAccount& a) { a.withdraw("10", true); }) == "0");
+  CHECK(position_after([](EntryAccount& a) { a.withdraw("10", true); }) == "100");
+  CHECK(position_after([](EntryAccount& a) { a.withdraw("30000", true); }) == "0");
   CHECK(position_after([](EntryAccount& a) { a.limit_open_positions(0); }) == "0");
   CHECK(position_after([](EntryAccount& a) {
           a.set_active(false);
@@ -328,8 +329,8 @@ TEST_CASE("The timeout of an operator's late entry starts when the market opens"
   CHECK(account.position("A") == "100");
 }
 
-TEST_CASE("An immediate withdrawal cancels only its own investor's entry in a queued reversal") {
-  const char* amount = GENERATE("10", "25000");
+TEST_CASE("An immediate withdrawal resizes or cancels only its own investor's entry in a queued reversal") {
+  const auto [amount, position] = GENERATE(table<const char*, std::string>({{"10", "-100"}, {"25000", "-50"}, {"30000", "0"}}));
   EntryAccount account;
   account.add_bob("source");
   account.submit(account.timed("A", 1));
@@ -338,10 +339,10 @@ TEST_CASE("An immediate withdrawal cancels only its own investor's entry in a qu
   account.withdraw(amount, true);
   account.unfilled.clear();
   account.wait_seconds(60);
-  CHECK(account.position("A") == "0");
+  CHECK(account.position("A") == position);
   CHECK(account.position("bob") == "-50");
   CHECK(account.paid() == amount);
-  CHECK(account.of("A").missed->rule.text() == "WITHDRAWAL");
+  if (position == "0") CHECK(account.of("A").missed->rule.text() == "WITHDRAWAL");
   account.check_books();
 }
 

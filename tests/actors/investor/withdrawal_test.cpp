@@ -195,7 +195,7 @@ TEST_CASE("Where the market refuses, a withdrawal gives up after its rounds and 
     ++rounds;
     decided = world.give_back(world.orders.begin()->first);
   }
-  CHECK(rounds == Subscription::withdrawal_rounds_max);
+  CHECK(rounds == Subscription::sale_rounds_max);
   CHECK(one<WithdrawalSettled>(decided).paid == Money::whole(950));
   CHECK(world.subscription("ada-1").position == Quantity::whole(1));
   CHECK(!world.subscription("ada-1").withdrawal);

@@ -163,8 +163,8 @@ TEST_CASE_METHOD(PlanAccount, "A group's open positions grow, and its free slots
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "An amount below one lot is reported, and is invested with the next deposit") {
-  add("bob", 200);
+TEST_CASE_METHOD(PlanAccount, "An amount below one lot is recorded, and is invested with the next deposit") {
+  add("bob", 180);
   CHECK(resize_refusal(of("bob-source-B")).text() == "BELOW_MIN_LOT");
   deposit(100);
   CHECK(holds() == "1 A, 1 B, 0 free");
@@ -195,7 +195,7 @@ TEST_CASE_METHOD(PlanAccount, "An undone deposit cancels its open purchase, and 
   pass(30);
   CHECK(holds() == "60 A, 80 B, -4000 free");
   rebalance();
-  CHECK(holds() == "59 A, 39 B, 0 free");  // with the allowance for the costs of the sales
+  CHECK(holds() == "60 A, 40 B, 0 free");
   check_settled();
 }
 

@@ -125,7 +125,7 @@ TEST_CASE("Under rules version 8, a second equal payment is credited with a warn
   account.check_replay();
 }
 
-TEST_CASE("A recorded deposit matches one announcement, and only the newest deposits are kept") {
+TEST_CASE("A recorded deposit may match either of two announcements, and only the newest deposits are kept") {
   GuardedAccount account;
   for (std::size_t i = 0; i < recent_deposits_max; ++i) account.deposit("ann", 500);
   CHECK(account.transfers().recorded.at(InvestorId("ann")).size() == recent_deposits_max);
@@ -135,7 +135,7 @@ TEST_CASE("A recorded deposit matches one announcement, and only the newest depo
   account.deposit("ann", 500);
   account.submit(CancelTransfer{account.key(), OperatorId("ada"), account.newest().number - 1});
   CHECK(account.advance(Action::confirm).empty());
-  CHECK(account.alerts("DEPOSIT_DUPLICATE") == 0);
+  CHECK(account.alerts("DEPOSIT_DUPLICATE") == 1);  // the cancelled one may never have been sent
 }
 
 TEST_CASE("The announcement and the reversal of a deposit each raise an alert") {
