@@ -132,7 +132,8 @@ class AllocationBuilder {
 
     Money capital;
     if (inputs_.flow == Flow::payout)  // a withdrawal sells only as far as the leverage limit requires
-      capital = required_equity(holding->stake, lot.lot, mark_of(state_, member.product), terms.leverage_max);
+      capital = Money::from_units(
+          required_equity(holding->stake, position, mark_of(state_, member.product), terms.leverage_max).units() / held);
     else if (source && (held == 0 || sign(position) == source->direction.value))
       capital = capital_per_lot(terms, lot, *source, share.weight);
     const Money equity_per_lot = Money::from_units(share.equity.units() / std::max<std::int64_t>(held, 1));

@@ -353,10 +353,13 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
   if (returned.cause == OrderCause::patience_over && !state.intent->newer_signal) state.heard->at_market = true;
   if (stopped && !held_flat(state)) state.intent->newer_signal = false;
   if (returned.rule == given_back::order_unfilled && state.withdrawal && state.withdrawal->rounds > 0) --state.withdrawal->rounds;
-  if (state.withdrawal && given_back::is_dust(returned.rule) && state.lot > Quantity{}) {  // a falling price raises the minimum
-    const auto refused = static_cast<std::int64_t>(abs(returned.rows[row.index].unfilled).units() / state.lot.units());
-    state.withdrawal->lots_min = std::max(state.withdrawal->lots_min, refused + (refused + 1) / 2);
-  }
+  if (!state.withdrawal || state.lot == Quantity{}) return;
+  // A falling price raises the minimum. If only the broker has seen that price, its rejection has no known cause.
+  std::int64_t& lots_min = state.withdrawal->lots_min;
+  const auto refused = static_cast<std::int64_t>(abs(returned.rows[row.index].unfilled).units() / state.lot.units());
+  const bool may_be_too_small =
+      returned.cause == OrderCause::other && lots_min > 1 && refused <= lots_min + lots_min / 4 && state.flat_retries < 2;
+  if (given_back::is_dust(returned.rule) || may_be_too_small) lots_min = std::max(lots_min, refused + (refused + 3) / 4);
 }
 
 void Subscription::evolve(State& state, const IntentCreated& created) {

@@ -34,6 +34,9 @@ Quantity sale_for_withdrawal(const State& state, Money short_by) {
   const Money value = converted(state, abs(notional(state.price, state.lot, state.multiplier)));
   const Int128 freed = (required - sale_cost_of_lot(value, cost_rate, required)).units();
   const Int128 lots = std::max<Int128>((short_by.units() + freed - 1) / freed, withdrawal.lots_min);
+  // A refusal would make the position dust, which also takes it out of the shared stop and exit. `lots_min` includes a reserve.
+  const bool is_first = withdrawal.rounds == 0 && state.flat_retries == 0;
+  if (is_first && withdrawal.lots_min > 1 && all.units() / state.lot.units() < withdrawal.lots_min * 49 / 50) return {};
   // A rest below the broker's minimum could never be sold, not even by its stop.
   if (lots + withdrawal.lots_min > all.units() / state.lot.units()) return all;
   return Quantity::from_units(lots * state.lot.units());

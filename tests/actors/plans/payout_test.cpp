@@ -179,3 +179,26 @@ TEST_CASE_METHOD(PayoutAccount, "A group whose members are exiting gives its sha
   CHECK(holds() == "60 A, 0 free");
   check_settled();
 }
+
+TEST_CASE_METHOD(PayoutAccount, "A rejected sale near the broker's minimum is enlarged a little") {
+  change({part("A", "1")});
+  add("bob", 10'000);
+  set_market("A", true, 800);
+  rejected = {"A"};
+  submit(WithdrawFunds{key(), bob, Money::whole(100), true});
+  rejected.clear();
+  pass(10);
+  CHECK(paid() == "100");
+  CHECK(position("bob-source-A") == "90");
+}
+
+TEST_CASE_METHOD(PayoutAccount, "A position below the broker's minimum is not sold, and still takes part in the shared exit") {
+  change({part("A", "1")});
+  add("bob", 300);
+  add("cyd", 10'000);
+  set_market("A", true, 800);
+  run(WithdrawFunds{key(), bob, Money::whole(100), true});
+  CHECK(alerts("WITHDRAWAL_REDUCED") == 1);
+  signal("A", 0);
+  CHECK(position("bob-source-A") == "0");
+}
