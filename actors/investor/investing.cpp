@@ -158,6 +158,8 @@ void PlanStep::sell_after_payout() {
   for (std::size_t i = 0; i < allocation.parts.size(); ++i)
     if (const AllocationPart& share = allocation.parts[i]; share.lots < share.held)
       request_sale(allocation, i, positive_part(share.capital - share.trade_cost()), true);
+    else if (row_.amount == Money{} && share.held > 0)  // the payout was undone, so this replaces a waiting sale
+      request_reduction(*allocation.places[i].member, ResizeKind::release, allocation.places[i].member->equity);
 }
 
 void PlanStep::refill_after_payout() {

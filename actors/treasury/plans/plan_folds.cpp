@@ -61,6 +61,17 @@ void forget_open_sales(TreasuryState& state, InvestorId investor) {
     set_open_sale(state, state.subscriptions[state.subscription_index.at(subscription)], 0);
 }
 
+// A restoring step without an amount replaces the sales of an undone payout that still wait for their market.
+void cancel_restoring_sales(TreasuryState& state, const BookingReversed& reversed) {
+  const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
+  const auto is_its_sale = [&](const auto& open) {
+    return open.second.restores && open.second.key == key && open.second.investors.front() == reversed.investor;
+  };
+  if (allocates_lots(state.rules)) drop_waiting_investment(state.plans, reversed.investor, key);
+  if (std::erase_if(state.plans.rebalances, is_its_sale) > 0)
+    state.plans.waiting.push_back({reversed.investor, key, InvestmentStep::restore, {}, reversed.at});
+}
+
 void record_deposits_in_transit(TreasuryState& state) {
   for (const auto& [serial, booking] : state.bookings.kept) {
     if (booking.id.kind != BookingKind::deposit || booking.reversed_by || (!booking.pending && state.proof.compared > 0))
@@ -153,6 +164,8 @@ void update_plan_register(TreasuryState& state, const ReconciliationCompleted& c
 
 // A deposit that is only moved to another date is not invested a second time.
 void update_plan_register(TreasuryState& state, const BookingReversed& reversed) {
+  if (reversed.booking.kind == BookingKind::withdrawal && reversed.rebooked_to != reversed.investor)
+    cancel_restoring_sales(state, reversed);
   if (!lists_deposits(state) || reversed.booking.kind != BookingKind::deposit) return;
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
   state.plans.unposted.erase({reversed.investor, key});

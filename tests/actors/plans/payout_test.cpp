@@ -202,3 +202,15 @@ TEST_CASE_METHOD(PayoutAccount, "A position below the broker's minimum is not so
   signal("A", 0);
   CHECK(position("bob-source-A") == "0");
 }
+
+TEST_CASE_METHOD(PayoutAccount, "Undoing a withdrawal cancels its sales that wait for the open") {
+  change({part("A", "0.5")});
+  add("bob", 10'000);
+  set_market("A", false);
+  take(4'000);
+  REQUIRE(run(ReverseBooking{key(), ada, BookingKind::withdrawal, 1, "typo"}) == "");
+  set_market("A", true);
+  pass(60);
+  CHECK(holds() == "50 A, 5000 free");
+  check_settled();
+}
