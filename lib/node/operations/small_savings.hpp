@@ -3,13 +3,16 @@
 
 #include "actors/rules/given_back.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
 
 inline bool is_saving_for_order(const TreasuryState& treasury, const Subscription::State& state, const RuleId& refusal) {
-  return plan_of(treasury, state.investor) && held(state) == Quantity{} &&
-         (refusal == Code::BELOW_MIN_LOT || given_back::is_dust(refusal));
+  if (!plan_of(treasury, state.investor) || held(state) != Quantity{}) return false;
+  if (refusal != Code::WITHDRAWAL) return refusal == Code::BELOW_MIN_LOT || given_back::is_dust(refusal);
+  const LotTerms lot = current_lot_terms(treasury, state.product);
+  return !state.slot && equity(state, state.price).units() / lot.lots_min < lot.value.units();
 }
 
 }  // namespace tally

@@ -100,6 +100,11 @@ bool has_correctable_weight(const TreasuryState& treasury, const Investor::State
   bool helps = allocation.trades();
   for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
     const AllocationPart& share = allocation.parts[i];
+    // A part may have its capital, and yet a position that is far too small or too large for it.
+    if (!plan.waits_for_signal &&
+        abs(share.capital_of(share.lots - share.held)).units() > shown_deviation_points * point.units() &&
+        abs(share.equity - share.capital_of(share.held)) > share.smallest_order())
+      return true;
     deviations[allocation.places[i].part] += share.equity - scaled(total, share.weight, weights, Rounding::down);
     helps = helps || (allocation.places[i].part && !share.is_counted() && abs(allocation.change(i)) > point);
   }

@@ -67,6 +67,20 @@ class Commands(PlanAccount):
         self.prepare()
         self.join_and_rebalance()
 
+    def test_a_follower_differs_while_a_rebalance_would_move_over_five_points(self) -> None:
+        self.prepare()
+        self.do("investor add Ann 10000")
+        self.do("reconcile")
+        for day, price, differing in (2, 110, []), (3, 150, ["ann"]):
+            self.play(day, A=price, B=50)
+            self.assertEqual(self.read("plan show main")["differing"], differing)
+        self.do("investor withdraw ann 3000 --immediate")
+        self.assertEqual((self.held(), self.read("plan show main")["differing"]), ({"ann-stocks-A": 40, "ann-bonds-B": 80}, []))
+        for line in "investor deposit ann 5000 --keep-cash", "subscription allot ann-stocks-A 3000", \
+                    "subscription allot ann-bonds-B 2000":
+            self.do(line)
+        self.assertEqual(self.read("plan show main")["differing"], ["ann"])
+
     def test_investors_join_and_rebalance_without_a_node(self) -> None:
         self.prepare()
         self.kill(self.node)
