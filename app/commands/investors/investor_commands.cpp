@@ -5,7 +5,10 @@
 #include "app/commands/investors/opening_import.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
+#include "app/commands/typed_yes.hpp"
+#include "messages/money_text.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
+#include "node/views/statement.hpp"
 
 namespace tally {
 namespace {
@@ -46,6 +49,14 @@ void deposit(const CommandLine& line, const FundsAsked& asked) {
   submit_payment_and_print(line, *node, command, !asked.key.empty(), asked.another, asked.keep_cash);
 }
 
+// A mistyped amount would close all positions.
+void confirm_sale_of_everything(const CommandLine& line, const WithdrawFunds& command) {
+  for (const InvestorStatement& own : present_statement(open_journal(line.where), line.where).investors)
+    if (own.investor == command.investor && own.virtual_capital < command.amount &&
+        !answers_yes("This investor has only " + money_for_people(own.virtual_capital) + ". Sell and withdraw everything?"))
+      throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
+}
+
 void withdraw(const CommandLine& line, const FundsAsked& asked) {
   if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::withdrawal);
   WithdrawFunds command;
@@ -55,6 +66,7 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   command.immediate = asked.immediate;
   command.by = parsed<OperatorId>(line.by, "--by");
   command.payee = asked.payee;
+  if (asked.immediate && asked.key.empty() && !line.json && has_terminal_user()) confirm_sale_of_everything(line, command);
   submit_and_print(line, command);
 }
 

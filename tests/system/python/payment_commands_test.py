@@ -37,6 +37,12 @@ class Payments(AccountTest):
         self.fails("investor deposit bob 5", 0, "bob-lee")
         self.assertEqual(self.equity()["bob"], 5)
 
+    def test_a_terminal_asks_before_it_withdraws_more_than_the_equity(self):
+        terminal = Terminal(self, "investor", "withdraw", "bob-lee", "5000", "--immediate", "--data", "data")
+        terminal.answer(("Sell and withdraw everything?", ""))
+        terminal.expect("Nothing was changed")
+        self.assertEqual(self.equity()["bob-lee"], 1000)
+
     def test_a_table_is_previewed_and_books_all_rows_once(self):
         table = "\ufeffName;Amount;Date;Reference\r\nAnn Roe;1.200,50;02.03.2026;March\r\nbob-lee;200,00;03.03.2026;\r\n;;;\r\n"
         for row, text in ("Bob Lea;5;03.03.2026;", "bob-lee"), ("bob-lee;-5;03.03.2026;", "above zero"), ("bob-lee;5;;", "date"):
