@@ -157,7 +157,7 @@ class WithoutBroker(InitTest):
 
     def test_the_account_notice_is_printed_only_for_modifying_commands_in_a_terminal(self):
         self.init()
-        for command in ("halt", "config apply --yes", "investor deposit bob 5"):
+        for command in ("halt", "config apply --yes", "investor deposit me 5"):
             terminal = Terminal(self, *command.split())
             terminal.expect(f"Account main in {self.folder}/data: paper trading")
             self.assertEqual(terminal.process.wait(), 0)
