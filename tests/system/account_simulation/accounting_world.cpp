@@ -304,6 +304,7 @@ void AccountingWorld::check_event(const Message& event) {
     groups_[group->group] = *group;
     peak_slot_limits_[group->group] = std::max(peak_slot_limits_[group->group], group->slots);
   }
+  if (const auto* resume = std::get_if<RearmRequested>(&event)) last_resume_request_ = resume->request;
   if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) policy_ = applied->policy;
   if (const auto* updated = std::get_if<TransferUpdated>(&event)) transfers_[updated->transfer.number] = updated->transfer;
   if (const auto* step = std::get_if<AdvanceTransfer>(&event); step && step->action == TransferAction::approve)

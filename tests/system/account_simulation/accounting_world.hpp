@@ -66,6 +66,7 @@ class AccountingWorld {
   bool accrues() const { return scenario_.seed % 3 == 0; }  // whether interest and borrow fees accrue daily
   bool is_idle();                                           // no intent and no withdrawal is open
   bool has_open_withdrawal();
+  std::uint64_t last_resume_request() const { return last_resume_request_; }
   bool charge_was_deferred() const { return charge_deferred_; }
 
  private:
@@ -97,6 +98,7 @@ class AccountingWorld {
   Offset checked_through_ = 0;
   std::uint64_t key_count_ = 0;
   std::uint64_t order_count_ = 0;
+  std::uint64_t last_resume_request_ = 0;
   std::multimap<Time, std::function<void()>> schedule_;
   std::map<std::pair<FactKind, ProductId>, Time> newest_facts_;
   std::vector<Message> commands_;

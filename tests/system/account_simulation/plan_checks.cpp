@@ -290,7 +290,7 @@ void PlanChecks::hold_flat(SubscriptionId subscription) {
 void PlanChecks::on_signal(const SignalReceived& signal, SubscriptionId subscription) {
   Holding& holding = holdings_.at(subscription);
   if (holding.terms.product != signal.product || (signal.roll && signal.direction.value != 0)) return;
-  holding.direction = signal.direction.value;
+  if (std::exchange(holding.direction, signal.direction.value) == -signal.direction.value) holding.stop_ratio.reset();
   holding.exit_side = side_of(subscription) == holding.direction ? 0 : side_of(subscription);
   if (!signal.roll) holding.stays_flat = false;
   if (side_of(subscription) != holding.direction) holding.must_keep_stop_level = false;

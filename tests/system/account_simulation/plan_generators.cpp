@@ -311,6 +311,10 @@ void finish_plans(AccountingWorld& world) {
   for (int round = 0; !world.plans().first_unfinished_work(world.node()).empty(); ++round) {
     if (round == 12) violate(plan_steps::ending_invariant, world.plans().first_unfinished_work(world.node()), "is left");
     world.publish_all_prices();
+    if (round == 2) {  // a reverse split that is reported late can look like a drawdown
+      world.command(RequestRearm{world.next_key(), universe().operator_name, "drill", {}, true});
+      world.command(ConfirmRearm{world.next_key(), universe().operator_name, world.last_resume_request()});
+    }
     world.advance(300 * ns_per_s);
     world.fill_and_deliver();
     world.reconcile();

@@ -187,9 +187,15 @@ void record_table_of_deposits(AccountingWorld& world, InvestorId investor, std::
   const std::vector<Payment> rows{{world.next_key(), investor, amount, date_text(day)},
                                   {world.next_key(), investor, amount + amount, date_text(world.now().ns / ns_per_day)}};
   const auto credit_of = [&](const std::vector<Payment>& table) {
-    const Money before = world.broker().equity();
+    const Offset from = world.journal().end(world.node().shard()) + 1;
     world.command(RecordDeposits{world.next_key(), universe().operator_name, table});
-    return world.broker().equity() - before;
+    Money credit;
+    for (const EntryPtr& entry : world.journal().read(world.node().shard(), from, 100'000))
+      for (const Event& event : entry->events)
+        if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event.body);
+            booked && booked->reason == LedgerReason::deposit)
+          credit += booked->amount;
+    return credit;
   };
   const Money invalid = credit_of({rows.front(), {world.next_key(), InvestorId("nobody"), amount, date_text(day)}});
   const Money valid = credit_of(rows);  // zero if it needs an approval

@@ -184,8 +184,9 @@ void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::
     violate("a payout that the plan covers is paid in full", investor, "has asked for", amount);
 
   const Money total = *planned_equity_of(world, investor, plan), costs = abs(planned - total - amount);
+  // A sale also repays the cash that a purchase has spent against an unpaid dividend.
   if (const Money sold = equity_behind_sales(before, world.oracle(), investor);
-      sold > fraction_of(amount + costs, 105, 100) + fraction_of(planned, 1, 100))
+      sold > fraction_of(amount + costs + receivables, 105, 100) + fraction_of(planned, 1, 100))
     violate("a payout sells little more than it pays", investor, "sells", sold, "for", amount);
   const Money slack = fraction_of(total, 2, 100) + capital_of_dearest_lot(world, plan) + costs + receivables;
   check_weights(world, "a payout leaves a follower near the weights", investor, plan, total, slack);
