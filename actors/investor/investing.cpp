@@ -209,7 +209,11 @@ void PlanStep::fund_part(Part& part, const PlanAllocation& allocation, std::size
     return;
   }
   create_members(part, change);
-  if (!part.group) allot(part.members.front(), change);
+  // The free cash has covered a flat part's debt so far. A rebalance repays it, so that the part has its whole weight.
+  const Investor::Holding* single = part.group ? nullptr : part.members.front().holding;
+  const Money debt =
+      rebalances && single && change > Money{} ? round_down_cash(investor_checks::debt_of(state_, *single)) : Money{};
+  if (!part.group) allot(part.members.front(), change + debt);
   for (std::size_t i = first; allocation.places[i].part == &part; ++i) {
     const AllocationPart& share = allocation.parts[i];
     if (const Member* member = allocation.places[i].member) {
