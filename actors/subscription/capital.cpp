@@ -73,12 +73,14 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
     return {};
   }
   if (free == left) return finish_withdrawal(state, moment, out);
-  if (const Quantity sale = currency_to_sell(state, left - free); sale > Quantity{} && withdrawal_can_convert(state)) {
+  const bool covers_costs = sizes_sales_with_costs(moment.rules);
+  const bool backs_short = covers_costs && state.foreign && state.position < Quantity{};  // foreign cash may be its margin
+  const Money missing = left - (backs_short ? std::min(free, cash_without_conversion(state, leverage_after_withdrawal(state))) : free);
+  if (const Quantity sale = currency_to_sell(state, missing); sale > Quantity{} && withdrawal_can_convert(state)) {
     convert(state, -sale, ask.key, moment, out);
     return {};
   }
   if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
-  const bool covers_costs = sizes_sales_with_costs(moment.rules);
   if (ask.rounds >= (covers_costs ? Subscription::sale_rounds_max : Subscription::withdrawal_rounds_max))
     return finish_withdrawal(state, moment, out);
   const Money liquid = equity(state, state.price) - receivables(state);
@@ -88,7 +90,8 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
   const Money short_by = std::max(left + required - liquid, Money::from_units(1));
   const Quantity reduction = covers_costs ? sale_for_withdrawal(state, short_by) : legacy_sale_for_withdrawal(state, short_by);
-  if (covers_costs && reduction == Quantity{}) return finish_withdrawal(state, moment, out);
+  const bool lacks_only_conversion = state.foreign && left + required <= liquid && !withdrawal_can_convert(state);
+  if (covers_costs && (reduction == Quantity{} || lacks_only_conversion)) return finish_withdrawal(state, moment, out);
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;

@@ -7,6 +7,7 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
+#include "actors/subscription/sale_size.hpp"
 
 namespace tally {
 namespace wishes {
@@ -89,14 +90,6 @@ Quantity quantity_to_sell(const State& state) {
   return in_whole_lots(state, std::max(abs(state.position) - size_to_keep(state), Quantity{}));
 }
 
-// The cash that is free without selling foreign currency. Unlike free_cash(), it is negative if foreign cash covers part of the
-// margin.
-Money cash_without_conversion(const State& state) {
-  const Money liquid = equity(state, state.price) - receivables(state) - converted(state, convertible_cash(state, state.price));
-  return std::min(liquid - required_equity(state, state.position, state.price, leverage_allowed(state)),
-                  state.cash - state.payable);
-}
-
 // Releases the surplus capital to the investor, up to the free cash. Foreign cash is converted first.
 void finish_sale(const State& state, const RuleId& refusal, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
@@ -104,7 +97,8 @@ void finish_sale(const State& state, const RuleId& refusal, const Moment& moment
   Money wanted = resize.kind == ResizeKind::shrink ? std::max(resize.surplus, current_equity - resize.capital) : resize.surplus;
   if (state.loss_limit) wanted = std::min(wanted, current_equity - resize.capital);
   if (state.foreign && !resize.converted && wanted >= resize.minimum_unit)
-    if (const Quantity sale = currency_to_sell(state, wanted - cash_without_conversion(state)); sale > Quantity{})
+    if (const Quantity sale = currency_to_sell(state, wanted - cash_without_conversion(state, leverage_allowed(state)));
+        sale > Quantity{})
       return convert(state, -sale, resize.key, moment, out);
   if (const Money amount = whole_units(std::min(wanted, free_cash(state)), resize.minimum_unit).whole; amount > Money{})
     out(CapitalReleased{plan_step_key(resize.number), state.investor, SubscriptionId(moment.self), amount, true, moment.now});

@@ -42,4 +42,9 @@ Quantity sale_for_withdrawal(const State& state, Money short_by) {
   return Quantity::from_units(lots * state.lot.units());
 }
 
+Money cash_without_conversion(const State& state, Ratio leverage) {
+  const Money liquid = equity(state, state.price) - receivables(state) - converted(state, convertible_cash(state, state.price));
+  return std::min(liquid - required_equity(state, state.position, state.price, leverage), state.cash - state.payable);
+}
+
 }  // namespace tally::wishes
