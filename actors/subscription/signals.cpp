@@ -388,7 +388,10 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
   TALLY_ASSERT(unfilled == Quantity{} || sign(back.unfilled) == sign(working));
   if (unfilled != Quantity{}) {
-    const RuleId& rule = is_small_reduction(state, returned.rule, moment) ? rules::below_min_lot : returned.rule;
+    RuleId rule = is_small_reduction(state, returned.rule, moment) ? rules::below_min_lot : returned.rule;
+    // Another trade's fee in this coin has left a fraction of a lot. Unless that counts as dust, it would block the next entry.
+    if (exits_beyond_dust(moment.rules) && rule.text() == "FILLED" && unfilled == -held(state) && abs(unfilled) < state.lot)
+      rule = given_back::quantity_below_minimum;
     out(IntentReleased{back.intent, state.product, unfilled, rule, returned.reason});
     defer_released_entry(state, returned.rule, returned.reason, moment, out, returned.cause);
   }

@@ -284,6 +284,11 @@ TEST_CASE("An exit is repeated if a drift enlarges its rest, and a stale reconci
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
+TEST_CASE("Plans cope with a part in debt, a foreign short, and a fraction that a fee in the coin has left") {
+  for (const std::uint64_t seed : {820021U, 820084U, 820316U})
+    run_without_failure({.first = seed, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
 TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
   for (const std::uint64_t seed : {583U, 1343U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
