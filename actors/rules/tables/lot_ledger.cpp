@@ -151,7 +151,13 @@ void LotLedger::apply_conversion(const PositionsConverted& event, LedgerChange& 
   const Multiplier size = change.multiplier;
   Lots& open_lots = position_for(change).lots;
   const Money before = cost_basis(open_lots, size);
-  if (!change.delivery) conversion = convert_lots(open_lots, event, *change.converted, size, multiplier(event.into));
+  ConvertedRow row = *change.converted;
+  // A late split has no row for a subscription that has bought only since, but the investor's lots include those shares.
+  if (matching_ == LotMatching::tax && event.kind == FactKind::split) {
+    row.after += position_of(open_lots) - row.before;
+    row.before = position_of(open_lots);
+  }
+  if (!change.delivery) conversion = convert_lots(open_lots, event, row, size, multiplier(event.into));
   if (change.delivery || change.converted->receiver.empty()) {
     change.realized = conversion.realized;
     change.matches = std::move(conversion.matches);

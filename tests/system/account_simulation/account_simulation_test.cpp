@@ -289,6 +289,10 @@ TEST_CASE("Plans cope with a part in debt, a foreign short, and a fraction that 
     run_without_failure({.first = seed, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
+TEST_CASE("The yearly export keeps the shares that another subscription bought before a late split was booked") {
+  run_without_failure({.first = 820561, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
 TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
   for (const std::uint64_t seed : {583U, 1343U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
