@@ -293,6 +293,10 @@ TEST_CASE("The yearly export keeps the shares that another subscription bought b
   run_without_failure({.first = 820561, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
+TEST_CASE("A purchase ends if its subscription is deactivated during an exit") {
+  run_without_failure({.first = 820331, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
 TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
   for (const std::uint64_t seed : {583U, 1343U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");

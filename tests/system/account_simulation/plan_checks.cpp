@@ -89,10 +89,14 @@ void PlanChecks::track_deposits(const Message& event) {
     track_deposits(CashKept{{}, {}, declared->investor, declared->key, 0, {}});
   if (const auto* released = std::get_if<CapitalReleased>(&event); released && is_plan_step(released->key))
     for (auto& [key, deposit] : deposits_) deposit.gathered += deposit.gather_step == released->key ? released->amount : Money{};
+  if (const auto* command = std::get_if<KeepCash>(&event))
+    for (auto& [key, deposit] : deposits_) deposit.later_commands.insert(command->key);
   if (const auto* kept = std::get_if<CashKept>(&event)) {
     kept_as_cash_.insert({kept->investor, kept->deposit});
     for (auto& [key, deposit] : deposits_) {
-      if (key.first != kept->investor || (!kept->deposit.empty() && key.second != kept->deposit)) continue;
+      if (key.first != kept->investor ||
+          (kept->deposit.empty() ? !deposit.later_commands.contains(kept->key) : key.second != kept->deposit))
+        continue;
       kept_as_cash_.insert(key);
       deposit.awaits_investment = false;
     }

@@ -54,6 +54,7 @@ class PlanChecks {
     Money amount;
     bool has_arrived = false;
     bool awaits_investment = false;
+    std::set<IdempotencyKey> later_commands{};  // each KeepCash since its booking. A stopped treasury decides them late
     IdempotencyKey gather_step{};
     Money gathered{};  // the remainders of the investor's parts, which are invested with it
   };
