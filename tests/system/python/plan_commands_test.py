@@ -175,7 +175,7 @@ class Commands(PlanAccount):
         self.prepare(venue="  perUnit: 0.1\n")
         self.assertEqual(self.as_previewed("investor add ann 10020")["estimated_cost"], "14")
         self.assertEqual(self.equity()["ann"], 10006)
-        self.assertRegex(self.do("investor add bob 150 --dry-run"), "Too small for one lot.*: bob-stocks-A")
+        self.assertRegex(self.do("investor add bob 80 --dry-run"), "Too small for one lot.*: bob-stocks-A")
         self.signal("bonds", "B", "flat")
         self.do("halt --reason test")
         self.assertRegex(self.do("investor add bob 1000 --dry-run"), "halted.*: bob-stocks-A.\nStays flat.*: bob-bonds-B")
@@ -234,7 +234,7 @@ class Commands(PlanAccount):
         self.prepare()
         self.as_previewed("investor add ann 10000")
         for command in ("investor plan ann --none", "investor deposit ann 90000", "subscription allot ann-stocks-A 90000",
-                        "reconcile", "plan create own --like ann"):
+                        "subscription enter ann-stocks-A", "reconcile", "plan create own --like ann"):
             self.do(command)
         for plan, differing in ("own", []), ("main", ["ann"]):
             self.do(f"investor plan ann {plan}")

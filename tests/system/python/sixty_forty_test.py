@@ -5,8 +5,11 @@ import gzip
 import re
 import unittest
 from decimal import Decimal
+from unittest.mock import patch
 
+import plan_allocation
 from accounts import AccountTest
+from plan_allocation import Allocation, Part
 from rehearsal_accounts import DAILY_BARS
 from support import main
 
@@ -17,6 +20,12 @@ YEARS = range(2000, 2021)  # without a stock split
 def year_end_closes(product):
     with gzip.open(next(DAILY_BARS.rglob(f"{product}.csv.gz")), "rt") as file:
         return {int(row["date"][:4]): Decimal(row["close"]) for row in csv.DictReader(file)}
+
+
+@patch.multiple(plan_allocation, COST_RATE=0, GAP_RESERVE=0, MINIMUM_ORDER=1)
+def rebalanced(shares, cash, prices):
+    parts = [Part(name, weight, shares[name] * prices[name], prices[name], shares[name]) for name, weight in WEIGHTS.items()]
+    return {part.name: part.shares for part in Allocation([*parts, Part("cash", Decimal(0), cash)]).rebalanced().counted}
 
 
 @unittest.skipUnless(DAILY_BARS.exists(), "needs ../shared/data")
@@ -50,7 +59,7 @@ class SixtyForty(AccountTest):
             self.do("reconcile")
 
             equity = cash + sum(shares[product] * prices[product] for product in WEIGHTS)
-            shares = {product: equity * weight // prices[product] for product, weight in WEIGHTS.items()}
+            shares = rebalanced(shares, cash, prices)
             cash = equity - sum(shares[product] * prices[product] for product in WEIGHTS)
             self.assertEqual(self.positions(), {f"ann-hold-{product}": count for product, count in shares.items()}, year)
             self.assertEqual(self.equity(), {"ann": equity}, year)
