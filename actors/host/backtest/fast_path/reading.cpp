@@ -200,12 +200,14 @@ class StateReader {
   }
 
   // A price jump or unverified books only delay payouts, which the fast path never handles. `bookings` is used only for
-  // reversals.
+  // reversals, and the pending deposits and the sources' directions only for plans.
   bool load(const TreasuryState& state) {
     return sets_only<
-        "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
-        "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified balance_reported "
-        "confirmed rules proof bookings">(state);
+               "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
+               "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified "
+               "balance_reported "
+               "confirmed rules proof bookings plans simulated_venue">(state) &&
+           sets_only<"unposted sources">(state.plans);
   }
 
   bool load(const SimulatedExchangeState& state) {
