@@ -48,13 +48,8 @@ void drop_recorded_twin(TransfersState& state, const Transfer& cancelled) {
   RecentDeposits& deposits = state.unannounced[cancelled.investor];
   const auto oldest = std::find_if(deposits.rbegin(), deposits.rend(),
                                    [&](const RecentDeposit& deposit) { return may_be_same_payment(deposit, cancelled); });
-  // A cancellation does not say whether the payment was recorded or never sent. The deposit may belong to another announcement.
-  const auto is_rival = [&](const auto& open) {
-    return open.second.status == TransferStatus::announced && open.second.investor == cancelled.investor &&
-           may_be_same_payment(*oldest, open.second);
-  };
-  if (oldest != deposits.rend() && !(declares_payments(state.rules) && std::ranges::any_of(state.open, is_rival)))
-    deposits.erase(std::next(oldest).base());
+  // A cancellation does not say whether the payment was recorded or never sent, so since rules version 10 the deposit is kept.
+  if (oldest != deposits.rend() && !declares_payments(state.rules)) deposits.erase(std::next(oldest).base());
 }
 
 }  // namespace

@@ -297,6 +297,11 @@ TEST_CASE("A purchase ends if its subscription is deactivated during an exit") {
   run_without_failure({.first = 820331, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
+TEST_CASE("Cancelling an announcement that was never paid lets no other one credit a recorded deposit again") {
+  for (const std::uint64_t seed : {700290U, 700348U, 830203U})
+    run_without_failure({.first = seed, .scenario = payment_scenario_of}, "The remedies*");
+}
+
 TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
   for (const std::uint64_t seed : {583U, 1343U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
