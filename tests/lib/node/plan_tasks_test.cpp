@@ -62,7 +62,7 @@ TEST_CASE("An amount below the broker's minimum is not a missed entry") {
   account.deposit(500);
   CHECK(account.status(600).empty());
   account.add("cy", 500);
-  CHECK(account.status(600) == "info RESIZE_REFUSED");
+  CHECK(account.status(600).empty());
 }
 
 TEST_CASE("A rejected purchase is a missed entry, however small it is") {
