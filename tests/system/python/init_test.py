@@ -288,7 +288,8 @@ class WithBroker(InitTest):
     def test_init_with_a_broker_prompts_for_protection_and_position_size(self) -> None:
         terminal = Terminal(self, "init", "--broker=mock.yaml", "--money=paper", "--keys=keys.yaml", "--product=AAA",
                             "--strategy=rules.yaml", "--capital=all")
-        terminal.answer(("Dead man's switch", ""), ("First investor", "a" * 64), ("First investor", "ann"),
+        terminal.expect("Dead man's switch")
+        terminal.answer(("[none]: ", ""), ("First investor", "a" * 64), ("First investor", "ann"),
                         ("2 is recommended) [2]", "0"), ("above 0", ""), ("Close-out", "yes"), ("Guarantor", "ann@fund"),
                         ("deposit", ""), ("each entry invests", "200%"), ("at most 1", ""))
         terminal.expect("invests all of it")
