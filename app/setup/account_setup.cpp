@@ -69,6 +69,12 @@ void report_other_holdings(const std::vector<std::string>& symbols) {
   std::cerr << ". Holdings other than the products stay outside the books.\n";
 }
 
+void report_fractional_terms(const Profile& profile) {
+  std::cerr << "Fractional shares are on, so short entries are denied.\n";
+  for (const ProductDefined& defined : profile.products)
+    if (defined.lot >= Quantity::whole(1)) std::cerr << defined.product.text() << " trades only in whole shares.\n";
+}
+
 class AccountSetup {
  public:
   AccountSetup(const CommandLine& line, const SetupAnswers& answers)
@@ -159,6 +165,8 @@ class AccountSetup {
   }
 
   void require_broker_for_options() const {
+    if (answers_.fractional && (!plan_.broker || plan_.broker->adapter() != "alpaca"))
+      throw BadRequest("--fractional needs --broker alpaca. Other brokers use their smallest lot without it");
     if (plan_.broker) return;
     if (answers_.money == "real" || answers_.keys || !answers_.settings.empty())
       throw BadRequest("--money real, --keys and --setting need a broker. Add --broker");
@@ -175,6 +183,7 @@ class AccountSetup {
       plan_.broker->choose_real_money(real_money_);
     });
     for (const std::string& setting : answers_.settings) plan_.broker->set(setting);
+    if (answers_.fractional) plan_.broker->set("fractional=true");
   }
 
   void ask_for_products() {
@@ -246,6 +255,7 @@ class AccountSetup {
           check_broker_files(draft_.path());
         },
         [this](const std::string& why) { return questions_to_repeat(why); });
+    if (answers_.fractional) report_fractional_terms(read_profile(DataDirectory{draft_.path()}.profile()));
   }
 
   std::optional<std::filesystem::path> given_keys() const { return answers_.keys ? answers_.keys : plan_.broker->key_file(); }

@@ -18,6 +18,7 @@ struct SetupAnswers {
   bool no_console = false;
   AlertAnswers alerts{};
   ProtectionAnswers protection{};
+  bool fractional = false;
 };
 
 struct CreatedAccount {

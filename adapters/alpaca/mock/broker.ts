@@ -46,6 +46,8 @@ export class MockAlpaca implements MockBroker {
   /** The activities that are not fills. */
   readonly postings: MockActivity[] = [];
   readonly hardToBorrow = new Set<string>();
+  readonly notFractionable = new Set<string>();
+  fractionalTrading = true;
   /** The method, path and query of the newest requests. */
   readonly requests: string[] = [];
   /** Regulatory fees that were debited from cash but are not yet posted as an activity. Fees accrue only if this is set. */
@@ -133,15 +135,17 @@ export class MockAlpaca implements MockBroker {
     switch (route.replace(/(\/orders|\/assets)\/.*/, "$1/ID")) {
       case "GET /v2/account":
         return { body: trading.AccountToJSON(this.summary()) };
+      case "GET /v2/account/configurations":
+        return { body: trading.AccountConfigurationsToJSON({ fractionalTrading: this.fractionalTrading }) };
       case "GET /v2/clock":
         return this.market.clock();
       case "GET /v2/calendar":
         return this.market.calendar(query);
       case "GET /v2/assets":
-        return { body: [...this.symbols, "OTHER"].map((symbol) => wireAsset(symbol, !this.hardToBorrow.has(symbol))) };
+        return { body: [...this.symbols, "OTHER"].map((symbol) => this.asset(symbol)) };
       case "GET /v2/assets/ID":
         if (!this.symbols.includes(last)) return failure(404, 40410000, `asset not found for ${last}`);
-        return { body: wireAsset(last, !this.hardToBorrow.has(last)) };
+        return { body: this.asset(last) };
       case "GET /v2/positions":
         return { body: this.positions().map(({ symbol, quantity, entry }) => wirePosition(symbol, quantity, entry, price)) };
       case "GET /v2/account/activities":
@@ -170,6 +174,10 @@ export class MockAlpaca implements MockBroker {
       default:
         return { status: 404, body: { message: "endpoint not found" } };
     }
+  }
+
+  private asset(symbol: string): unknown {
+    return wireAsset(symbol, !this.hardToBorrow.has(symbol), !this.notFractionable.has(symbol));
   }
 
   private positions() {
@@ -206,6 +214,20 @@ export class MockAlpaca implements MockBroker {
     return listed.sort((a, b) => a.id.localeCompare(b.id)).slice(0, Math.min(Number(query.get("page_size") ?? 100), 100));
   }
 
+  /** Alpaca does not document two cases. Here a sale has the minimum too, and a held fraction of any asset can be sold. */
+  private refusalOfFraction(request: trading.CreateOrderRequest): MockResponse | undefined {
+    const { symbol = "", side, qty = "0", timeInForce, limitPrice } = request;
+    if (isMultiple(qty, "1")) return undefined;
+    if (!isMultiple(qty, "0.000000001")) return failure(422, 42210000, "qty has more than 9 decimals");
+    if (timeInForce !== "day") return failure(422, 42210000, "fractional orders must be DAY orders");
+    if (!this.fractionalTrading) return failure(403, 40310000, "fractional trading is disabled");
+    if (side === "buy" && this.notFractionable.has(symbol)) return failure(403, 40310000, "requested asset is not fractionable");
+    const after = (side === "buy" ? add : subtract)(this.account.position(symbol).quantity, qty);
+    if (sign(after) < 0) return failure(422, 42210000, "fractional orders cannot be sold short");
+    if (compare(multiply(qty, limitPrice ?? price), "1") >= 0) return undefined;
+    return failure(403, 40310000, "cost basis must be >= minimal amount of order 1");
+  }
+
   private place(request: trading.CreateOrderRequest, silent = false): MockResponse {
     const { symbol = "", side, qty = "0", type, timeInForce, clientOrderId = "", positionIntent } = request;
     if (!this.symbols.includes(symbol)) return failure(422, 42210000, `asset "${symbol}" not found`);
@@ -216,7 +238,8 @@ export class MockAlpaca implements MockBroker {
       type.startsWith("stop") !== Boolean(request.stopPrice)
     )
       return failure(422, 40010001, "invalid order");
-    if (!isMultiple(qty, "1") && timeInForce !== "day") return failure(422, 42210000, "fractional orders must be DAY orders");
+    const fractionRefusal = this.refusalOfFraction(request);
+    if (fractionRefusal) return fractionRefusal;
     if (this.hardToBorrow.has(symbol) && timeInForce !== "day")
       return failure(422, 42210000, `only day orders are allowed for hard-to-borrow asset "${symbol}"`);
     if (!this.market.open && ["ioc", "fok"].includes(timeInForce))

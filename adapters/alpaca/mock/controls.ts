@@ -1,6 +1,6 @@
 // The mock's control methods: the standard ones for the conformance tests, and others that simulate Alpaca's after-hours
 // postings.
-import { divide, multiply, negate, round, subtract } from "../../kit/decimal.js";
+import { divide, multiply, negate, round, subtract, truncate } from "../../kit/decimal.js";
 import { MockServer } from "../../kit/mock_server.js";
 import { newYorkDate } from "../src/calendar.js";
 import { MockAlpaca } from "./broker.js";
@@ -102,7 +102,7 @@ export function createMock() {
       const { account } = server.broker;
       announceSplit(symbol, new_rate, old_rate);
       const { quantity, entry } = account.position(symbol);
-      const after = divide(multiply(quantity, new_rate), old_rate);
+      const after = truncate(divide(multiply(quantity, new_rate), old_rate), 9);
       account.setPosition(symbol, after, divide(multiply(entry, old_rate), new_rate));
       // A reverse split cancels every stop. A forward split adjusts only the sell stops.
       for (const stop of account.orders) {
@@ -127,6 +127,10 @@ export function createMock() {
 
     hard_to_borrow({ symbol, hard = true }: { symbol: string; hard?: boolean }) {
       server.broker.hardToBorrow[hard ? "add" : "delete"](symbol);
+    },
+
+    not_fractionable({ symbol }: { symbol: string }) {
+      server.broker.notFractionable.add(symbol);
     },
 
     /** Streams a minute bar that opened at `time`. */

@@ -80,7 +80,7 @@ export function wirePosition(symbol: string, qty: string, entry: string, price: 
   } satisfies trading.Position);
 }
 
-export function wireAsset(symbol: string, easyToBorrow: boolean): unknown {
+export function wireAsset(symbol: string, easyToBorrow: boolean, fractionable: boolean): unknown {
   return trading.AssetsToJSON({
     id: uuid(1),
     _class: "us_equity",
@@ -90,7 +90,7 @@ export function wireAsset(symbol: string, easyToBorrow: boolean): unknown {
     status: "active",
     tradable: true,
     marginable: true,
-    fractionable: true,
+    fractionable,
     shortable: true,
     borrowStatus: easyToBorrow ? "easy_to_borrow" : "hard_to_borrow",
   } satisfies trading.Assets);

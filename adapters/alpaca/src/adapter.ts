@@ -15,6 +15,7 @@ import { marketHours } from "./calendar.js";
 import { accountBlock, check } from "./checks.js";
 import { Client, required, unlessMissing } from "./client.js";
 import { Facts } from "./facts.js";
+import { fractionalSymbols, fractionalTerms } from "./fractions.js";
 import { history } from "./history.js";
 import { readOptions } from "./options.js";
 import { OrderChains } from "./order_chains.js";
@@ -45,13 +46,14 @@ async function instruments(client: Client, sender: OrderSender, symbols: string[
   const assets = await (symbols.length <= 20
     ? Promise.all(symbols.map(lookUp))
     : client.query((trading) => trading.assets.getV2Assets({ status: "active", assetClass: "us_equity" })));
-  return assets.flatMap((asset) => {
-    if (!asset || !symbols.includes(asset.symbol)) return [];
+  const listed = assets.flatMap((asset) => (asset && symbols.includes(asset.symbol) ? [asset] : []));
+  const fractional = await fractionalSymbols(client, listed);
+  return listed.map((asset) => {
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
-    const terms = { ...stockTerms, ...stopTerms(sender.takesStops(asset)) };
-    return [{ symbol: asset.symbol, ...terms, tradable: !status, status, ...hours, shortable }];
+    const terms = { ...stockTerms, ...(fractional.has(asset.symbol) && fractionalTerms), ...stopTerms(sender.takesStops(asset)) };
+    return { symbol: asset.symbol, ...terms, tradable: !status, status, ...hours, shortable };
   });
 }
 
@@ -97,7 +99,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     capabilities: {
       name: client.options.paper ? "Alpaca (paper)" : "Alpaca",
       simulated: client.options.paper,
-      allows_short: true,
+      allows_short: !client.options.fractional,
       allows_credit: true,
       client_id_max_length: "48",
       order_types: ["market", "limit", "stop", "stop_limit"],

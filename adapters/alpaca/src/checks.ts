@@ -4,12 +4,19 @@ import { errorText } from "../../kit/lines.js";
 import type { Check } from "../../kit/protocol.js";
 import { dayMs } from "./calendar.js";
 import type { Client } from "./client.js";
+import { fractionsCheck } from "./fractions.js";
 
 /** The reason why the account cannot place orders, if there is one. */
 export function accountBlock(account: trading.Account): string | undefined {
   if (account.tradeSuspendedByUser) return "trading is suspended in the account's settings";
   if (account.tradingBlocked) return "Alpaca has blocked trading in this account";
   return ["ACTIVE", "PAPER_ONLY"].includes(account.status) ? undefined : `the account's status is ${account.status}`;
+}
+
+function shortSellingCheck(account: trading.Account): Check {
+  return account.shortingEnabled
+    ? { name: "short selling", result: "good", text: "enabled" }
+    : { name: "short selling", result: "warning", text: "disabled for this account. Set `allowShort: false`" };
 }
 
 function clockCheck(aheadMs: number): Check {
@@ -48,9 +55,7 @@ export async function check(client: Client, symbols: string[]): Promise<Check[]>
     block
       ? { name: "trading", result: "missing", text: `${block}. See the account on Alpaca's website` }
       : { name: "trading", result: "good", text: "the account may place orders" },
-    account.shortingEnabled
-      ? { name: "short selling", result: "good", text: "enabled" }
-      : { name: "short selling", result: "warning", text: "disabled for this account. Set `allowShort: false`" },
+    client.options.fractional ? await fractionsCheck(client, symbols) : shortSellingCheck(account),
     clockCheck(aheadMs),
     { name: "market hours", result: "good", text: `the market is ${hours}` },
   ];

@@ -12,6 +12,9 @@ export interface Options {
   adjustment: "split" | "raw" | "all";
   extendedHours: boolean;
   queueWhileClosed: boolean;
+  fractional: boolean;
+  /** False for a check or a download. */
+  sendsOrders: boolean;
   graceMs: string;
   /** A mock that replaces all of Alpaca's hosts. */
   mockUrl?: string;
@@ -21,7 +24,7 @@ export interface Options {
 const freeSipDelayMs = 16 * 60_000;
 
 export function readOptions(setup: Setup): Options {
-  const names = ["paper", "feed", "adjustment", "extendedHours", "queueWhileClosed", "graceMs", "mockUrl"];
+  const names = ["paper", "feed", "adjustment", "extendedHours", "queueWhileClosed", "fractional", "graceMs", "mockUrl"];
   const settings: Settings = new Settings(setup.settings, names);
   const paper = settings.choice("paper", ["true", "false"]) === "true";
   if (setup.simulated && !paper)
@@ -45,6 +48,8 @@ export function readOptions(setup: Setup): Options {
     adjustment: download ? adjustment : "raw",
     extendedHours: settings.flag("extendedHours"),
     queueWhileClosed: settings.flag("queueWhileClosed"),
+    fractional: settings.flag("fractional"),
+    sendsOrders: setup.purpose === "trade",
     graceMs: settings.graceMs(),
     mockUrl: settings.loopbackUrl("mockUrl"),
   };

@@ -2,7 +2,7 @@
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { AdapterError, type NewOrder, OrderRefused } from "../../kit/protocol.js";
 import { type Client, isRefusal, required } from "./client.js";
-import { toOrderRequest } from "./orders.js";
+import { mayBecomeDayOrder, toOrderRequest } from "./orders.js";
 
 const dayOrdersOnly = /only day orders/i;
 
@@ -22,8 +22,7 @@ export class OrderSender {
         this.refusedStops.add(order.symbol);
         throw new OrderRefused("stops_unsupported", error.message);
       }
-      const isMarketExit = order.type === "market" && order.reduce_only;
-      if (order.time_in_force !== "gtc" && !isMarketExit) throw error;
+      if (!mayBecomeDayOrder(order)) throw error;
       return this.post({ ...order, time_in_force: "day" });
     }
   }

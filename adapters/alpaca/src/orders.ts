@@ -3,6 +3,7 @@ import type { trading } from "@alpacahq/alpaca-trade-api";
 import { compare, plain } from "../../kit/decimal.js";
 import type { Fill, NewOrder, Order, OrderStatus, Page } from "../../kit/protocol.js";
 import { type Client, required } from "./client.js";
+import { hasFraction } from "./fractions.js";
 
 export type Activity = trading.GetAccountActivities200ResponseInner;
 
@@ -17,9 +18,17 @@ const endings: Partial<Record<trading.OrderStatus, OrderStatus>> = {
   rejected: "rejected",
 };
 
+/** A protective stop must outlast the close, and an IOC or FOK entry must not wait. */
+export const mayBecomeDayOrder = (order: NewOrder): boolean =>
+  !order.protective && (order.time_in_force === "gtc" || (order.type === "market" && order.reduce_only));
+
+/** Alpaca accepts only day orders for a fraction or a hard-to-borrow stock, but no day orders for a crypto pair. */
+function isForDay(order: NewOrder): boolean {
+  if (order.symbol.includes("/")) return false;
+  return hasFraction(order.quantity) ? mayBecomeDayOrder(order) : order.type === "market" && order.time_in_force === "gtc";
+}
+
 export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
-  // Alpaca accepts only day orders for a hard-to-borrow stock, but no day orders for a crypto pair.
-  const isForDay = order.type === "market" && order.time_in_force === "gtc" && !order.symbol.includes("/");
   return {
     clientOrderId: order.client_id,
     symbol: order.symbol,
@@ -28,7 +37,7 @@ export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
     qty: order.quantity,
     limitPrice: order.limit_price,
     stopPrice: order.stop_price,
-    timeInForce: isForDay ? "day" : order.time_in_force,
+    timeInForce: isForDay(order) ? "day" : order.time_in_force,
     positionIntent: order.reduce_only ? `${order.side}_to_close` : undefined,
   };
 }

@@ -497,3 +497,54 @@ for (const remainder of [false, true])
     Object.assign(broker.account.orders[2] ?? {}, { replacedBy: "1001" });
     await assert.rejects(adapter.order(reference), { code: "unknown", message: /more than 50 times/ });
   });
+
+const fractional = { settings: { fractional: "true" } };
+const lotsOf = async (adapter: Adapter) => (await adapter.instruments()).map((row) => row.lot);
+
+test("fractions are optional, need a fractionable asset, and make the account long-only", async () => {
+  const whole = (await start()).adapter;
+  assert.deepEqual([await lotsOf(whole), whole.capabilities.allows_short], [["1", "1"], true]);
+  const { adapter, mock } = await start(fractional);
+  mock.not_fractionable({ symbol: "MSFT" });
+  const terms = (await adapter.instruments()).map((row) => `${row.lot} ${row.min_notional} ${row.stop_lot}`);
+  assert.deepEqual([terms, adapter.capabilities.allows_short], [["0.000000001 1 1", "1 undefined 1"], false]);
+});
+
+test("a held fraction keeps its lot for trading if the asset is no longer fractionable", async () => {
+  for (const purpose of ["trade", "check"] as const) {
+    const { adapter, mock, trade } = await start({ ...fractional, purpose }, ["AAPL"]);
+    await trade({ quantity: "10.4" });
+    mock.not_fractionable({ symbol: "AAPL" });
+    assert.deepEqual(await lotsOf(adapter), [purpose === "trade" ? "0.000000001" : "1"]);
+    await trade({ side: "sell", quantity: "10.4", reduce_only: true });
+    assert.deepEqual(await lotsOf(adapter), ["1"]);
+  }
+});
+
+test("a fractional order is a day order, or is rejected with Alpaca's rule", async () => {
+  const { adapter, mock, broker, order, trade } = await start(fractional);
+  mock.not_fractionable({ symbol: "MSFT" });
+  await trade({ quantity: "10.4", type: "limit", limit_price: "100" });
+  await trade({ quantity: "0.01", side: "sell", reduce_only: true, time_in_force: "ioc" });
+  const refusals: [Partial<NewOrder>, RegExp][] = [
+    [{ time_in_force: "ioc" }, /DAY/],
+    [{ side: "sell", type: "stop", stop_price: "90", reduce_only: true, protective: true }, /DAY/],
+    [{ quantity: "0.009" }, /minimal amount/],
+    [{ quantity: "1.0000000001" }, /9 decimals/],
+    [{ symbol: "MSFT" }, /not fractionable/],
+    [{ side: "sell", quantity: "10.4" }, /sold short/],
+  ];
+  for (const [terms, message] of refusals)
+    await assert.rejects(adapter.place(order({ quantity: "0.4", ...terms })), { code: "rejected", message });
+  assert.equal(broker.account.orders.map((row) => row.time_in_force).join(), "day,day");
+});
+
+test("the check of fractions fails with a short position, or if Alpaca has disabled them", async () => {
+  const { adapter, broker, trade } = await start(fractional);
+  const failures = async () => (await adapter.check()).flatMap((row) => (row.result === "missing" ? [row.text] : [])).join();
+  assert.equal(await failures(), "");
+  await trade({ side: "sell" });
+  assert.match(await failures(), /close the short in AAPL/);
+  broker.fractionalTrading = false;
+  assert.match(await failures(), /Enable fractional trading/);
+});

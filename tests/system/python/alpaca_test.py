@@ -101,7 +101,28 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 32 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 36 ")
+
+    def test_init_offers_fractions_and_they_cannot_be_switched_off_while_one_is_held(self):
+        self.assertIn("needs --broker alpaca", self.run_tally("init", "--fractional", "--yes").stderr)
+        self.mock = MockProcess(self, "alpaca")
+        url = self.mock("start", symbols=["SPY", "ODD"], currency="USD", settings={}, mishaps=False)["settings"]["mockUrl"]
+        self.mock("not_fractionable", symbol="ODD")
+        created = self.run_tally("init", "--broker=alpaca", "--keys=alpaca-keys.yaml", "--product=SPY,ODD", "--fractional",
+                                 f"--setting=mockUrl={url}", "--no-console", "--yes")
+        self.assertRegex(created.stderr, "short entries are denied.\nODD trades only in whole shares.\n")
+        profile, broker = self.folder / "data/profile.yaml", self.folder / "data/broker.yaml"
+        self.assertEqual(re.findall(r"lot: ([\d.]+)", profile.read_text()), ["0.000000001", "1"])
+        self.start_node("data")
+        self.eventually(lambda: self.run_tally("reconcile").returncode == 0)
+        self.do("subscription add own --investor me --source own --product SPY --capital 5200 --risk 0.02 --leverage 1")
+        self.do("signal send --source own --product SPY --direction long --stop 0.1")
+        self.assertNotEqual(Decimal(self.fill_next()[1]) % 1, 0)
+        self.eventually(lambda: self.read("order list")[-1]["status"] == "filled")
+        broker.write_text(broker.read_text().replace("fractional: true", "fractional: false"))
+        self.assertIn("the broker has lot 1", self.run_tally("config", "apply").stderr)
+        profile.write_text(profile.read_text().replace("0.000000001", "1"))
+        self.assertIn("not a multiple of the new lot size", self.run_tally("config", "apply").stderr)
 
     def test_conformance(self):
         finished = subprocess.run(
@@ -241,6 +262,76 @@ class AlpacaStops(StopTest):
         self.mock("hard_to_borrow", symbol="SPY", hard=False)
         self.await_stop()
         self.wait(lambda: not is_refusal_current())
+
+
+class AlpacaFractions(StopTest):
+    def open_with_fractions(self, **settings):
+        self.open_stops_account("alpaca", "SPY", "USD", "lot: 0.000000001, tick: 0.01", fractional="true", **settings)
+
+    def await_order(self, kind, quantity):
+        return self.eventually(lambda: [order for order in self.open_orders()
+                                        if (order["type"], order["quantity"]) == (kind, quantity)])[0]
+
+    def buy(self, quantity):
+        """Fills only this much of the investors' entry."""
+        self.send("long")
+        [order] = self.eventually(self.open_orders)
+        self.fill(order, quantity=quantity)
+        self.do("halt --reason test")
+        self.wait(lambda: sum(self.positions().values()) == Decimal(quantity))
+
+    def test_whole_shares_of_a_stop_rest_and_the_fraction_is_sold_after_it_fills(self):
+        self.open_with_fractions()
+        self.buy("10.4")
+        stop = self.await_order("stop", "10")
+        self.assertEqual(stop["time_in_force"], "gtc")
+        self.wait(lambda: "no stop order for this quantity" in self.run_tally("status").stdout)
+        self.shut_down()
+        self.fill(stop, "90")
+        self.boot()
+        self.fill(self.await_order("market", "0.4"), "90")
+        self.assert_flat_after(orders=3)
+        self.assertAlmostEqual(self.equity()["ann"], Decimal("59937.6"), delta=Decimal("0.01"))
+
+    def test_less_than_a_share_is_only_watched(self):
+        self.open_with_fractions(bars="1m")
+        self.buy("0.4")
+        self.wait(lambda: "no stop order for this quantity" in self.run_tally("status").stdout)
+        opened = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(minutes=1)
+        self.mock("bar", symbol="SPY", time=opened.isoformat(), close="89")
+        self.fill(self.await_order("market", "0.4"), "90")
+        self.assert_flat_after(orders=2)
+
+    def test_a_remainder_below_a_dollar_is_dust(self):
+        self.open_with_fractions()
+        self.buy("10.004")
+        self.fill(self.await_order("stop", "10"), "90")
+        self.wait(lambda: "NOTIONAL_BELOW_MINIMUM" in self.do("journal tail --count 100 --json"))
+        self.await_clean_books()
+        self.assertEqual((sum(self.positions().values()), self.open_orders()), (Decimal("0.004"), []))
+
+    def test_a_split_keeps_the_fraction(self):
+        self.start_ten_days_ago()
+        self.open_with_fractions()
+        self.buy("10.4")
+        self.await_order("stop", "10")
+        self.shut_down()
+        self.pass_hours(240)
+        self.mock("split", symbol="SPY", new_rate="4", old_rate="3")
+        self.boot()
+        self.await_order("stop", "13")
+        self.await_clean_books()
+        self.assertEqual(sum(self.positions().values()), Decimal("13.866666666"))
+
+    def test_a_short_signal_only_exits(self):
+        self.open_with_fractions()
+        self.do("signal send --source s --product X --direction long --stop 0.07")
+        bought = self.fill_market_order()["quantity"]
+        self.await_order("stop", bought[:bought.index(".")])
+        self.send("short")
+        self.fill(self.await_order("market", bought))
+        self.assert_flat_after(orders=3)
+        self.assertIn("SHORT_NOT_ALLOWED", self.do("subscription mismatches --json"))
 
 
 class SoakTest(ProgramTest):
