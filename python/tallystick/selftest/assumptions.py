@@ -60,3 +60,11 @@ ASSUMPTIONS = [Assumption(*row) for row in [
     ("reduce_only", "sale", "A reduce-only sale cannot open a short position.",
      "A stop that outlives its position can open a short position."),
 ]]
+
+# These follow if the product trades in fractional shares.
+FRACTION_ASSUMPTIONS = [Assumption(*row) for row in [
+    ("fraction_purchase", "sale", "A fraction of a share near the minimum value can be bought.",
+     "Small deposits are not invested."),
+    ("fraction_sale", "fraction_purchase", "That fraction can be sold, and leaves no position.",
+     "After a stop has sold the whole shares, the fraction stays in the account."),
+]]

@@ -35,6 +35,7 @@ class Market:
         self.stop_lot = Decimal(instrument.get("stop_lot") or self.lot)
         self.multiplier = number(instrument, "multiplier", 1)
         self.base: str = instrument.get("base") or ""  # only on a spot market
+        self.has_fractions = not self.base and self.lot < self.stop_lot  # of a share, which no stop can cover
         self.currency: str = instrument.get("currency") or currency
         self.is_closed = instrument.get("market_open") is False or (
             instrument.get("market_open") is None and not instrument["tradable"] and bool(instrument.get("next_change")))
@@ -45,6 +46,9 @@ class Market:
     def minimum(self, price: Decimal, default_notional: int = 0) -> Decimal:
         by_value = number(self.instrument, "min_notional", default_notional) / (price * self.multiplier)
         return round_up(max(self.lot, number(self.instrument, "min_quantity"), by_value), self.lot)
+
+    def smallest_fraction(self) -> Decimal:
+        return self.minimum(self.price * LOWEST_PRICE_RATIO)
 
     def smallest_purchase(self) -> Decimal:
         """The size that can still be sold at the stop's price, after a fee in the base asset."""

@@ -58,7 +58,8 @@ def preflight(broker: Broker) -> Start:
         raise Stopped(REFUSED, f"the account has a position of {plain(holdings.position)} {symbol}. Close it, or {alternative}"
                       + (". If the test network provided these coins, pass --keep-coins" if market.base else ""))
     smallest = market.smallest_purchase()
-    quantity = positive("--quantity", setup["quantity"]) if setup["quantity"] else smallest
+    default = smallest + market.smallest_fraction() if market.has_fractions else smallest
+    quantity = positive("--quantity", setup["quantity"]) if setup["quantity"] else default
     if quantity < smallest or quantity % market.lot:
         raise Stopped(USAGE, f"--quantity must be a multiple of {plain(market.lot)}, and at least {plain(smallest)}")
     return Start(market, quantity, holdings, set(broker.listing("facts")))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .assumptions import ASSUMPTIONS
+from .assumptions import ASSUMPTIONS, FRACTION_ASSUMPTIONS
 from .broker import Broker
 from .cleanup import Cleanup
 from .errors import DIFFERS, FAILED, AdapterError, Broken, NotNeeded, NotTested, Stopped, describe
@@ -32,7 +32,7 @@ def run_step(steps: Steps, name: str) -> Json:
 def run_steps(steps: Steps, printer: Printer) -> tuple[list[Json], Stopped | None]:
     rows: dict[str, Json] = {}
     stopped = None
-    for name, needs, statement, consequence in ASSUMPTIONS:
+    for name, needs, statement, consequence in ASSUMPTIONS + (FRACTION_ASSUMPTIONS if steps.market.has_fractions else []):
         row = rows[name] = {"name": name, "result": "not tested", "statement": statement, "detail": "the self-test ended early",
                             "consequence": consequence}
         if needs and rows[needs]["result"] != "held":

@@ -296,3 +296,13 @@ class Steps:
         report = self.await_end(self.accepted(order))
         require(not number(report, "filled_quantity"), f"the broker sold {report['filled_quantity']} without a position")
         return f"it ended as {report['status']}"
+
+    def fraction_purchase(self) -> None:
+        if self.broker.filled("sell") != self.broker.filled("buy"):
+            raise NotTested("an earlier step has left a position")
+        self.trade("buy", self.market.smallest_fraction())
+        self.fill_list()
+        self.position()
+
+    def fraction_sale(self) -> None:
+        self.sale()

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from adapter_support import MockProcess, isolate_with
 from support import ROOT, TALLY, ProgramTest, contents, free_port, in_turn, main
-from tallystick.selftest.assumptions import ASSUMPTIONS
+from tallystick.selftest.assumptions import ASSUMPTIONS, FRACTION_ASSUMPTIONS
 from tallystick.selftest.redaction import Redaction
 
 sys.path.insert(0, str(ROOT / "examples/adapter"))
@@ -287,6 +287,13 @@ class BundledAdapterTest(SelftestCase):
         mock("market", open=False)
         names = [row.name for row in ASSUMPTIONS]
         self.assertEqual(named(self.report(0, config), "held"), set(names[:names.index("purchase")]))
+
+    def test_alpaca_with_fractional_shares(self):
+        mock, config = self.paper("alpaca", "SPY", fractional="true")
+        report, _ = self.record_and_replay(mock, config)
+        self.assertEqual(named(report, "held"), {row.name for row in ASSUMPTIONS + FRACTION_ASSUMPTIONS})
+        orders = {(row["type"], row["time_in_force"], Decimal(row["quantity"]) % 1 > 0) for row in mock("books")["orders"]}
+        self.assertEqual(orders, {("limit", "day", True), ("market", "day", True), ("stop", "gtc", False)})
 
     def test_planted_secrets_are_not_recorded(self):
         mock, config = self.paper("ccxt", SPOT, exchange="binance")
