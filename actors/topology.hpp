@@ -162,6 +162,18 @@ inline void purchases_to_products(const ResizeRequested& request, Keys& out) {
     if (is_purchase(request.rows[i].kind)) out(request.rows[i].product, i);
 }
 inline void to_resizing(const ResizeDue& due, Keys& out) { to_subscribers(*due.signal, out); }
+template <class E>
+void to_giver_and_receiver(const E& event, Keys& out) {
+  out(event.move->from);
+  out(event.move->to, Subscription::row_of_receiver);
+}
+inline void if_giver_accepts(const LotMoveAccepted& accepted, Keys& out) {
+  if (!accepted.move->signal) out(accepted.move->product);
+}
+inline void if_receiver_accepts(const LotMoveAccepted& accepted, Keys& out) {
+  if (accepted.move->signal) out(accepted.move->product);
+}
+inline void to_moving_investor(const LotsMoved& moved, Keys& out) { out(moved.move->investor); }
 inline void if_sales(const ResizeRequested& request, Keys& out) {
   if (is_sale_step(request.step)) out(out.shard());
 }
@@ -414,6 +426,12 @@ using AccountTopology = Topology<
         decides<ResizeDue, Subscription, keys::to_resizing>,
         folds<ResizeDue, RiskAuthority, keys::of_account>,
         decides<ResizeEnded, Treasury, keys::if_sale>,
+        decides<LotMoveProposed, Subscription, keys::to_giver_and_receiver>,
+        folds<LotMoveProposed, Treasury, keys::of_account>,
+        decides<LotMoveAccepted, Signal, keys::if_giver_accepts>,
+        decides<LotMoveAccepted, NettingBook, keys::if_receiver_accepts>,
+        decides<LotsMoved, Subscription, keys::to_giver_and_receiver>,
+        decides<LotsMoved, Investor, keys::to_moving_investor>,
         // opening balances, and closing an investor
         decides<ImportBalances, Treasury, keys::of_account>,
         decides<BalancesImported, Investor, keys::rows_to_investors>,

@@ -31,6 +31,7 @@ std::string text_of(const BatchId& batch) {
   *end++ = '#';
   if (batch.kind == BatchKind::withdrawal) *end++ = 'w';
   if (batch.kind == BatchKind::stop) *end++ = 's';
+  if (batch.kind == BatchKind::move) *end++ = 'm';
   return {text.data(), std::to_chars(end, text.end(), batch.number).ptr};
 }
 
@@ -46,7 +47,10 @@ BatchId batch_of(std::string_view text) {
   const auto hash = text.find('#');
   if (hash == std::string_view::npos) refuse(text, what);
   std::string_view rest = text.substr(hash + 1);
-  const BatchKind kind = rest.starts_with('w') ? BatchKind::withdrawal : rest.starts_with('s') ? BatchKind::stop : BatchKind::shared;
+  const BatchKind kind = rest.starts_with('w') ? BatchKind::withdrawal
+                         : rest.starts_with('s') ? BatchKind::stop
+                         : rest.starts_with('m') ? BatchKind::move
+                                                 : BatchKind::shared;
   if (kind != BatchKind::shared) rest.remove_prefix(1);
   return {ProductId(text.substr(0, hash)), kind, number_of(rest, text, what)};
 }

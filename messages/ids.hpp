@@ -117,10 +117,11 @@ BOOST_DESCRIBE_STRUCT(IntentId, (), (subscription, number))
 
 // What a netting batch is for. A withdrawal's reduction is never shared (design section 4), so it counts apart.
 // A `stop` batch holds the owners of one protective stop order (messages/stops.hpp).
-enum class BatchKind : std::uint8_t { shared, withdrawal, stop };
-BOOST_DESCRIBE_ENUM(BatchKind, shared, withdrawal, stop)
+// A `move` passes lots between two subscriptions of one investor (messages/lot_moves.hpp).
+enum class BatchKind : std::uint8_t { shared, withdrawal, stop, move };
+BOOST_DESCRIBE_ENUM(BatchKind, shared, withdrawal, stop, move)
 
-// The n-th batch of its kind on a product; text "BTC-USD#12", "BTC-USD#w3" or "BTC-USD#s5".
+// The n-th batch of its kind on a product; text "BTC-USD#12", "BTC-USD#w3", "BTC-USD#s5" or "BTC-USD#m7".
 struct BatchId {
   ProductId product;
   BatchKind kind = BatchKind::shared;

@@ -59,8 +59,8 @@ json::object schema_of(const Type& type, json::object& definitions) {
     case Kind::text: return {{"type", "string"}};
     case Kind::intent_id: return text_schema("^" + name_pattern + "#" + count_pattern + "$", "subscription#number");
     case Kind::batch_id:
-      return text_schema("^" + name_pattern + "#[ws]?" + count_pattern + "$",
-                         "product#number, with a w before the number for a withdrawal batch, or an s for a stop");
+      return text_schema("^" + name_pattern + "#[wsm]?" + count_pattern + "$",
+                         "product#number, with a w before the number for a withdrawal batch, an s for a stop, or an m for a move");
     case Kind::entity_ref: {
       std::string kinds;
       for (const std::string_view kind : enumerator_names<EntityKind>) kinds.append(kinds.empty() ? "" : "|").append(kind);

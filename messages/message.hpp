@@ -23,6 +23,7 @@
 #include "messages/instructions.hpp"
 #include "messages/instruments.hpp"
 #include "messages/lifecycle.hpp"
+#include "messages/lot_moves.hpp"
 #include "messages/pending_entries.hpp"
 #include "messages/periods.hpp"
 #include "messages/placements.hpp"
@@ -110,7 +111,7 @@ using AnyMessage = std::variant<
     StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,
     // plans
     SetPlan, FollowPlan, KeepCash, RebalanceInvestors, PlanSet, PlanFollowed, CashKept, InvestmentDue, ResizeRequested,
-    ResizeDeferred, ResizeDue, ResizeEnded,
+    ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved,
     // payments
     DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
     // the clock

@@ -5,10 +5,17 @@
 
 namespace tally {
 
+// The built-in source of the parts that simply hold their product. It is always long, and has no stop ratio. If a user's source
+// has sent a signal under this name, the name stays theirs in that product.
+inline SignalSourceId holding_source() {
+  static const SignalSourceId source("tally:hold");
+  return source;
+}
+
 // One part of a plan. It creates a single subscription or, if `slots` is set, a group that holds up to that many positions.
 struct PlanPart {
   static constexpr std::size_t required = 4;  // number of leading fields that JSON requires
-  SignalSourceId source;
+  SignalSourceId source;                      // in SetPlan, empty stands for holding_source()
   std::vector<ProductId> products;
   Ratio weight;  // its share of the investor's equity
   SubscriptionTerms terms;
@@ -17,6 +24,7 @@ struct PlanPart {
   bool auto_convert = false;
   GroupTiming timing{};
   bool same_open = false;
+  bool is_held() const { return source.empty() || source == holding_source(); }
   bool operator==(const PlanPart&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PlanPart, (), (source, products, weight, terms, slots, entry, auto_convert, timing, same_open))

@@ -102,12 +102,17 @@ enum class InvestmentStep : std::uint8_t {
   recall,    // a deposit was reversed, so idle cash is released to cover the overdraft
   gather,    // before a deposit, the parts release their remainders if those buy a lot together
   restore,   // after a payout, sells what the payout has left above its weight
-  refill     // gives the proceeds of that to the flat parts
+  refill,    // gives the proceeds of that to the flat parts
+  pause,     // before a rebalance moves lots, waits for the open orders of the subscriptions concerned
+  move,      // one round of those moves (messages/lot_moves.hpp)
+  cancel     // ends a rebalance before its sales
 };
-BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill)
+BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill, pause, move, cancel)
 
-// Whether the treasury waits for the step's sales, and then takes a second step.
-constexpr bool is_sale_step(InvestmentStep step) { return step == InvestmentStep::sale || step == InvestmentStep::restore; }
+// Whether the treasury waits for the step's requests to end, and then takes a second step.
+constexpr bool is_sale_step(InvestmentStep step) {
+  return step == InvestmentStep::sale || step == InvestmentStep::restore || step == InvestmentStep::pause;
+}
 
 struct InvestmentRow {
   InvestorId investor;
@@ -142,9 +147,11 @@ enum class ResizeKind : std::uint8_t {
   shrink,   // reduces the position to the entry size for ResizeRow::capital, and releases the excess equity
   trim,     // like shrink, but reduces only as far as the leverage limit requires
   release,  // cancels an open purchase, and releases idle cash down to the row's capital
-  spare     // releases the same at once, or nothing if a trade is waiting. It replaces no other request
+  spare,    // releases the same at once, or nothing if a trade is waiting. It replaces no other request
+  pause,    // trades nothing, and ends when the subscription has no open order
+  readmit   // lets a flattened subscription enter with its next purchase. It replaces no other request
 };
-BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release, spare)
+BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release, spare, pause, readmit)
 
 constexpr bool is_purchase(ResizeKind kind) { return kind <= ResizeKind::rejoin; }
 

@@ -106,6 +106,7 @@ void Investor::evolve(State& state, const PositionsConverted& event, Row row) {
   Holding& paid = state.holdings[mine.receiver.empty() ? mine.subscription : mine.receiver];
   add_to_buffer(state, paid, add_cash(paid.stake, event.currency, mine.cash, mine.residual));
   if (mine.receiver.empty()) return;
+  if (paid.source == delivery_source() && !paid.group) paid.plan.reset();  // its earlier lots may have moved into a plan
   paid.product = event.into;
   paid.stake.position += mine.delivered;
   if (event.price != Price{}) state.marks[event.into] = event.price;

@@ -1,7 +1,7 @@
 // The steps of a plan for one investor. Each applies the allocation rule, and turns its result into allotments and requests.
 //
 //   deposit     gather --> deposit
-//   rebalance   sale --> purchase
+//   rebalance   pause --> move (lot_moves.cpp) --> sale --> purchase
 //   payout      the withdrawal (plan_payout.hpp) --> restore --> refill
 #include <algorithm>
 
@@ -14,6 +14,7 @@ namespace tally {
 void PlanStep::run() {
   const bool counts_lots = allocates_lots(moment_.rules);
   if (state_.insolvent && due_.step != InvestmentStep::sale && due_.step != InvestmentStep::recall) return;
+  if (due_.digest != 0 && holds_products(moment_.rules)) readmit_held_parts();
   switch (due_.step) {
     case InvestmentStep::gather:
       gather_remainders();
@@ -36,16 +37,24 @@ void PlanStep::run() {
     case InvestmentStep::refill:
       refill_after_payout();
       break;
+    case InvestmentStep::pause:
+      pause_before_moves();
+      break;
+    case InvestmentStep::move:
+      move_lots();
+      break;
+    case InvestmentStep::cancel:
+      break;
   }
   if (!request_.rows.empty()) out_(std::move(request_));
 }
 
 PlanAllocation PlanStep::allocation_for(Flow flow, Money cash) const {
   const bool waits = due_.plan.waits_for_signal && flow <= Flow::deposit;
-  return {
-      state_,
-      portfolio_,
-      {flow, cash, due_.minimum_unit, due_.lots, waits ? std::span<const SourceDirection>() : due_.sources, due_.allows_credit}};
+  std::vector<SourceDirection> held;  // they get no signal to wait for
+  for (const SourceDirection& open : due_.sources)
+    if (waits && open.source == holding_source()) held.push_back(open);
+  return {state_, portfolio_, {flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit}};
 }
 
 // ---- a deposit
@@ -73,6 +82,14 @@ void PlanStep::invest_deposit() {
 
 // ---- a rebalance
 
+PlanAllocation PlanStep::rebalanced(Money cash) const {
+  PlanAllocation allocation = allocation_for(Flow::rebalance, cash);
+  allocate_by_weight(
+      allocation.parts,
+      {Flow::rebalance, due_.minimum_unit, {}, tolerated_overdraft(state_, row_.amount), state_.progress->settled_distance});
+  return allocation;
+}
+
 // The subscription sizes its sale from the capital, unless the request states the position that stays.
 void PlanStep::request_sale(const PlanAllocation& allocation, std::size_t index, Money capital, bool states_size) {
   const Member& member = *allocation.places[index].member;
@@ -93,10 +110,7 @@ void PlanStep::sell_for_rebalance() {
     if (!holding.plan || !holding.terms.active) outside_fees = std::min(outside_fees + holding.stake.payable, owed);
   const bool plan_covers_debts = std::ranges::any_of(portfolio_.parts, &Part::is_active) && movable >= outside_fees;
 
-  PlanAllocation allocation = allocation_for(Flow::rebalance, spare - (plan_covers_debts ? outside_fees : Money{}));
-  allocate_by_weight(
-      allocation.parts,
-      {Flow::rebalance, due_.minimum_unit, {}, tolerated_overdraft(state_, row_.amount), state_.progress->settled_distance});
+  const PlanAllocation allocation = rebalanced(spare - (plan_covers_debts ? outside_fees : Money{}));
   request_.keeps_lots = !allocation.trades();
   request_.settled_distance = settled_distance_of(allocation.parts);
 
@@ -179,7 +193,7 @@ bool PlanStep::may_buy(const Part& part, const Member& member) const {
   };
   if (due_.step == InvestmentStep::refill)
     return std::ranges::any_of(due_.sources, is_own) && std::ranges::none_of(state_.progress->sources, is_own);
-  return due_.step == InvestmentStep::purchase || !due_.plan.waits_for_signal;
+  return due_.step == InvestmentStep::purchase || !due_.plan.waits_for_signal || part.planned->is_held();
 }
 
 void PlanStep::fund_parts(const PlanAllocation& allocation) {
@@ -238,7 +252,8 @@ void Investor::decide(const State&, const PlanFollowed& followed, const Moment& 
 // A sale step is skipped if it was delayed by a stopped entity, because its marks are stale.
 void Investor::decide(const State& state, const InvestmentDue& due, Row row, const Moment& moment, Out<Events>& out) {
   const bool withdraws = state.withdrawal && !(due.step == InvestmentStep::recall && state.withdrawal->clearing);
-  if (withdraws || state.closing || (is_sale_step(due.step) && moment.since < moment.now)) return;
+  if (withdraws || state.closing || ((is_sale_step(due.step) || due.step == InvestmentStep::move) && moment.since < moment.now))
+    return;
   PlanStep(state, due, due.rows.at(row.index), moment, out).run();
 }
 

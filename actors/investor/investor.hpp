@@ -41,17 +41,17 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
                         BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated, ShortfallWrittenOff,
                         ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied, LeaverPayoutDue,
-                        PlanFollowed, InvestmentDue>;
+                        PlanFollowed, InvestmentDue, LotsMoved>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
-                        InvestorOpened, InvestorClosingStarted, InvestorClosed, ResizeRequested,
+                        InvestorOpened, InvestorClosingStarted, InvestorClosed, ResizeRequested, LotMoveProposed,
                         GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied, AlertTriggered>;
 
   // What comes in at once, and lies unallotted: so sums over a hundred thousand investors, and what they may hold with leverage,
@@ -153,6 +153,13 @@ struct Investor {
     std::optional<Money> paid{};  // set when its withdrawal has ended
   };
 
+  struct ProposedMove {
+    std::uint64_t number = 0;
+    SubscriptionId from;
+    SubscriptionId to;
+    Money minimum_unit;
+  };
+
   // What one step of the plan passes on to the next (investing.cpp).
   struct PlanProgress {
     IdempotencyKey deposit{};  // the newest one for which remainders were gathered
@@ -162,6 +169,7 @@ struct Investor {
     std::uint64_t prices = 0;  // a digest of the prices and weights of the last rebalance
     Money settled_distance{};  // these two as in its ResizeRequested
     bool keeps_lots = false;
+    std::vector<ProposedMove> moves{};  // of the rebalance that is under way
   };
 
   struct State {
@@ -218,6 +226,7 @@ struct Investor {
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
   static void decide(const State&, const PlanFollowed&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestmentDue&, Row, const Moment&, Out<Events>&);
+  static void decide(const State&, const LotsMoved&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const CapitalReleased&);
@@ -237,6 +246,7 @@ struct Investor {
   static void evolve(State&, const SlotUpdated&);
   static void evolve(State&, const PlanFollowed&);
   static void evolve(State&, const InvestmentDue&);
+  static void evolve(State&, const LotsMoved&);
   static void evolve(State&, const SubscriptionExited&);
   static void evolve(State& state, const TransferPolicyApplied& applied) { state.transfer_control = applied.policy.control(); }
 
@@ -252,6 +262,7 @@ struct Investor {
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LotsReceived&) {}
   static void evolve(State&, const ResizeRequested&);
+  static void evolve(State&, const LotMoveProposed&);
   static void evolve(State&, const InvestorOpened&) {}
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State& state, const InvestorClosed&) { state.closing.reset(); }
@@ -275,7 +286,9 @@ BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit,
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
                       (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited, awaits_open,
                        requested_at, traded))
-BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (), (deposit, gather_step, gathered, sources, prices, settled_distance, keeps_lots))
+BOOST_DESCRIBE_STRUCT(Investor::ProposedMove, (), (number, from, to, minimum_unit))
+BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (),
+                      (deposit, gather_step, gathered, sources, prices, settled_distance, keeps_lots, moves))
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,

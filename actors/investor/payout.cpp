@@ -6,6 +6,7 @@
 
 #include "actors/investor/plan_payout.hpp"
 #include "actors/investor/checks.hpp"
+#include "actors/investor/plan_step.hpp"
 #include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
@@ -68,7 +69,10 @@ std::vector<WithdrawalRow> plan_currency_repayments(const Investor::State& state
     Money amount = pending.minimum_unit;
     if (pays_leavers(moment.rules) && state.closing)  // it may have kept cash for another subscription's debt
       amount = std::max(amount, whole_units(equity(holding.stake, mark), pending.minimum_unit).whole);
-    if (!pending.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, amount))
+    // Foreign cash that was bought on credit is a debt too. To release anything, the subscription has to sell some of it.
+    const bool bought_on_credit =
+        allocates_lots(moment.rules) && holding.stake.cash < Money{} && convertible_cash(holding.stake, mark) > Money{};
+    if (!pending.exhausted.contains(subscription) && (bought_on_credit || must_repay_currency(holding.stake, mark, amount)))
       rows.push_back({subscription, amount, mark});
   }
   return rows;
@@ -187,7 +191,8 @@ void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal
 
 }  // namespace payout
 
-void Investor::decide(const State& state, const CapitalReleased&, const Moment& moment, Out<Events>& out) {
+void Investor::decide(const State& state, const CapitalReleased& released, const Moment& moment, Out<Events>& out) {
+  if (state.progress) allot_moved_capital(state, released, moment, out);
   if (!state.withdrawal || !state.withdrawal->awaited.empty() || state.withdrawal->clearing) return;
   const Withdrawal& pending = *state.withdrawal;
   if (clears_payouts(moment.rules)) return out(payout::clearance_request(pending, moment));

@@ -6,6 +6,7 @@
 #include "actors/investor/checks.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -70,7 +71,8 @@ void PlanStep::apply_terms(const Part& part, Member& member) {
 }
 
 std::string PlanStep::part_name(const Part& part) const {
-  return std::string(row_.investor.text()) + '-' + std::string(part.planned->source.text());
+  const bool is_held = part.planned->is_held() && holds_products(moment_.rules);
+  return std::string(row_.investor.text()) + '-' + std::string(is_held ? "hold" : part.planned->source.text());
 }
 
 SubscriptionId PlanStep::new_subscription_name(const Part& part, ProductId product) {
@@ -80,15 +82,17 @@ SubscriptionId PlanStep::new_subscription_name(const Part& part, ProductId produ
   }));
 }
 
+SubscriptionUpdated retirement_of(const IdempotencyKey& key, SubscriptionId name, const Investor::Holding& holding,
+                                  const Moment& moment) {
+  SubscriptionTerms terms = holding.terms;
+  terms.active = false;
+  SubscriptionUpdated updated = investor_checks::next_version(key, name, holding, terms, holding.ceiling, moment);
+  updated.loss_limit.reset();
+  return updated;
+}
+
 void PlanStep::deactivate_and_close(const Member& member) {
-  if (!member.is_retired()) {
-    SubscriptionTerms terms = member.holding->terms;
-    terms.active = false;
-    SubscriptionUpdated updated =
-        investor_checks::next_version(key_, member.subscription, *member.holding, terms, member.holding->ceiling, moment_);
-    updated.loss_limit.reset();
-    out_(std::move(updated));
-  }
+  if (!member.is_retired()) out_(retirement_of(key_, member.subscription, *member.holding, moment_));
   request_reduction(member, ResizeKind::shrink, {});
 }
 
@@ -140,6 +144,17 @@ void PlanStep::change_pool(GroupId name, const PlanPart* settings, Money change)
   const PlanPart& after = settings ? *settings : present;
   out_(GroupUpdated{key_, name, row_.investor, after.source, after.slots, after.timing, change, due_.minimum_unit, 0, moment_.now,
                     after.same_open});
+}
+
+// A flattened held part gets no next signal, so the command to rebalance takes its place. A later flatten still holds.
+void PlanStep::readmit_held_parts() {
+  for (const Part& part : portfolio_.parts) {
+    const Member& member = part.members.front();
+    if (!part.planned->is_held() || !member.holding) continue;
+    const Stake& stake = member.holding->stake;
+    const bool is_invested = !stake.foreign && stake.cash + stake.cash < member.equity;
+    if (!is_invested) request_.rows.push_back({member.subscription, member.product, ResizeKind::readmit});
+  }
 }
 
 void PlanStep::request_increase(const Member& member) {

@@ -29,11 +29,25 @@ class PlanStep {
   void refill_after_payout();
   bool may_buy(const Part& part, const Member& member) const;
   PlanAllocation allocation_for(Flow flow, Money cash) const;
+  PlanAllocation rebalanced(Money cash) const;
   void request_sale(const PlanAllocation& allocation, std::size_t index, Money capital, bool states_size);
   void fund_parts(const PlanAllocation& allocation);
   void fund_part(Part& part, const PlanAllocation& allocation, std::size_t first, Money change);
 
-  // ---- the same before rules version 10 (legacy_investing.cpp)
+  // ---- before a rebalance's sales (lot_moves.cpp)
+  struct Receiver {
+    Part* part;
+    Member* member;
+  };
+  void pause_before_moves();
+  void move_lots();
+  std::vector<const Member*> possible_givers() const;
+  std::vector<Receiver> receivers_of(const Member& giver);
+  bool has_slot_for(const Receiver& receiver) const;
+  void propose_surplus(const PlanAllocation& allocation, std::size_t from, const Receiver& receiver);
+  void propose_move(const Member& giver, const Receiver& receiver, Quantity size, Money capital);
+
+  // ---- the steps before rules version 10 (legacy_investing.cpp)
   void legacy_sell();
   void legacy_invest();
   void legacy_fund(Part& part, Money amount);
@@ -51,6 +65,7 @@ class PlanStep {
   void recall_idle_cash();
   void sell_to_repay_debt(const std::vector<const Member*>& members, Money missing);
   void request_reduction(const Member& member, ResizeKind kind, Money capital);
+  void readmit_held_parts();
   void request_increase(const Member& member);
   void allot(const Member& member, Money amount);
   void apply_terms(const Part& part, Member& member);
@@ -70,6 +85,15 @@ class PlanStep {
   PlanPortfolio portfolio_;
   ResizeRequested request_;
   boost::container::flat_set<SubscriptionId> created_;
+  boost::container::flat_set<const Member*> moving_;
 };
+
+// Deactivates a subscription that is no longer part of the plan.
+SubscriptionUpdated retirement_of(const IdempotencyKey& key, SubscriptionId name, const Investor::Holding& holding,
+                                  const Moment& moment);
+
+// If the giver of moved lots has released this capital, allots it to their receiver. It requires `state.progress`.
+void allot_moved_capital(const Investor::State& state, const CapitalReleased& released, const Moment& moment,
+                         Out<Investor::Events>& out);
 
 }  // namespace tally

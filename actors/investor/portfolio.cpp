@@ -214,17 +214,18 @@ void Investor::evolve(State& state, const InvestmentDue& due) {
     if (!holding.currency_differs) see_rate(holding.stake, mark->rate);
   }
   link_matching_holdings(state, due.plan);
-  if (due.step != InvestmentStep::gather && !is_sale_step(due.step)) return;
+  if (due.step != InvestmentStep::gather && due.step != InvestmentStep::move && !is_sale_step(due.step)) return;
   PlanProgress& progress = state.progress ? *state.progress : state.progress.emplace();
   if (due.step == InvestmentStep::gather) return void(progress = {due.key, plan_step_key(due.number)});
   if (due.step == InvestmentStep::restore) progress = {.gather_step = plan_step_key(due.number), .sources = due.sources};
+  if (due.step != InvestmentStep::move) progress.moves.clear();
   if (const std::uint64_t prices = price_digest(due); std::exchange(progress.prices, prices) != prices)
     progress.settled_distance = {};
   progress.keeps_lots = due.step == InvestmentStep::restore;  // until it requests a sale
 }
 
 void Investor::evolve(State& state, const ResizeRequested& request) {
-  if (!is_sale_step(request.step) || !state.progress) return;
+  if (!is_sale_step(request.step) || request.step == InvestmentStep::pause || !state.progress) return;
   state.progress->keeps_lots = request.keeps_lots;
   if (!request.keeps_lots) state.progress->settled_distance = request.settled_distance;
 }

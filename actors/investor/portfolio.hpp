@@ -21,6 +21,8 @@ struct PlanPortfolio {
 
     bool is_retired() const { return holding && holding->plan && holding->plan->retired; }
     bool is_dropped() const { return !is_listed && holding->plan; }
+    // Imported, or received in a corporate action. A group sells its own deliveries.
+    bool is_delivered() const { return holding && holding->source == delivery_source() && !holding->group; }
     bool has_position() const { return holding && holding->stake.position != Quantity{}; }
     bool holds_slot() const { return holding && holding->slot == SlotStatus::held && is_active(); }
     // Whether the plan may invest in it.

@@ -374,6 +374,10 @@ void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
 }
 
 void NettingBook::evolve(State& state, const InternalNettingSettled& settled) {
+  if (settled.batch.kind == BatchKind::move) {
+    if (state.protection && settled.base_currency.empty()) netting::record_stop_rows(state, settled.batch, settled.rows);
+    return;
+  }
   Batch& batch = *find_open(state, settled.batch);
   begin_execution(batch, lots_by_side(batch).heavier());
   batch.crossed = whole_lots(settled.crossed, batch.lot);

@@ -72,10 +72,11 @@ struct NettingBook {
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
                         PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled,
- PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed, ClockSetBack>;
+ PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed, ClockSetBack,
+                        LotMoveAccepted>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched,
- StopOrderPlanned, StopLevelCrossed, StopTriggered>;
+ StopOrderPlanned, StopLevelCrossed, StopTriggered, LotsMoved>;
 
   // Batches whose order was cancelled or has expired are kept for a fill that the venue reports late: the newest of each kind.
   static constexpr std::size_t ended_max = 16;
@@ -166,6 +167,7 @@ struct NettingBook {
   static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);  // conversion.cpp
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const StopCrossingConfirmed&, const Moment&, Out<Events>&);  // stop_orders.cpp
+  static void decide(const State&, const LotMoveAccepted&, const Moment&, Out<Events>&);        // lot_moves.cpp
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const ProductDefined&);
@@ -194,6 +196,7 @@ struct NettingBook {
 
   static void evolve(State&, const NettingBatchFormed&);
   static void evolve(State&, const InternalNettingSettled&);
+  static void evolve(State&, const LotsMoved&);
   static void evolve(State&, const NetOrderRequested&);
   static void evolve(State&, const CancelRequested&);
   static void evolve(State&, const FillSplit&);

@@ -301,6 +301,12 @@ void RiskAuthority::evolve(State& state, const FillSplit& split) {
 }
 
 void RiskAuthority::evolve(State& state, const InternalNettingSettled& settled) {
+  if (settled.batch.kind == BatchKind::move) {  // a drift that was assigned to the giver may be among the lots
+    std::vector<BatchRow> rows;
+    for (const SplitRow& row : settled.rows)
+      rows.push_back({row.intent, row.investor, state.subscribers.at(row.intent.subscription).source, {}, {}});
+    change_product(state, settled.batch.product, [&](ProductRisk& product) { place_assigned(product, rows); });
+  }
   attribute(state, settled.batch, settled.sources, [&](Reservation& reservation) {
     reduce(reservation.buy, settled.crossed);
     reduce(reservation.sell, settled.crossed);

@@ -337,6 +337,10 @@ constexpr bool declares_payments(std::uint16_t rules) { return rules >= 10; }
 constexpr bool lists_unposted_deposits(std::uint16_t rules) { return rules >= 10; }
 // If the balance has several explanations, the transfers that have moved in all of them are posted.
 constexpr bool posts_certain_transfers(std::uint16_t rules) { return rules >= 10; }
+// A plan's part may simply hold its product.
+constexpr bool holds_products(std::uint16_t rules) { return rules >= 10; }
+// A rebalance first moves lots between the investor's subscriptions, and trades only the rest.
+constexpr bool moves_lots(std::uint16_t rules) { return rules >= 10; }
 // A position is dust only if the broker's minimum has refused all of it.
 constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
 

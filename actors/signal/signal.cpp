@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "actors/rules/denial.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
+#include "actors/rules/stop_level.hpp"
 #include "actors/signal/legacy_wording.hpp"
 #include "actors/signal/stop_ratio.hpp"
 
@@ -43,7 +45,24 @@ SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, 
   return received;
 }
 
+SignalReceived repeated_signal(const Signal::State& state, SignalSourceId source, const IdempotencyKey& key,
+                               const Moment& moment) {
+  const Signal::Said said = last_signal_of(state, source, moment.rules).value_or(Signal::Said{});
+  const EntryWindow window{moment.now, moment.now + entry_wait_ms_max * ns_per_ms};
+  return priced_signal(state, {key, source, ProductId(moment.self), said.direction, said.stop_loss_ratio, false, window}, moment);
+}
+
+bool is_source_stopped(const Signal::State& state, SignalSourceId source) {
+  return state.openings.contains(source) && state.openings.at(source).stopped;
+}
+
 }  // namespace
+
+std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source, std::uint16_t rules) {
+  if (source == holding_source() && holds_products(rules) && !state.holding_name_taken) return Signal::Said{Direction{1}, {}};
+  const auto last = state.directions.find(source);
+  return last == state.directions.end() ? std::nullopt : std::optional(last->second);
+}
 
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out) {
@@ -60,17 +79,25 @@ void repeat_for_resizes(const Signal::State& state, const std::vector<Subscripti
   const ProductId product(moment.self);
   std::uint64_t levels = state.stop_levels;
   for (const auto& [source, subscribers] : state.subscribers) {
-    const auto last = state.directions.find(source);
-    const Signal::Said said = last == state.directions.end() ? Signal::Said{} : last->second;
-    const EntryWindow window{moment.now, moment.now + entry_wait_ms_max * ns_per_ms};
-    SignalReceived signal = priced_signal(state, {{}, source, product, said.direction, said.stop_loss_ratio, false, window}, moment);
+    SignalReceived signal = repeated_signal(state, source, {}, moment);
     std::ranges::set_intersection(subscribers, subscriptions, std::back_inserter(signal.subscriptions));
     if (signal.subscriptions.empty()) continue;
     if (auto terms = present_stop_terms(state, source))
       out(StopLevelSet{product, ++levels, source, terms, true, signal.subscriptions});
-    const bool stopped = state.openings.contains(source) && state.openings.at(source).stopped;
-    out(ResizeDue{product, source, state.retries.rounds + 1, stopped, std::move(signal)});
+    out(ResizeDue{product, source, state.retries.rounds + 1, is_source_stopped(state, source), std::move(signal)});
   }
+}
+
+void Signal::decide(const State& state, const LotMoveAccepted& offer, const Moment& moment, Out<Events>& out) {
+  LotMove move = *offer.move;
+  move.signal = repeated_signal(state, move.to_source, move.key, moment);
+  if (moment.since < moment.now || move.signal->direction.value != sign(move.quantity)) return;
+  move.stopped = is_source_stopped(state, move.to_source);
+  move.stop = present_stop_terms(state, move.to_source);
+  if (move.stop && !move.stop->level) set_stop_level(*move.stop, move.mark, moment.now);
+  if (move.stop && move.stop->level && reaches_stop_level(move.mark, *move.stop->level, move.stop->direction))
+    move.stopped = true;
+  out(LotMoveProposed{offer.move->to, offer.number, std::move(move)});
 }
 
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
@@ -109,6 +136,9 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
     return deny(Code::KEY_REUSED,
                 worded(moment.rules, legacy::signal_key_reused, "this idempotency key was already used for a different signal"));
   if (state.lot == Quantity{}) return deny(Code::UNKNOWN_PRODUCT, "the product is not defined in this account");
+  if (state.is_held && ask.source == holding_source() && !state.holding_name_taken && holds_products(moment.rules))
+    return deny(Code::SOURCE_BUILT_IN,
+                "this source is always long. To sell a held product, change the plan or use `tally flatten`");
   if (state.is_pair)
     return deny(Code::CURRENCY_PAIR, "the product only converts cash. To trade it by signals, define it without a base currency");
   if (!is_direction(ask.direction))
@@ -126,14 +156,14 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
 
 void Signal::decide(const State& state, const LateEntryRequested& request, const Moment& moment, Out<Events>& out) {
   const std::string source(request.source.text());
-  const auto last = state.directions.find(request.source);
+  const auto last = last_signal_of(state, request.source, moment.rules);
   if (moment.since < moment.now)
     return deny(request.key, Code::STALE, "the command waited for a stopped entity. Send it again if you still want the entry",
                 out);
-  if (last == state.directions.end())
+  if (!last)
     return deny(request.key, Code::SOURCE_FLAT,
                 source + " is flat in " + std::string(request.product.text()) + ". The subscription enters with its next signal", out);
-  const auto& [direction, stop_loss_ratio] = last->second;
+  const auto& [direction, stop_loss_ratio] = *last;
   if (direction == request.holds)
     return deny(request.key, Code::ALREADY_ENTERED,
                 "the subscription already has a position or an open order in the direction of " + source, out);
@@ -181,6 +211,7 @@ void Signal::evolve(State& state, const ProductDefined& product) {
 void Signal::evolve(State& state, const SubscriptionUpdated& subscription) {
   const auto [owner, added] = state.owners.emplace(subscription.subscription, subscription.investor);
   if (added) state.subscribers[subscription.source].insert(subscription.subscription);
+  if (subscription.source == holding_source() && is_plan_step(subscription.key)) state.is_held = true;
 }
 
 void Signal::evolve(State& state, const SignalReceived& signal) {
@@ -189,6 +220,7 @@ void Signal::evolve(State& state, const SignalReceived& signal) {
   const bool known = state.directions.erase(signal.source) != 0;
   if (signal.direction.value != 0 && (known || !signal.subscriptions.empty() || state.directions.size() < directions_max))
     state.directions.emplace(signal.source, Said{signal.direction, signal.stop_loss_ratio});
+  if (signal.source == holding_source()) state.holding_name_taken = true;
   record_opening(state, signal);
   state.priced.reset();
   if (state.retries.waiting.empty()) state.retries.early = 0;

@@ -22,13 +22,13 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
                         DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced,
-                        ResizeRequested, ResizeDeferred>;
+                        ResizeRequested, ResizeDeferred, LotMoveAccepted>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue>;
+                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -95,6 +95,8 @@ struct Signal {
     std::uint64_t stop_levels = 0;
     std::optional<SignalPriced> priced{};            // for the signal with its key, in the same journal entry
     std::vector<PositionsConverted> conversions{};  // the last splits and spin-offs, without their rows
+    bool is_held = false;                           // a plan has subscribed to holding_source()
+    bool holding_name_taken = false;                // a user's source has sent a signal under that name
   };
 
   static void watches(const State& state, PriceWatch& out);
@@ -113,6 +115,7 @@ struct Signal {
   static void decide(const State&, const InstructionsApplied&, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeRequested&, const Moment&, Out<Events>&) {}  // follow_up sets the timer
   static void decide(const State&, const ResizeDeferred&, const Moment&, Out<Events>&) {}
+  static void decide(const State&, const LotMoveAccepted&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State& state, const MarkCaptured& mark);
@@ -130,6 +133,7 @@ struct Signal {
   static void evolve(State& state, const ResizeRequested& request, Row row);
   static void evolve(State& state, const ResizeDeferred& deferred);
   static void evolve(State&, const ResizeDue&) {}
+  static void evolve(State&, const LotMoveProposed&) {}
   static void evolve(State& state, const EntryExpired& expired) { state.retries.expired.push_back(expired.subscription); }
   static void evolve(State& state, const AlertTriggered&) { state.retries.expired.clear(); }
   static void evolve(State& state, const MarketHoursReported& hours) { state.retries.opens_at = hours.closure.opens_at; }
@@ -149,7 +153,10 @@ BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
                        terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels,
-                       priced, conversions))
+                       priced, conversions, is_held, holding_name_taken))
+
+// None if the source is flat.
+std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source, std::uint16_t rules);
 
 // Passes the captured quote on, if there is one. It precedes the event that makes these subscriptions size their entries.
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,

@@ -266,6 +266,7 @@ void Subscription::evolve(State& state, const FillSplit& split, Row row) {
 void Subscription::evolve(State& state, const InternalNettingSettled& cross, Row row) {
   const SplitRow& mine = cross.rows.at(row.index);
   if (!cross.base_currency.empty()) return settle_conversion(state, mine);
+  if (cross.batch.kind == BatchKind::move) return settle(state, mine, cross.currency, {});  // LotsMoved has the lots
   settle(state, mine, cross.currency, {mine.quantity, cross.mid, multiplier_of(cross), cross.execution, cross.mid_at});
   see_price(state, cross.mid, cross.mid_source, cross.mid_at);
 }

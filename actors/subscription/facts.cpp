@@ -132,7 +132,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   const ConvertedRow& own_row = event.rows.at(row.index);
   const int side = sign(held(state));
   if (event.corrected_lot) {  // the part of the lot that was sold changes the realized P&L
-    const Money change = event.lots.front().cost + event.lots.back().cost;
+    const Money change = row.index == 0 ? event.lots.front().cost + event.lots.back().cost : Money{};  // others have moved lots
     wishes::pnl_total_for(state, event) += change;
     state.realized += convert_lots(state.lots, event, own_row, state.multiplier).realized - change;
     for (LotCheckpoint& kept : state.lot_checkpoints) convert_lots(kept.before, event, own_row, state.multiplier);
@@ -180,11 +180,7 @@ void Subscription::evolve(State& state, const LotsTransferred& transferred) {
 
 void Subscription::evolve(State& state, const LotsReceived& received) {
   const LotDelivery& delivery = received.delivery;
-  Lots lots;
-  for (const TransferredLot& lot : delivery.lots) {
-    lots.push_back({lot.quantity, {}, lot.execution, lot.opened_at});
-    set_cost_basis(lots.back(), lot.cost, state.multiplier);
-  }
+  const Lots lots = lots_of(delivery.lots, state.multiplier);
   Lots before = state.lots;
   const Money realized = delivery.realized + receive_lots(state.lots, lots, state.multiplier);
   state.realized += realized;

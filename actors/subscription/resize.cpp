@@ -120,6 +120,7 @@ void release_remainder(const State& state, const ResizeRequested& request, const
 void attempt_sale(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
   if (is_busy(state)) return defer_resize(state, Code::ORDER_OPEN, moment, out);
+  if (resize.kind == ResizeKind::pause) return end_resize(state, {}, moment, out);
   if (state.loss_limit && resize.surplus > Money{} && resize.capital <= state.loss_limit->level)
     return end_resize(state, rules::loss_limit_out_of_range, moment, out);
   if (held(state) != Quantity{} && state.lot == Quantity{}) return defer_resize(state, {}, moment, out);
@@ -140,7 +141,8 @@ bool advance_sale(const State& state, const Moment& moment, Outlet& out) {
   if (!is_due && obstacle != Code::ORDER_OPEN && (works(state) || converting(state))) return false;
   if (is_due && moment.now - resize.at > sale_lifetime_ns)
     end_resize(state, rules::stale, moment, out);
-  else if (is_due || (obstacle.empty() && !resize.size && !resize.converted))  // a signal may have replaced the position
+  else if (is_due || resize.kind == ResizeKind::pause ||
+           (obstacle.empty() && !resize.size && !resize.converted))  // a signal may have replaced the position
     attempt_sale(state, moment, out);
   else if (obstacle.empty() || is_too_small(obstacle) || obstacle == given_back::kept_as_fee)
     finish_sale(state, {}, moment, out);

@@ -32,6 +32,9 @@ Quantity additional_quantity_allowed(const State& state, const SignalReceived& s
 bool advance_resize(const State& state, const Moment& moment, Outlet& out);
 
 // ---- state updates (resize_folds.cpp) ----
+// Whether an operator or a stop has left the subscription flat, so that new money waits for the next signal.
+bool is_flat_by_choice(const State& state);
+void allow_rejoining(State& state);
 void see_signal_price(State& state, const SignalReceived& signal);
 // The functions below require `state.resize`.
 void begin_purchase(State& state, const SignalReceived& repeated);

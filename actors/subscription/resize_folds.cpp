@@ -13,16 +13,6 @@ namespace tally {
 namespace wishes {
 namespace {
 
-bool is_flat_by_choice(const State& state) {
-  if (state.entry_accepted || (state.heard && state.heard->by_operator)) return true;
-  // After a contract roll, only `missed` shows that the subscription is deliberately flat. Its code is not checked here, because
-  // a halt or a withdrawal during the exit may have overwritten it.
-  if (held_flat(state) && state.missed && state.missed->intent == 0) return true;
-  constexpr std::array reasons{Code::FLATTENED,      Code::PROTECTIVE_STOP, Code::ACCEPTED,
-                               Code::DRIFT_ASSIGNED, Code::NO_FREE_SLOT,    Code::ORDER_RESOLVED};
-  return state.missed && std::ranges::any_of(reasons, [&](Code reason) { return state.missed->rule == reason; });
-}
-
 // Returns the code that prevents the purchase, or an empty code if it can be tried now.
 RuleId obstacle_to_purchase(const State& state, const ResizeDue& due) {
   const auto direction = due.signal->direction.value;
@@ -37,6 +27,22 @@ RuleId obstacle_to_purchase(const State& state, const ResizeDue& due) {
 }
 
 }  // namespace
+
+bool is_flat_by_choice(const State& state) {
+  if (state.entry_accepted || (state.heard && state.heard->by_operator)) return true;
+  // After a contract roll, only `missed` shows that the subscription is deliberately flat. Its code is not checked here, because
+  // a halt or a withdrawal during the exit may have overwritten it.
+  if (held_flat(state) && state.missed && state.missed->intent == 0) return true;
+  constexpr std::array reasons{Code::FLATTENED,      Code::PROTECTIVE_STOP, Code::ACCEPTED,
+                               Code::DRIFT_ASSIGNED, Code::NO_FREE_SLOT,    Code::ORDER_RESOLVED};
+  return state.missed && std::ranges::any_of(reasons, [&](Code reason) { return state.missed->rule == reason; });
+}
+
+void allow_rejoining(State& state) {
+  state.missed.reset();
+  state.entry_accepted = false;
+  if (state.heard) state.heard->by_operator = false;
+}
 
 void see_signal_price(State& state, const SignalReceived& signal) {
   see_price(state, signal.mark, signal.mark_source, signal.mark_at);
@@ -125,6 +131,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   if (request.step == InvestmentStep::purchase && state.resize && state.resize->key == request.key) return;
   const ResizeRow& own_row = request.rows.at(row.index);
   if (own_row.kind == ResizeKind::spare) return;
+  if (own_row.kind == ResizeKind::readmit) return allow_rejoining(state);
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
   Resize& resize = state.resize.emplace({own_row.kind,
                                          ResizePhase::waiting,
@@ -137,11 +144,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
                                          {},
                                          request.minimum_unit});
   if (state.heard) state.heard->uncapped_size = {};
-  if (own_row.kind == ResizeKind::rejoin) {
-    state.missed.reset();
-    state.entry_accepted = false;
-    if (state.heard) state.heard->by_operator = false;
-  }
+  if (own_row.kind == ResizeKind::rejoin) allow_rejoining(state);
   if (is_purchase(own_row.kind)) {
     if (state.pending && !is_busy(state)) resize.phase = ResizePhase::attempted;  // its next attempt uses the new money
     return;
@@ -155,7 +158,8 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
     resize.size = kept->size;
   resize.buys_afterwards = was_buying && own_row.kind == ResizeKind::release;
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
-  end_pending_entry(state, rules::withdrawal, "its capital was reduced");
+  end_pending_entry(state, rules::withdrawal,
+                    own_row.kind == ResizeKind::pause ? "a rebalance replaced it" : "its capital was reduced");
   state.stage = Stage::none;
   state.entry_size = {};
 }

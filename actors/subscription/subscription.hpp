@@ -65,11 +65,11 @@ struct Subscription {
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
                         QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted, ResizeRequested,
-                        ResizeDue>;
+                        ResizeDue, LotMoveProposed, LotsMoved>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
-                        MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded>;
+                        MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded, LotMoveAccepted>;
 
   static constexpr std::uint32_t sale_rounds_max = 6;        // of a withdrawal's reductions that were traded whole or too small
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // the same before rules 10, when the last one closed everything
@@ -78,6 +78,7 @@ struct Subscription {
   static constexpr std::uint32_t quiet_exit_retries = 6;     // after a temporary refusal, before the alert: about a minute
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
+  static constexpr std::uint32_t row_of_receiver = 1;  // of moved lots; their giver gets row 0
   static constexpr Ratio cash_entry_share = cash_account_share;
 
   // The latest signal.
@@ -343,6 +344,8 @@ struct Subscription {
   static void decide(const State&, const ClosedMarketsNoted&, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeRequested&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeDue&, const Moment&, Out<Events>&) {}  // follow_up makes the attempt
+  static void decide(const State&, const LotMoveProposed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const LotsMoved&, Row, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -377,6 +380,8 @@ struct Subscription {
   static void evolve(State&, const WithdrawalCancelled&);
   static void evolve(State&, const ResizeRequested&, Row);
   static void evolve(State&, const ResizeDue&);
+  static void evolve(State&, const LotMoveProposed&, Row);
+  static void evolve(State&, const LotsMoved&, Row);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -399,6 +404,7 @@ struct Subscription {
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ResizeDeferred&);
   static void evolve(State&, const ResizeEnded&);
+  static void evolve(State&, const LotMoveAccepted&) {}
   static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
   static State shown(State state);   // for people: as it is, without each old key

@@ -81,7 +81,10 @@ void book_trade(TreasuryState& state, const Trade& trade, Price price, Time at, 
   snapshot_holders_of_due_facts(state, product, at);
   HeldMarket& market = state.markets[product];
   market.multiplier = multiplier_of(trade);
-  update_market_price(state, product, market, price, at);
+  if (trade.batch.kind == BatchKind::move)  // it repeats a price, which must not count as a current one
+    record_ended_days(state, at);
+  else
+    update_market_price(state, product, market, price, at);
   if (!trade.base_currency.empty() && !state.rates.contains(trade.base_currency))
     update_exchange_rate(state, trade.base_currency, {price, "fill", at});
   HolderLedger ledger(state, product, traded_by, trade.currency);
@@ -292,7 +295,20 @@ void Treasury::evolve(State& state, const FillSplit& fill) {
 }
 
 void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
-  book_trade(state, cross, cross.mid, cross.mid_at, cross.mid_at + cross_delay_ns);
+  if (cross.batch.kind != BatchKind::move)
+    return book_trade(state, cross, cross.mid, cross.mid_at, cross.mid_at + cross_delay_ns);
+  // Moved lots keep the leverage of their entry. A lower limit of the receiver must lead to a sale, and not to a close-out.
+  auto& frozen = state.instructions.entry_leverage;
+  const auto holds = [&](const SubscriptionBook& book) { return stake_of(state, book).position != Quantity{}; };
+  Ratio leverage;
+  for (const SplitRow& row : cross.rows)
+    if (const SubscriptionBook& book = state.book_of(row.intent.subscription); holds(book) && cross.base_currency.empty())
+      leverage = std::max(leverage, frozen.contains(book.subscription) ? frozen.at(book.subscription) : book.leverage_max);
+  book_trade(state, cross, cross.mid, cross.mid_at, cross.mid_at);
+  for (const SplitRow& row : cross.rows)
+    if (const SubscriptionBook& book = state.book_of(row.intent.subscription);
+        sign(stake_of(state, book).position) == sign(row.quantity) && leverage > book.leverage_max)
+      frozen[book.subscription] = leverage;
 }
 
 void Treasury::evolve(State& state, const FillCorrected& corrected) {

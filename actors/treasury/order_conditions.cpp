@@ -65,6 +65,7 @@ void Treasury::evolve(State& state, const InstrumentReported& instrument) {
   if (market == state.markets.end()) return;
   market->second.orders.quantity_min = instrument.quantity_min;
   market->second.orders.notional_min = instrument.notional_min;
+  market->second.orders.trades = instrument.trades;
 }
 
 void Treasury::evolve(State& state, const QuoteCaptured& captured) {

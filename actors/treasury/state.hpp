@@ -82,8 +82,9 @@ struct OrderConditions {
   Money notional_min{};
   std::optional<Ratio> fee_rate{};  // reported or assumed; none: entries have had no cash cap
   bool has_gaps = false;            // the broker has no quotes, and its market closes
+  bool trades = true;               // the broker takes orders now
 };
-BOOST_DESCRIBE_STRUCT(OrderConditions, (), (quantity_min, notional_min, fee_rate, has_gaps))
+BOOST_DESCRIBE_STRUCT(OrderConditions, (), (quantity_min, notional_min, fee_rate, has_gaps, trades))
 
 struct HeldMarket {
   std::optional<Price> price;  // the newest mark or fill

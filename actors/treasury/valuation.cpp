@@ -43,7 +43,7 @@ Money interest_balance_adjustment(const HeldMarket& market, Quantity position) {
 }
 
 std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, std::optional<InvestorIndex> only_investor,
-                                                  Time now) {
+                                                  Time now, bool accepts_stale = false) {
   const auto affects_investor = [&](ProductId product, Time since) {
     return !only_investor || has_held_since(state, *only_investor, product, since);
   };
@@ -54,7 +54,7 @@ std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, st
   for (const auto& [product, market] : state.markets) {
     if (market.open == 0) continue;
     const std::string name(product.text());
-    if (is_mark_stale(state, product, now) && affects_investor(product, Time{INT64_MAX}))
+    if (!accepts_stale && is_mark_stale(state, product, now) && affects_investor(product, Time{INT64_MAX}))
       return FactRefusal{
           Code::MARK_STALE,
           "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
@@ -63,6 +63,7 @@ std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, st
                                                " jumped as it would in a stock split. Book the split, or confirm the price with "
                                                "`tally price confirm`"};
   }
+  if (accepts_stale) return std::nullopt;
   for (InvestorIndex investor = only_investor.value_or(0);
        investor < (only_investor ? *only_investor + 1 : state.accounts.size()); ++investor)
     if (const auto currency = stale_currency(state, investor, now))
@@ -188,6 +189,10 @@ std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now)
 
 std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now) {
   return find_valuation_problem(state, investor, now);
+}
+
+std::optional<FactRefusal> check_positions(const TreasuryState& state, InvestorIndex investor, Time now) {
+  return find_valuation_problem(state, investor, now, true);
 }
 
 std::vector<ProductId> products_to_mark(const TreasuryState& state) {

@@ -49,4 +49,7 @@ std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now)
 // The products whose prices a host records with the treasury's deadlines and commands, ascending.
 std::vector<ProductId> products_to_mark(const TreasuryState& state);
 
+// Like check_valuation(), but only for a drift or a possible split.
+std::optional<FactRefusal> check_positions(const TreasuryState& state, InvestorIndex investor, Time now);
+
 }  // namespace tally

@@ -261,6 +261,7 @@ void Treasury::decide(const State& state, const ProductDefined& product, const M
 void Treasury::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   if (reached.name == investment_deadline) return make_due_investments(draft);
+  if (reached.name == move_deadline) return await_market_for_moves(draft);
   if (reached.name == treasury_deadline::day_end)
     end_day(state, reached.at, draft);
   else if (reached.name.starts_with(treasury_deadline::fact))

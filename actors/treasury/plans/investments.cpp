@@ -1,4 +1,4 @@
-// Decides when a deposit is invested, and when a rebalance proceeds from its sales to its purchases. Both run from a timer event,
+// Decides when a deposit is invested, and when a rebalance takes its next step. Both run from a timer event,
 // because that event carries the current prices and never interrupts another command of the investor.
 #include <algorithm>
 
@@ -9,9 +9,6 @@
 
 namespace tally {
 namespace {
-
-// The longest that one investor's purchases wait for the sales of others. It covers a long weekend.
-constexpr std::int64_t rebalance_timeout_ns = 4 * ns_per_day;
 
 bool is_deposit_in_transit(const PlanRegister& plans, const WaitingInvestment& waiting) {
   return plans.unposted.contains({waiting.investor, waiting.key});
@@ -25,28 +22,6 @@ bool can_invest(const TreasuryState& state, const WaitingInvestment& waiting) {
   const auto payout = state.payouts.find(waiting.investor);
   if (payout != state.payouts.end() && !(waiting.step == InvestmentStep::recall && payout->second.due)) return false;
   return !is_deposit_in_transit(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor);
-}
-
-std::vector<InvestorId> investors_to_buy_for(const TreasuryState& state, const OpenRebalance& rebalance, Time now) {
-  std::vector<InvestorId> investors;
-  if (rebalance.open_sales > 0 && now - rebalance.at < rebalance_timeout_ns) return investors;
-  const auto is_selling = [&](SubscriptionId subscription) { return state.book_of(subscription).rebalance != 0; };
-  std::ranges::copy_if(rebalance.investors, std::back_inserter(investors), [&](InvestorId investor) {
-    return !state.payouts.contains(investor) &&
-           (rebalance.open_sales == 0 ||
-            std::ranges::none_of(state.accounts[state.account_index.at(investor)].subscriptions, is_selling));
-  });
-  return investors;
-}
-
-// Collects overdue fees before the purchases. Both share one journal entry, so the purchases see the reduced cash.
-void collect_unpaid_fees(const std::vector<InvestorId>& investors, bool may_borrow, TreasuryDraft& draft) {
-  FeeAssessment assessment(
-      draft.base(),
-      {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = may_borrow});
-  for (const InvestorId investor : investors)
-    if (unpaid_fees(draft.base(), investor) > Money{}) assessment.add(investor);
-  assessment.emit(draft);
 }
 
 // Each step needs the result of its investor's previous one, so an investor has one step in a round.
@@ -78,6 +53,15 @@ Money unpaid_fees(const TreasuryState& state, InvestorId investor) {
   if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())
     for (const FeeLine& line : fees->second.lines) sum += line.balance.due;
   return sum;
+}
+
+void collect_unpaid_fees(const std::vector<InvestorId>& investors, bool may_borrow, TreasuryDraft& draft) {
+  FeeAssessment assessment(
+      draft.base(),
+      {.occasion = FeeOccasion::valuation, .effective_at = draft.now(), .collects = true, .may_borrow = may_borrow});
+  for (const InvestorId investor : investors)
+    if (unpaid_fees(draft.base(), investor) > Money{}) assessment.add(investor);
+  assessment.emit(draft);
 }
 
 // Sums each investor's deposits that have not reached the broker or are waiting to be invested.
@@ -112,6 +96,8 @@ std::vector<SourceDirection> open_sources(const TreasuryState& state, const Inve
   for (const PlanPart& part : plan.parts)
     for (const ProductId product : part.products) {
       const auto found = state.plans.sources.find({part.source, product});
+      if (found == state.plans.sources.end() && part.is_held() && holds_products(state.rules))
+        sources.push_back({part.source, product, Direction{1}, Ratio::whole(1), Ratio::whole(1)});
       if (found == state.plans.sources.end() || found->second.direction.value == 0) continue;
       const auto& contract = state.markets.at(product).terms.contract;
       if (found->second.direction.value > 0 || (state.allows_short && (!contract || contract->kind == ContractKind::future)))
@@ -124,21 +110,10 @@ std::vector<SourceDirection> open_sources(const TreasuryState& state, const Inve
 void make_due_investments(TreasuryDraft& draft) {
   const TreasuryState& state = draft.base();
   if (!state.stopped.empty() || draft.moment().since < draft.now()) return;  // follow_up sets the deadline again
+  for (const auto& [number, rebalance] : state.plans.rebalances)
+    if (continue_rebalance(rebalance, draft)) return;
+
   InvestorAmounts reserved = reserved_deposits(state.plans);
-  for (const auto& [number, rebalance] : state.plans.rebalances) {
-    if (rebalance.open_sales > 0 && draft.now() - rebalance.at < rebalance_timeout_ns)
-      draft.set_deadline("rebalance", rebalance.at + rebalance_timeout_ns);
-    const std::vector<InvestorId> investors = investors_to_buy_for(state, rebalance, draft.now());
-    if (investors.empty()) continue;
-    InvestmentDue purchases = next_investment(state, rebalance.restores ? InvestmentStep::refill : InvestmentStep::purchase,
-                                              &rebalance.plan, draft.now());
-    purchases.key = rebalance.key;
-    purchases.by = rebalance.by;
-    for (const InvestorId investor : investors)
-      purchases.rows.push_back({investor, {}, reserved.contains(investor) ? reserved.at(investor) : Money{}});
-    if (!rebalance.restores) collect_unpaid_fees(investors, true, draft);
-    return draft(std::move(purchases));
-  }
   const std::vector<const WaitingInvestment*> round = investments_of_round(state);
   std::vector<InvestorId> depositors;
   for (const WaitingInvestment* waiting : round)
@@ -162,7 +137,7 @@ void Treasury::follow_up(const State& state, const Moment& moment, Out<Events>& 
   const PlanRegister& plans = state.plans;
   if (plans.timer_set || !state.stopped.empty()) return;
   if (std::ranges::any_of(plans.rebalances,
-                          [&](const auto& open) { return !investors_to_buy_for(state, open.second, moment.now).empty(); }) ||
+                          [&](const auto& open) { return !investors_ready_in(state, open.second, moment.now).empty(); }) ||
       std::ranges::any_of(plans.waiting, [&](const WaitingInvestment& waiting) { return can_invest(state, waiting); }))
     out(DeadlineSet{{kind, moment.self}, investment_deadline, moment.now});
 }

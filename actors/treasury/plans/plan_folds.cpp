@@ -65,7 +65,7 @@ void forget_open_sales(TreasuryState& state, InvestorId investor) {
 void cancel_restoring_sales(TreasuryState& state, const BookingReversed& reversed) {
   const IdempotencyKey key = find_booking(state.bookings, reversed.booking)->key;
   const auto is_its_sale = [&](const auto& open) {
-    return open.second.restores && open.second.key == key && open.second.investors.front() == reversed.investor;
+    return open.second.restores() && open.second.key == key && open.second.investors.front() == reversed.investor;
   };
   if (allocates_lots(state.rules)) drop_waiting_investment(state.plans, reversed.investor, key);
   if (std::erase_if(state.plans.rebalances, is_its_sale) > 0)
@@ -285,19 +285,24 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   drop_from_rebalances(plans, investors);
   if (due.step == InvestmentStep::restore) {
     drop_waiting_investment(plans, investors.front(), due.key);
-    plans.rebalances[due.number] = {due.key, {}, due.plan, investors, 0, due.at, true};
+    plans.rebalances[due.number] = {due.key, {}, due.plan, investors, 0, due.at, InvestmentStep::refill};
   }
-  if (due.step != InvestmentStep::sale) return;
+  const bool sells = due.step == InvestmentStep::sale, pauses = due.step == InvestmentStep::pause;
+  if (!sells && !pauses && due.step != InvestmentStep::move) return;
   record_plan_command_key(state, due.key, due.digest);
   for (const InvestorId investor : investors) forget_open_sales(state, investor);
   for (auto& [investor, follower] : plans.followers)
-    if (follower.differs && std::ranges::binary_search(investors, investor)) follower.differs = false;
-  plans.rebalances[due.number] = {due.key, due.by, due.plan, std::move(investors), 0, due.at};
+    if (follower.differs && sells && std::ranges::binary_search(investors, investor) &&
+        plans.offered.at(follower.plan) == due.plan)
+      follower.differs = false;
+  const InvestmentStep next = sells ? InvestmentStep::purchase : pauses ? InvestmentStep::move : InvestmentStep::sale;
+  plans.rebalances[due.number] = {due.key, due.by, due.plan, std::move(investors), 0, due.at, next};
 }
 
 void Treasury::evolve(State& state, const ResizeRequested& sales) {
   for (const ResizeRow& row : sales.rows)
-    set_open_sale(state, state.subscriptions[state.subscription_index.at(row.subscription)], sales.number);
+    if (row.kind != ResizeKind::readmit)
+      set_open_sale(state, state.subscriptions[state.subscription_index.at(row.subscription)], sales.number);
 }
 
 void Treasury::evolve(State& state, const ResizeEnded& sale) {

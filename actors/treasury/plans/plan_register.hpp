@@ -31,7 +31,7 @@ struct WaitingInvestment {
 };
 BOOST_DESCRIBE_STRUCT(WaitingInvestment, (), (investor, key, step, amount, at, gathered))
 
-// A rebalance whose sales have been requested, but whose purchases have not.
+// A rebalance that has begun, but whose purchases have not been requested.
 struct OpenRebalance {
   IdempotencyKey key;
   OperatorId by;
@@ -39,9 +39,11 @@ struct OpenRebalance {
   std::vector<InvestorId> investors;  // ascending
   std::uint64_t open_sales = 0;       // number of subscriptions that are still selling
   Time at;
-  bool restores = false;  // it follows a payout, and buys nothing
+  InvestmentStep next = InvestmentStep::purchase;
+
+  bool restores() const { return next == InvestmentStep::refill; }  // it follows a payout, and buys nothing
 };
-BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, restores))
+BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, next))
 
 // An investor's deposits that an operator has marked to stay in cash.
 struct KeptDeposits {
@@ -54,7 +56,7 @@ struct PlanRegister {
   std::map<PlanId, InvestmentPlan> offered{};
   std::map<InvestorId, PlanFollower> followers{};
   std::vector<WaitingInvestment> waiting{};             // oldest first
-  std::map<std::uint64_t, OpenRebalance> rebalances{};  // by the number of the sale step; an investor is in at most one
+  std::map<std::uint64_t, OpenRebalance> rebalances{};  // by the number of the last step; an investor is in at most one
   std::map<InvestorId, KeptDeposits> kept{};
   // All investors' deposits that the broker does not show yet. Before rules version 10, it needed a plan.
   std::map<std::pair<InvestorId, IdempotencyKey>, Money> unposted{};

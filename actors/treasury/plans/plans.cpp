@@ -25,11 +25,31 @@ constexpr std::size_t title_products_max = 20;                              // p
 
 FactRefusal invalid_plan(std::string reason) { return {Code::PLAN_INVALID, std::move(reason)}; }
 
+// Empty if a part without a source is valid. A user's own source may have the name of the built-in one.
+std::string held_part_error(const TreasuryState& state, const PlanPart& part) {
+  if (part.slots != 0 || part.products.size() > 1) return "a part without a source holds one product. Write a part for each";
+  if (part.terms.risk_fraction != Ratio::whole(1) || part.terms.leverage_max != Ratio::whole(1) || part.terms.stop_required)
+    return "a part without a source is held at its full weight. Remove its risk, leverage and required stop, or name a source";
+  if (state.plans.sources.contains({holding_source(), part.products.front()}))
+    return "one of your sources has the name of the built-in one in this product. Name a source, and send it a long signal";
+  return "";
+}
+
+InvestmentPlan with_holding_source(InvestmentPlan plan) {
+  for (PlanPart& part : plan.parts)
+    if (part.source.empty()) part.source = holding_source();
+  return plan;
+}
+
 // Empty if the part is valid.
 std::string part_error(const TreasuryState& state, const PlanPart& part) {
   const Moment moment{.now = {}, .self = {}, .rules = state.rules};
-  if (part.source.empty() || part.source == delivery_source() || part.products.empty())
+  if ((part.source.empty() && !holds_products(state.rules)) || part.source == delivery_source() || part.products.empty())
     return "specify a signal source and at least one product";
+  const bool is_users = !part.source.empty() && state.plans.sources.contains({part.source, part.products.front()});
+  if (std::string error = part.is_held() && holds_products(state.rules) && !is_users ? held_part_error(state, part) : "";
+      !error.empty())
+    return error;
   if (part.weight <= Ratio{} || part.weight > Ratio::whole(1))
     return "the weight must be above 0 and at most 1. Write 60 % as 0.6";
   if (part.slots == 0 && part.products.size() > 1) return "several products form a group, so specify its number of slots";
@@ -113,7 +133,7 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
   for (const auto& [number, rebalance] : state.plans.rebalances)
     if (std::ranges::binary_search(rebalance.investors, command.investor))
       return FactRefusal{Code::PLAN_IN_USE,
-                         rebalance.restores
+                         rebalance.restores()
                              ? "the sales after the investor's withdrawal are under way. Retry when they are filled"
                              : "a rebalance of the investor is under way. Retry when its sales are filled"};
   const auto index = state.account_index.find(command.investor);
@@ -145,7 +165,7 @@ std::optional<FactRefusal> select_investors_to_rebalance(const TreasuryState& st
 }
 
 void apply_plan_command(const SetPlan& command, TreasuryDraft& draft) {
-  draft(PlanSet{command.key, command.by, command.plan, command.action, plan_digest(command), draft.now()});
+  draft(PlanSet{command.key, command.by, with_holding_source(command.plan), command.action, plan_digest(command), draft.now()});
 }
 
 void apply_plan_command(const FollowPlan& command, TreasuryDraft& draft) {
@@ -189,12 +209,13 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
   std::set<std::pair<SignalSourceId, ProductId>> followed;  // an empty product marks the source's group
   for (std::size_t i = 0; i < plan.parts.size(); ++i) {
     const PlanPart& part = plan.parts[i];
-    const std::string error_prefix = "part " + std::to_string(i + 1) + " (" + std::string(part.source.text()) + "): ";
+    const SignalSourceId source = part.is_held() && holds_products(state.rules) ? holding_source() : part.source;
+    const std::string error_prefix = "part " + std::to_string(i + 1) + " (" + std::string(source.text()) + "): ";
     if (const std::string error = part_error(state, part); !error.empty()) return invalid_plan(error_prefix + error);
     if (part.slots > 0 && !followed.emplace(part.source, ProductId{}).second)
       return invalid_plan(error_prefix + "the plan has a group of this source already. Merge the two");
     for (const ProductId product : part.products)
-      if (!followed.emplace(part.source, product).second)
+      if (!followed.emplace(source, product).second)
         return invalid_plan(error_prefix + "the plan follows this source in " + std::string(product.text()) +
                             " twice. Remove one");
     total += part.weight;
@@ -243,7 +264,7 @@ void Treasury::decide(const State& state, const SetPlan& command, const Moment& 
   const bool is_sensitive =
       command.action == PlanAction::change || (command.action == PlanAction::create && is_leveraged(command.plan));
   if (!state.second_approval || !is_sensitive) return apply_plan_command(command, draft);
-  BookingHeld held{command.key, command.by, plan_title(command.plan), {}, moment.now};
+  BookingHeld held{command.key, command.by, plan_title(with_holding_source(command.plan)), {}, moment.now};
   held.plan = command;
   hold_booking(state, std::move(held), draft);
 }
@@ -279,14 +300,12 @@ void Treasury::decide(const State& state, const RebalanceInvestors& command, con
   if (const auto refused = select_investors_to_rebalance(state, command, moment.now, investors))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
 
-  InvestmentDue sales = next_investment(state, InvestmentStep::sale, plan_of(state, investors.front()), moment.now);
-  sales.key = command.key;
-  sales.by = command.by;
-  sales.digest = content_digest(command);
-  const InvestorAmounts reserved = reserved_deposits(state.plans);
-  for (const InvestorId investor : investors)
-    sales.rows.push_back({investor, unpaid_fees(state, investor), reserved.contains(investor) ? reserved.at(investor) : Money{}});
-  out(std::move(sales));
+  InvestmentDue first = first_rebalance_step(state, investors, moment.now);
+  first.key = command.key;
+  first.by = command.by;
+  first.digest = content_digest(command);
+  draft(std::move(first));
+  await_market_for_moves(draft);
 }
 
 }  // namespace tally

@@ -13,6 +13,7 @@
 namespace tally {
 
 inline constexpr const char* investment_deadline = "investments";
+inline constexpr const char* move_deadline = "moves";
 
 std::optional<FactRefusal> check_plan(const TreasuryState& state, const InvestmentPlan& plan);
 FactRefusal unknown_plan(const TreasuryState& state, PlanId plan);
@@ -34,6 +35,18 @@ InvestorAmounts reserved_deposits(const PlanRegister& plans);
 InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, const InvestmentPlan* plan, Time now);
 // The plan's sources that are long or short, ascending by source and product.
 std::vector<SourceDirection> open_sources(const TreasuryState& state, const InvestmentPlan& plan);
+// Collects overdue fees before the purchases. Both share one journal entry, so the purchases see the reduced cash.
+void collect_unpaid_fees(const std::vector<InvestorId>& investors, bool may_borrow, TreasuryDraft& draft);
+
+// rebalances.cpp. `investors` ascend, and follow the same plan or none.
+InvestmentDue first_rebalance_step(const TreasuryState& state, const std::vector<InvestorId>& investors, Time now);
+// The investors whose next step is due.
+std::vector<InvestorId> investors_ready_in(const TreasuryState& state, const OpenRebalance& rebalance, Time now);
+// Takes that step, and returns whether there was one.
+bool continue_rebalance(const OpenRebalance& rebalance, TreasuryDraft& draft);
+// Sets a timer while moves may wait for their market, because the treasury does not decide when a market opens.
+void await_market_for_moves(TreasuryDraft& draft);
+
 void make_due_investments(TreasuryDraft& draft);
 
 // ---- event handlers ----

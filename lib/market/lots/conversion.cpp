@@ -209,6 +209,20 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier) {
   return removed;
 }
 
+void merge_lots(Lots& lots, const Lots& added) {
+  lots.insert(lots.end(), added.begin(), added.end());
+  std::ranges::stable_sort(lots, {}, &Lot::opened_at);
+}
+
+Lots lots_of(const std::vector<TransferredLot>& transferred, Multiplier multiplier) {
+  Lots lots;
+  for (const TransferredLot& lot : transferred) {
+    lots.push_back({lot.quantity, {}, lot.execution, lot.opened_at});
+    set_cost_basis(lots.back(), lot.cost, multiplier);
+  }
+  return lots;
+}
+
 LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                            Multiplier delivered_multiplier) {
   LotConversion result;

@@ -7,6 +7,7 @@
 
 #include "market/lots/lots.hpp"
 #include "messages/accounting.hpp"
+#include "messages/holdings.hpp"
 
 namespace tally {
 
@@ -39,6 +40,11 @@ void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier);
 
 // Removes `quantity` (signed as the lots) from the oldest lots, and returns it with its cost basis. No P&L is realized.
 Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier);
+
+// Adds lots of the same direction, each at the place of its date.
+void merge_lots(Lots& lots, const Lots& added);
+
+Lots lots_of(const std::vector<TransferredLot>& transferred, Multiplier multiplier);
 
 ExecutionId fact_execution(std::uint64_t fact);
 

@@ -58,7 +58,10 @@ void decode_changes(const FillSplit& fill, const VisitChange& visit) {
 }
 
 void decode_changes(const InternalNettingSettled& cross, const VisitChange& visit) {
-  decode_trade(cross, {.cause = ChangeCause::cross, .at = cross.mid_at, .price = cross.mid}, visit);
+  decode_trade(
+      cross,
+      {.cause = ChangeCause::cross, .at = cross.mid_at, .price = cross.mid, .is_move = cross.batch.kind == BatchKind::move},
+      visit);
 }
 
 void decode_changes(const FillCorrected& corrected, const VisitChange& visit) {

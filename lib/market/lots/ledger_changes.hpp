@@ -42,6 +42,7 @@ struct LedgerChange {
   bool delivery = false;                    // the receiving side of `converted`, visited after the delivering side
   bool reprices = false;                    // one of the two opposite trades that correct a price
   bool reversal = false;                    // reverses the booking `execution`, or a transfer
+  bool is_move = false;                     // a cross that passes lots between one investor's subscriptions
 
   bool moves_position() const { return quantity != Quantity{} && base_currency.empty() && !reprices; }
 };

@@ -111,7 +111,7 @@ class StateReader {
   bool load(ProductId, const Signal::State& state) {
     return sets_only<
                "lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings "
-               "conversions">(state) &&
+               "conversions holding_name_taken">(state) &&
            state.owners.size() <= 1;
   }
 
