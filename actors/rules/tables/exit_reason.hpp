@@ -34,6 +34,7 @@ class ExitReasons {
 
   std::string_view of(const BatchId& batch, const IntentId& intent) const {
     if (batch.kind == BatchKind::stop) return "stop";
+    if (batch.kind == BatchKind::move) return "move";
     const auto found = latest_.find(intent.subscription);
     return found != latest_.end() && found->second.intent == intent.number ? found->second.reason : "signal";
   }

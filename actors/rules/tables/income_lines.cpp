@@ -38,8 +38,9 @@ constexpr LineTitle line_titles[] = {
     {LineSection::other, "Return of capital", "ReturnOfCapital"},
     {LineSection::other, "Settlement adjustment", "CorporateActions"},
     {LineSection::other, "Shortfall written off", "WriteOffs"},
+    {LineSection::other, "Gains of moved lots", "MovedLots"},
 };
-static_assert(std::size(line_titles) == static_cast<std::size_t>(LineKind::write_offs) + 1);
+static_assert(std::size(line_titles) == static_cast<std::size_t>(LineKind::moved_gains) + 1);
 
 }  // namespace
 

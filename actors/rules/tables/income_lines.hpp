@@ -40,12 +40,13 @@ enum class LineKind : std::uint8_t {
   // These two change the cost basis or the realized P&L. They are listed under cash activity and have no separate line.
   return_of_capital,
   settlement_adjustment,
-  write_offs  // appended, because caches store these numbers
+  write_offs,  // appended, because caches store these numbers
+  moved_gains  // adds up to zero over an investor's subscriptions
 };
 BOOST_DESCRIBE_ENUM(LineKind, deposits, withdrawals, realized_pnl, unrealized_pnl, gains_before_import, fx_effect, dividends,
                     interest, funding, provider_share_earned, management_fee_earned, performance_fee_earned, commissions,
                     dividends_paid, withholding_tax, borrow_fees, broker_fees, account_charges, provider_share, management_fee,
-                    performance_fee, adjustments, rounding, return_of_capital, settlement_adjustment, write_offs)
+                    performance_fee, adjustments, rounding, return_of_capital, settlement_adjustment, write_offs, moved_gains)
 
 struct LineTitle {
   LineSection section;

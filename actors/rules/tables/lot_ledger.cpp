@@ -1,6 +1,7 @@
 // Maintains FIFO lots from an account's events, and adds the cost basis and the realized P&L to each ledger change.
 #include "actors/rules/tables/lot_ledger.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/rules/tables/income_lines.hpp"
@@ -114,6 +115,8 @@ void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion&
     return;
   }
   if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) multipliers_[change.product] = change.multiplier;
+  if (change.is_move && matching_ == LotMatching::subscription)
+    return apply_move(std::get<InternalNettingSettled>(event), change, conversion.delivered);
   if (change.intent) return apply_trade(change);
   if (change.converted) change.multiplier = multiplier(change.product);
   if (change.reversal) return apply_reversal(change);
@@ -130,6 +133,19 @@ void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion&
     apply_trade(change);
   keep_lots(position.checkpoints, change.execution, std::move(before), position.lots, change.cash + change.fee - change.realized,
             change.multiplier);
+}
+
+// Either side may come first. The giver is the one whose row reduces its position.
+void LotLedger::apply_move(const InternalNettingSettled& cross, LedgerChange& change, Lots& moved) {
+  auto& holders = positions_[change.product];
+  const auto gives = [&](const SplitRow& row) {
+    return sign(position_of(holders[row.intent.subscription].lots)) == -sign(row.quantity);
+  };
+  if (const auto giver = std::ranges::find_if(cross.rows, gives); moved.empty() && giver != cross.rows.end())
+    moved = remove_lots(holders[giver->intent.subscription].lots, -giver->quantity, change.multiplier);
+  const bool receives = sign(change.quantity) == sign(position_of(moved));
+  if (receives) merge_lots(position_for(change).lots, moved);
+  change.basis = receives ? cost_basis(moved, change.multiplier) : -cost_basis(moved, change.multiplier);
 }
 
 void LotLedger::apply_trade(LedgerChange& change) {

@@ -1,6 +1,7 @@
 // The stream of ledger changes, with the FIFO lots that give their cost basis and realized P&L. Transfers are left out.
 //
 // Each change conserves money: cash + receivable - payable + basis == realized - fee + its income lines.
+// The two changes of a move do so only together.
 #pragma once
 
 #include <map>
@@ -13,9 +14,10 @@
 namespace tally {
 
 // How trades are matched with lots.
-// - subscription: each subscription has its own lots.
+// - subscription: each subscription has its own lots. Moved lots keep their dates and costs.
 // - tax: fees are part of costs and proceeds, and all subscriptions of an investor share their lots.
-// - round_trips: like `subscription`, but each trade also lists the lots that it closed, as with `tax`.
+// - round_trips: like `subscription`, but each trade also lists the lots that it closed, as with `tax`. A move
+//   counts as a trade at the mark.
 enum class LotMatching : std::uint8_t { subscription, tax, round_trips };
 
 class LotLedger {
@@ -47,6 +49,7 @@ class LotLedger {
 
  private:
   void apply(const Message& event, LedgerChange& change, LotConversion& conversion);
+  void apply_move(const InternalNettingSettled& cross, LedgerChange& change, Lots& moved);
   void apply_trade(LedgerChange& change);
   void apply_conversion(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion);
   void apply_reversal(LedgerChange& change);

@@ -153,6 +153,16 @@ void fold(AccountBooks& books, const PositionsSettled& event) {
   for (const SettledRow& row : event.rows) books.positions[event.product] += row.quantity;
 }
 
+// The gain up to the move belongs to the giver, although the receiver's lots show it.
+void fold(AccountBooks& books, const LotsMoved& moved) {
+  const LotMove& move = *moved.move;
+  const ProductDefined& product = books.products.at(move.product);
+  Money gain = notional(move.mark, move.quantity, multiplier_of(product));
+  for (const TransferredLot& lot : move.lots) gain -= lot.cost;
+  books.income[{move.investor, move.from}][{LineKind::moved_gains, product.currency}] += gain;
+  books.income[{move.investor, move.to}][{LineKind::moved_gains, product.currency}] -= gain;
+}
+
 void fold(AccountBooks& books, const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     if (row.kind == FactKind::provider_share) books.provider_shares[row.source] += row.charged;

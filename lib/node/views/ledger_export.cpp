@@ -153,7 +153,8 @@ void write_change(LedgerFile& file, Time at, const Message& event, const LedgerC
     case ChangeCause::fill:
       return write_trade(file, at, "fill " + std::string(change.execution.text()), change);
     case ChangeCause::cross:
-      return write_trade(file, at, "cross " + text_of(std::get<InternalNettingSettled>(event).batch), change);
+      return write_trade(file, at, (change.is_move ? "move " : "cross ") + text_of(std::get<InternalNettingSettled>(event).batch),
+                         change);
     case ChangeCause::correction:
       return write_trade(file, at, std::string(change.execution.text()), change);
     case ChangeCause::drift:

@@ -31,6 +31,7 @@ std::vector<KindAmount> income_of(const AccountBooks& books, InvestorId investor
   for (auto totals = books.income.lower_bound({investor, only.value_or(SubscriptionId{})});
        totals != books.income.end() && totals->first.first == investor && (!only || totals->first.second == *only); ++totals)
     for (const auto& [key, amount] : totals->second) sums[key.first] += in_account_currency(amount, books.rate_of(key.second));
+  if (!only) sums.erase(LineKind::moved_gains);  // only the rounding of a currency is left of them
   std::vector<KindAmount> lines;
   for (const auto& [line, amount] : sums)
     if (amount != Money{}) lines.push_back({std::string(key_of(line)), std::string(title_of(line).label), amount});

@@ -217,6 +217,12 @@ class TraceFold {
     }
   }
 
+  void take(const LotsMoved& moved) {
+    const LotMove& move = *moved.move;
+    of_fact(move.from, "LotsMoved", said("a rebalance moved ", move.quantity, " to another subscription at ", move.mark));
+    of_fact(move.to, "LotsMoved", said("a rebalance moved ", move.quantity, " from another subscription at ", move.mark));
+  }
+
   // A resting stop has no intent, so it is shown with each owner's latest one.
   void take(const StopOrderPlanned& stop) {
     for (const BatchRow& row : stop.rows)

@@ -84,6 +84,7 @@ void TradeLog::record_exit_reason(const IntentCreated& intent) {
 }
 
 Symbol TradeLog::exit_reason(const LedgerChange& change) const {
+  if (change.is_move) return Symbol("move");
   if (is_stop_fill_) return Symbol("stop");
   if (change.cause == ChangeCause::correction || change.reversal) return Symbol("correction");
   if (change.cause == ChangeCause::drift) return Symbol("reconciliation");

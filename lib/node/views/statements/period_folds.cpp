@@ -10,7 +10,7 @@ namespace tally {
 namespace {
 
 std::string change_type(const LedgerChange& change) {
-  if (change.cause == ChangeCause::cross) return "internal cross";
+  if (change.cause == ChangeCause::cross) return change.is_move ? "move" : "internal cross";
   if (change.cause == ChangeCause::correction) return "correction";
   if (change.cause == ChangeCause::drift) return "reconciliation";
   if (change.cause == ChangeCause::fill) return change.base_currency.empty() ? "market" : "conversion";
