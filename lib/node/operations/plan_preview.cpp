@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
@@ -75,6 +76,12 @@ class PlanDryRun {
   }
 
   PlanPreview run(RebalanceInvestors command) {
+    for (const auto& [product, market] : initial_treasury_.markets)  // otherwise a move may wait for the market
+      if (!market.orders.trades) {
+        InstrumentReported open = *reading_.state<NettingBook>(product.symbol()).bounds;
+        open.trades = true;
+        run_input(std::move(open));
+      }
     submit(command);
     for (const auto& [investor, follower] : initial_treasury_.plans.followers)
       if (follower.plan == command.plan && !investors_.contains(investor)) {
@@ -154,9 +161,12 @@ class PlanDryRun {
     for (Plan steps; !entry.events.empty();) {
       std::vector<Event> decided;
       routing_->plan(entry, steps);
+      const bool moves = std::ranges::any_of(
+          entry.events, [](const Event& event) { return std::holds_alternative<LotMoveAccepted>(event.body); });
       for (const Task& task : steps.tasks)
-        if (const EntityKind kind = task.entity.kind;
-            kind == Signal::kind || kind == Investor::kind || kind == Subscription::kind || kind == Treasury::kind)
+        if (const EntityKind kind = task.entity.kind; kind == Signal::kind || kind == Investor::kind ||
+                                                      kind == Subscription::kind || kind == Treasury::kind ||
+                                                      (moves && kind == NettingBook::kind))
           cell(task.entity).take(entry, steps.of(task), {now_, {}, reading_.core().rules}, decided);
       for (const Event& event : decided) observe(event.body);
       entry.events = std::move(decided);
@@ -172,6 +182,7 @@ class PlanDryRun {
       intents_[intent->product].push_back(*intent);
     if (const auto* request = std::get_if<ResizeRequested>(&event); request && request->key == key_)
       for (const ResizeRow& row : request->rows) observe_resize(request->investor, row);
+    if (const auto* moved = std::get_if<LotsMoved>(&event); moved && moved->move->key == key_) list_move(*moved->move);
     if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->key == key_) {
       preview_.plan = due->plan.name;
       for (const InvestmentRow& row : due->rows) investors_.insert(row.investor);
@@ -217,8 +228,15 @@ class PlanDryRun {
                  terms.currency.empty() ? value : in_account_currency(value, rate_of(treasury(), terms.currency)));
     }
     if (is_dust) note("Skipped, because the order is below the broker's minimum", product);
+    if (!is_dust) preview_.fills.push_back(split);
     if (!is_dust) run_input(std::move(split));
     if (!returned.rows.empty()) run_input(std::move(returned));
+  }
+
+  void list_move(const LotMove& move) {
+    const Money value = notional(move.mark, move.quantity, initial_treasury_.markets.at(move.product).multiplier);
+    preview_.moves.push_back({move.investor, move.from, move.to, move.product, move.quantity,
+                              move.rate == Price{} ? value : in_account_currency(value, move.rate)});
   }
 
   void list_trade(const IntentCreated& intent, Price price, Money value) {
@@ -241,8 +259,6 @@ class PlanDryRun {
 
   void explain_missing_trade(SubscriptionId name) {
     const Subscription::State& after = state<Subscription>(name.symbol());
-    const auto& directions = state<Signal>(after.product.symbol()).directions;
-    const auto signal = directions.find(after.source);
     const RuleId refusal = resize_refusal(after);
     if (is_resizing(after))
       note("Waits for an open order or a price, so the trades that depend on it are not shown", name);
@@ -252,7 +268,7 @@ class PlanDryRun {
       note("Does not trade, because " + cause_of_rule(refusal), name);
     else if (after.position != Quantity{} || !after.terms.active)
       return;
-    else if (signal != directions.end() && signal->second.direction.value != 0)
+    else if (last_signal_of(state<Signal>(after.product.symbol()), after.source, initial_treasury_.rules))
       note("Stays flat until the next signal" + (after.missed ? ", because " + cause_of_rule(after.missed->rule) : ""), name);
     else if (!after.slot)
       note("Stays flat until its source signals an entry", name);
@@ -272,6 +288,8 @@ class PlanDryRun {
       if (order.quantity != Quantity{}) preview_.orders.push_back(order);
     for (const auto& [text, names] : names_by_note_)
       preview_.notes.push_back(text + ": " + abridged_names({names.begin(), names.end()}) + '.');
+    if (orders_.empty() || orders_.begin()->first.first) preview_.fills.clear();
+    std::ranges::stable_sort(preview_.moves, {}, &PreviewedMove::investor);
     std::ranges::stable_sort(preview_.trades, {}, &PreviewedTrade::investor);
     return std::move(preview_);
   }

@@ -32,6 +32,24 @@ struct PreviewedOrder {
 };
 BOOST_DESCRIBE_STRUCT(PreviewedOrder, (), (product, quantity, value))
 
+// Lots that pass between two subscriptions of one investor without an order. Quantity and value are negative for a short.
+struct PreviewedMove {
+  InvestorId investor;
+  SubscriptionId from;
+  SubscriptionId to;
+  ProductId product;
+  Quantity quantity;
+  Money value;
+};
+BOOST_DESCRIBE_STRUCT(PreviewedMove, (), (investor, from, to, product, quantity, value))
+
+// The gain that an investor's sales would add to the yearly export, before their own costs. A loss is negative.
+struct PreviewedGain {
+  InvestorId investor;
+  Money gain;
+};
+BOOST_DESCRIBE_STRUCT(PreviewedGain, (), (investor, gain))
+
 struct PlanPreview {
   PlanId plan{};
   std::vector<PreviewedTrade> trades{};
@@ -40,8 +58,11 @@ struct PlanPreview {
   Money fees_paid{};                      // the manager's fees that were due
   std::vector<InvestorId> left_out{};     // investors skipped because of a pending withdrawal
   std::vector<std::string> notes{};       // sentences on delays, and on parts that do not trade
+  std::vector<PreviewedMove> moves{};
+  std::vector<PreviewedGain> gains{};  // of the investors who sell. Set like `estimated_cost`
+  std::vector<FillSplit> fills{};      // the simulated fills, if they include a sale. They are not shown
 };
-BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes))
+BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes, moves, gains))
 
 // `command` is a FollowPlan or a RebalanceInvestors, whose key and operator are ignored. `marks` may be newer than the journal's.
 // Throws Denied if the account would deny the command.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/investor/portfolio.hpp"
+#include "actors/signal/signal.hpp"
 #include "node/views/plan_rows.hpp"
 
 namespace tally {
@@ -16,11 +17,23 @@ inline std::string plan_cash_note(const InvestmentPlan& plan) {
   return percent > Ratio{} ? "It keeps " + percent.text() + " % as cash" : "";
 }
 
+// Whether a rebalance would move this imported or delivered position into the plan.
+inline bool can_join_plan(ShardReading& reading, const PlanPortfolio& portfolio, const PlanPortfolio::Member& other) {
+  if (!other.is_delivered() || !other.has_position()) return false;
+  return std::ranges::any_of(portfolio.parts, [&](const PlanPortfolio::Part& part) {
+    if (!part.is_active || std::ranges::count(part.planned->products, other.product) == 0) return false;
+    const auto signal = last_signal_of(reading.state<Signal>(other.product.symbol()), part.planned->source, reading.core().rules);
+    return signal && signal->direction.value == sign(other.holding->stake.position);
+  });
+}
+
 inline std::string outside_plan_note(ShardReading& reading, const InvestmentPlan& plan, const std::set<InvestorId>& investors) {
   std::vector<std::string> names;
   for (const InvestorId investor : investors) {
     const Investor::State& state = reading.state<Investor>(investor.symbol());
-    for (const PlanPortfolio::Member& other : portfolio_of(state, plan).others) {
+    const PlanPortfolio portfolio = portfolio_of(state, plan);
+    for (const PlanPortfolio::Member& other : portfolio.others) {
+      if (can_join_plan(reading, portfolio, other)) continue;
       const auto& group = other.holding->group;
       if (!other.is_dropped() && (other.equity > Money{} || (group && state.groups.at(*group).pool > Money{})))
         names.emplace_back(other.subscription.text());

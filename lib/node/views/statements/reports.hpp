@@ -52,6 +52,9 @@ BOOST_DESCRIBE_STRUCT(ReturnsReport, (), (period, currency, minimum_unit, accoun
 
 ReturnsReport returns_report(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period);
 
+// The gain that these fills would add to each investor's yearly export, in the account's currency. It reads the whole journal.
+std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol account, const std::vector<FillSplit>& fills);
+
 YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period);
 
 }  // namespace tally

@@ -189,6 +189,24 @@ class TaxYear {
 
 }  // namespace
 
+std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol account, const std::vector<FillSplit>& fills) {
+  const AccountBooks latest_books = account_books(journal, account, {});
+  ReportPeriod future;  // no recorded trade falls into it
+  future.from = Time{INT64_MAX / 10 * 9};
+  future.to = future.from + 1;
+  TaxYear year(latest_books, std::nullopt, future);
+  for_each_entry(journal, account, 1, latest_books.offset, [&](const Entry& entry) { year.fold(entry); });
+  Entry unrecorded;
+  for (FillSplit fill : fills) {
+    fill.at = future.from;
+    unrecorded.events.push_back({{}, 0, std::move(fill)});
+  }
+  year.fold(unrecorded);
+  std::map<InvestorId, Money> gains;
+  for (const RealizedGain& gain : std::move(year).result().gains) gains[gain.investor] += gain.account_gain;
+  return gains;
+}
+
 YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {
   const AccountBooks latest_books = account_books(*source.journal, source.account, {});
   const auto has_income = [&](const auto& totals) { return totals.first.first == *only; };
