@@ -2,9 +2,9 @@
 #include "app/commands/investors/plan_commands.hpp"
 
 #include "actors/treasury/plans/plans.hpp"
+#include "app/backtest/config/plan_file.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/listing.hpp"
-#include "app/commands/investors/plan_file.hpp"
 #include "messages/json_codec.hpp"
 #include "node/operations/answers/copied_plan.hpp"
 #include "node/views/plan_rows.hpp"
@@ -30,19 +30,31 @@ void print_plan_parts(const InvestmentPlan& plan) {
   Table table({{"SOURCE"}, {"PRODUCTS"}, {"SLOTS", true}, {"WEIGHT", true}, {"RISK", true}, {"LEVERAGE", true}});
   Ratio cash = Ratio::whole(1);
   for (const PlanPart& part : plan.parts) {
-    table.row({std::string(part.source.text()), abridged_ids(part.products), part.slots > 0 ? std::to_string(part.slots) : "",
-               part.weight.text(), part.terms.risk_fraction.text(), part.terms.leverage_max.text()});
+    table.row({part.is_held() ? "(held)" : std::string(part.source.text()), abridged_ids(part.products),
+               part.slots > 0 ? std::to_string(part.slots) : "", part.weight.text(), part.terms.risk_fraction.text(),
+               part.terms.leverage_max.text()});
     cash -= part.weight;
   }
   if (cash > Ratio{}) table.row({"(cash)", "", "", cash.text(), "", ""});
   table.print(std::cout, on_terminal());
-  std::cout << (plan.waits_for_signal ? "New money waits for the next signal.\n" : "New money joins open positions.\n");
+  const auto held = std::ranges::count_if(plan.parts, &PlanPart::is_held);
+  if (held < std::ssize(plan.parts))
+    std::cout << (plan.waits_for_signal ? "New money waits for the next signal.\n" : "New money joins open positions.\n");
+  if (held > 0) std::cout << "Held parts are bought without a signal.\n";
+}
+
+InvestmentPlan plan_from_option(const std::filesystem::path& file) try {
+  return read_plan_file(file);
+} catch (const PlanWeightError& error) {
+  throw CommandFailed(exit_denied, std::string("denied PLAN_INVALID: ") + error.what());
+} catch (const ProfileError& error) {
+  throw CommandFailed(exit_usage, error.what());
 }
 
 void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction action) {
   if (action != PlanAction::remove && options.like.empty() == options.file.empty())
     throw CommandFailed(exit_usage, "pass either --like INVESTOR or --file FILE.");
-  InvestmentPlan plan = options.file.empty() ? InvestmentPlan{} : read_plan_file(options.file);
+  InvestmentPlan plan = options.file.empty() ? InvestmentPlan{} : plan_from_option(options.file);
   plan.name = parsed<PlanId>(options.name, "NAME");
   plan.waits_for_signal = plan.waits_for_signal || options.waits;
   SetPlan command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), std::move(plan), action};
@@ -110,7 +122,8 @@ void add_plan_commands(Command app, CommandLine& line) {
       command.add_investor_option("--like", options->like,
                                   "Copy this investor's active subscriptions and groups, weighted by their present equity");
       command.add_option("--file", options->file,
-                         "YAML or JSON file, such as `parts: [{source: trend, product: SPY, weight: 0.6}]`");
+                         "CSV table of product and weight, or a YAML or JSON file such as `parts: [{source: trend, product: SPY, "
+                         "weight: 0.6}]`");
       command.add_flag("--wait-for-signal", options->waits,
                        "New money waits for the next signal, instead of joining open positions");
     }
@@ -119,10 +132,10 @@ void add_plan_commands(Command app, CommandLine& line) {
     return command;
   };
   add_edit("create", PlanAction::create,
-           "Create a plan. It lists signal sources with their products, weights and sizing terms. The weights add up to at most "
-           "1, and the rest stays cash.")
+           "Create a plan. Each part has a weight, and either holds a product or follows a signal source. The weights add up to "
+           "at most 1, and the rest stays cash.")
       .example("tally plan create main --like ann")
-      .example("tally plan create balanced --file balanced.yaml");
+      .example("tally plan create balanced --file weights.csv");
   add_edit("change", PlanAction::change,
            "Replace a plan. Nothing is traded until the next deposit or `tally investor rebalance`.")
       .example("tally plan change main --file main.yaml");

@@ -44,10 +44,6 @@ M lifecycle_command(const RequestContext& context, boost::json::object fields) {
   return std::get<M>(parse_api_command(std::move(fields), context.who.name, context.request.idempotency_key));
 }
 
-std::string uploaded_table_error(const InputError& error) {
-  return (error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause;
-}
-
 HttpAnswer deposit_table_response(RequestContext& context) {
   const auto body = parse_body<DepositsToBook>(context);
   const std::string account(account_from_path(context).text());

@@ -48,6 +48,8 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/payment-instructions", "changePaymentInstructions"},
       {"POST ~/periods", "closePeriod"},
       {"POST ~/plans", "setPlan"},
+      {"POST ~/plans/backtest", "backtestPlan"},
+      {"POST ~/plans/table", "readPlanTable"},
       {"POST ~/playback", "playPrices"},
       {"POST ~/guarantor", "changeGuarantor"},
       {"POST ~/products", "addProduct"},

@@ -1,9 +1,11 @@
-// Endpoints for investment plans (model portfolios): creating one from an investor's subscriptions, and previewing its trades on
-// a copy of the account.
+// Endpoints for investment plans (model portfolios): creating one from an investor's subscriptions, reading a table of weights,
+// and previewing its trades on a copy of the account.
 #include "app/gateway/api/plan_actions.hpp"
 
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
+#include "files/plans/plan_table.hpp"
+#include "node/account/bundle/upload_limits.hpp"
 #include "node/operations/answers/copied_plan.hpp"
 
 namespace tally {
@@ -16,6 +18,16 @@ struct PlanLike {
   std::optional<bool> change{};  // replaces an existing plan
 };
 BOOST_DESCRIBE_STRUCT(PlanLike, (), (name, like, waits_for_signal, change))
+
+struct PlanTable {
+  std::string csv{};
+};
+BOOST_DESCRIBE_STRUCT(PlanTable, (), (csv))
+
+struct PlanTableParts {
+  std::vector<PlanPart> parts{};
+};
+BOOST_DESCRIBE_STRUCT(PlanTableParts, (), (parts))
 
 struct RebalanceScope {
   std::optional<std::string> investor{};
@@ -42,6 +54,14 @@ HttpAnswer set_plan_like(RequestContext& context) {
   return json_response(submit_command(context, account_from_path(context), command));
 }
 
+HttpAnswer plan_table_response(RequestContext& context) try {
+  account_from_path(context);  // throws if there is none
+  const TemporaryUpload file(parse_body<PlanTable>(context).csv);
+  return json_response(PlanTableParts{read_plan_table(file.path())});
+} catch (const InputError& error) {
+  throw BadRequest(uploaded_table_error(error));
+}
+
 HttpAnswer preview_rebalance(RequestContext& context) {
   const auto scope = parse_body<RebalanceScope>(context);
   boost::json::object fields{{"message", "RebalanceInvestors"}};
@@ -64,6 +84,8 @@ std::vector<Action> plan_actions() {
   return {
       {"POST", "/v1/accounts/{account}/plans", "Create or replace a plan with an investor's present subscriptions and weights",
        Access::operators, type_of<PlanLike>(), type_of<CommandTold>(), set_plan_like},
+      {"POST", "/v1/accounts/{account}/plans/table", "Read a table of product and weight as a plan's parts, and record nothing",
+       Access::operators, type_of<PlanTable>(), type_of<PlanTableParts>(), plan_table_response},
       {"POST", "/v1/accounts/{account}/rebalances/preview",
        "Show the trades and the cost of RebalanceInvestors, and record nothing", Access::operators, type_of<RebalanceScope>(),
        type_of<PlanPreview>(), preview_rebalance},

@@ -1,6 +1,6 @@
 # The fuzz targets. tests/system/readers runs them on damaged samples, and tools/fuzz runs them under libFuzzer.
 # The parsers of app/ are compiled here, so that the instrumented build does not need the rest of that folder.
-set(app_parsers backtest/config/config_entry.cpp backtest/sweeps/ranges.cpp commands/investors/plan_file.cpp
+set(app_parsers backtest/config/config_entry.cpp backtest/config/plan_file.cpp backtest/sweeps/ranges.cpp
                 gateway/api/webhook_alert.cpp)
 list(TRANSFORM app_parsers PREPEND ${PROJECT_SOURCE_DIR}/app/)
 tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp ${app_parsers} HEADERS node LIBRARIES tally_node)

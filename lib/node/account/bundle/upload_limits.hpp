@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "files/tables/input_error.hpp"
+
 namespace tally {
 
 inline constexpr const char* upload_too_large = "UPLOAD_TOO_LARGE: ";  // prefix of the error message
@@ -24,5 +26,10 @@ class TemporaryUpload {
  private:
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_;
 };
+
+// The error's text without the path of the TemporaryUpload.
+inline std::string uploaded_table_error(const InputError& error) {
+  return (error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause;
+}
 
 }  // namespace tally

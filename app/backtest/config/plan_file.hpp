@@ -1,0 +1,24 @@
+// An investment plan as a file: YAML, JSON, or a table of product and weight. The plan's name is not part of the file.
+#pragma once
+
+#include <filesystem>
+
+#include "files/yaml_section.hpp"
+#include "messages/plans.hpp"
+
+namespace tally {
+
+// Weights in YAML or JSON that are well-formed, but that an account would deny.
+struct PlanWeightError : ProfileError {
+  using ProfileError::ProfileError;
+};
+
+// These check only the form and the weights (files/plans/plan_weights.hpp), because the account validates the plan. A held part
+// has an empty source. They throw ProfileError with the file and the line.
+InvestmentPlan read_plan_file(const std::filesystem::path& file);
+InvestmentPlan read_plan(YamlSection& section);  // refuses the section's other keys, unless they were read before
+
+// Formats a plan as YAML that read_plan_file() reads back as the same plan.
+std::string plan_file_text(const InvestmentPlan& plan);
+
+}  // namespace tally

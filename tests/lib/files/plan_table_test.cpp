@@ -1,0 +1,84 @@
+// Tables of product and weight, as spreadsheets and optimizers save them.
+#include "files/plans/plan_table.hpp"
+
+#include "tests/lib/files/report_files.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+// The parts, or the line and cause of the error.
+std::string plan_table_outcome(const std::string& table) try {
+  const TemporaryDirectory directory;
+  write_text(directory.path() / "weights", table);
+  std::string text;
+  for (const PlanPart& part : read_plan_table(directory.path() / "weights")) {
+    text.append(text.empty() ? "" : ", ").append(part.products.at(0).text()).append(" ").append(part.weight.text());
+    if (!part.is_held()) text.append(" by ").append(part.source.text());
+  }
+  return text;
+} catch (const InputError& error) {
+  return std::to_string(error.line) + ": " + error.cause;
+}
+
+using PlanTableCases = std::vector<std::pair<const char*, const char*>>;
+
+}  // namespace
+
+TEST_CASE("A table of weights gives the same plan in every layout") {
+  for (const char* table : {
+           "product,weight\nSPY,0.6\nAGG,0.4\n",
+           "SPY,0.6\nGLD,0.0\nTLT,-1.2e-17\nAGG,4e-01",
+           ",0\nSPY,0.6\nAGG,0.4\n",
+           "Ticker,0\nSPY,0.6\nAGG,0.4\n",
+           ",weights\nSPY,0.6000000000000001\nAGG,0.39999999999999991118216\n",
+           ",Name,Symbol,Weight,Target weight\n0,\"Stocks, US\",SPY,70%,60%\n1,Bonds,AGG,30%,40.00%\n",
+           "\xEF\xBB\xBFsep=;\r\nDepot, 2026;\r\n;\r\nWertpapier;Gewicht\r\nSPY;60,0 %\r\nAGG;0,400\r\nSumme;100 %\r\n",
+           "SPY;0,6\nAGG;0,4\n;1\n",
+           "Weight (%)\tTicker\n60\tSPY\n40\tAGG\n",
+           "SPY    60%\nAGG    40%\n",
+           ",SPY,AGG\n0,0.6,0.4\n",
+           "SPY: 60%\nAGG: 40%\n",
+           R"({"SPY":0.6,"AGG":0.4})",
+           "{'SPY': np.float64(0.6), 'AGG': np.float64(0.4)}",
+           R"([{"ticker": "SPY", "weight": 0.6}, {"ticker": "AGG", "weight": 0.4}])",
+       }) {
+    CAPTURE(table);
+    CHECK(plan_table_outcome(table) == "SPY 0.6, AGG 0.4");
+  }
+}
+
+TEST_CASE("Rounded weights keep their total, and labels are not mistaken for products") {
+  for (const auto& [table, parts] : PlanTableCases{
+           {"A,0.3333333333333333\nB,0.3333333333333333\nC,0.3333333333333333", "A 0.333333333, B 0.333333334, C 0.333333333"},
+           {"A,0.5005\nB,0.5005", "A 0.5, B 0.5"},
+           {"A,0.5\nB,0.499999999", "A 0.5, B 0.499999999"},
+           {"BRK B,90%\nCash,10%\nTotal,100%", "BRK-B 0.9"},
+           {"FUND,0.2\nSUM,0.2\nCASH,0.2\n7203,0.2\nETF,0", "FUND 0.2, SUM 0.2, CASH 0.2, 7203 0.2"},
+           {"product,weight,source\nA,0.5,trend\nA,0.5,", "A 0.5 by trend, A 0.5"},
+       })
+    CHECK(plan_table_outcome(table) == parts);
+}
+
+TEST_CASE("A mistake in a table of weights is reported with its row and its cause") {
+  for (const auto& [table, error] : PlanTableCases{
+           {"A,0.5\n\nB,half", "3: B: the weight 'half' is not a number"},
+           {"A,#N/A\nB,0.5", "1: expected a product and its weight"},
+           {"product,weight\nA,0.5\nGold,\nSaved by Ann", "3: Gold: the weight is missing"},
+           {"A,0.5\nGold fund,\nB,0.1", "2: Gold fund: the weight is missing"},
+           {"A,\nB,0.5", "1: A: the weight is missing"},
+           {"product,weight\nA,60\nB,40", "2: A: the weight '60' is above 100 %"},
+           {"A,0.5\nB,-0.1", "2: B: the weight '-0.1' is negative"},
+           {"A,0.5\nA,0.1", "2: A: the product is also listed in line 1"},
+           {"product,weight\nA,0,6", "2: the row has more cells"},
+           {"product,weight,weight\nA,0.6,0.5", "1: column 'weight' appears twice"},
+           {"A,0.6\nTotal Bond,0.4", "2: Total Bond: the row names no product"},
+           {"A,0.5\nB,0.5011", "0: the weights add up to 1.0011"},
+           {"A,1\nCash,0.1", "0: the weights add up to 1.1"},
+           {"product,weight %\nA,0.6\nB,0.4", "0: the column is named as a percentage"},
+           {"A,0", "0: no weight is above 0"},
+           {"product,weight\n", "0: no product and weight"},
+       })
+    CHECK(plan_table_outcome(table).substr(0, std::string_view(error).size()) == error);
+}
