@@ -3,11 +3,14 @@
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "node/account/account_node.hpp"
+#include "node/account/plan_obstacles.hpp"
 #include "node/account/source_directions.hpp"
 #include "node/account/typo_warnings.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/account/admission/admit.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/storage/users/provider_sources.hpp"
+#include "node/strategies/strategy_runner.hpp"
 #include "node/venue/clock_poller.hpp"
 #include "node/venue/venue_protocol.hpp"
 
@@ -23,6 +26,21 @@ AdmissionContext AccountNode::admission() const {
           .machine = wall_clock(),
           .format = format_ ? format_() : newest_format,
           .entry_expiry_ns = profile_.entry_expiry_ns};
+}
+
+BindingsByStrategy AccountNode::strategy_bindings() const {
+  BindingsByStrategy bindings;
+  const auto names = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
+  for (std::size_t i = 0; i < names.size(); ++i) bindings[names[i]] = profile_.strategies.at(i).bind;
+  return bindings;
+}
+
+void AccountNode::add_configured_sources() try {
+  for (const auto& strategy : strategy_bindings()) sources_.add({strategy.first});
+  if (!profile_.host_directory.empty())
+    sources_.add(provider_sources(UserDirectory(UserLog(DataDirectory{profile_.host_directory}).read()), account().text()));
+} catch (const std::runtime_error&) {
+  return;  // the status reports users that cannot be read
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
@@ -41,8 +59,13 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
                           venue_is_remote() && !profile_.service.simulated_broker};
   };
   if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
+  const auto* set_plan = std::get_if<SetPlan>(&message);
+  if (set_plan) add_configured_sources();
   if (std::string why = refusal_of_plan_sources(message, sources_, context); !why.empty())
     return done(refused_with("", std::move(why)));
+  if (set_plan && set_plan->action != PlanAction::remove)
+    for (const PlanObstacle& obstacle : plan_obstacles(context.reading(), account(), set_plan->plan, strategy_bindings()))
+      context.notes.push_back("Warning: " + obstacle.text + ". " + obstacle.remedy);
   note_history_read(message, context);
   for (std::string& warning_text : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(warning_text));
   if (!context.notes.empty())

@@ -96,6 +96,8 @@ class AccountNode {
   TimeSteps& time_steps() { return *steps_; }
   LiveMarks* live_marks() { return live_marks_.get(); }  // null on a clock of bars
   const HeardSources& heard_sources() const { return sources_; }
+  void add_configured_sources();  // the strategies and the providers with a login count as heard before their first signal
+  std::map<SignalSourceId, std::vector<StrategyBinding>> strategy_bindings() const;
   // Also requests quotes for the held products whose price is stale, and can wait a few seconds for them.
   std::vector<MarkCaptured> current_marks(bool wait);
   TimeAuthority& time() { return *time_; }

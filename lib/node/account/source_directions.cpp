@@ -11,6 +11,8 @@ namespace tally {
 SourceDirections::SourceDirections(ShardReading& reading) {
   reading.for_each<Signal>([&](Symbol product, const Signal::State& state) {
     for (const auto& [source, signal] : state.directions) directions_[source][ProductId(product)] = signal.direction;
+    if (const auto holding = last_signal_of(state, holding_source(), reading.core().rules))
+      directions_[holding_source()][ProductId(product)] = holding->direction;
   });
 }
 

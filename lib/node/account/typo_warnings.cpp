@@ -30,7 +30,8 @@ std::string refusal_of_plan_sources(const Message& command, const HeardSources& 
     const std::string nearest = nearest_name(source.text(), names);
     return "PLAN_INVALID: the account has no signal source '" + std::string(source.text()) + "'. " +
            (nearest.empty() ? "" : "Did you mean " + nearest + "? ") +
-           "If the source is new, first start its strategy, or send a flat signal with `tally signal send`";
+           "If the source is new, first add its strategy or its provider's login, or send a flat signal with `tally signal "
+           "send`. To hold the product, omit the source";
   }
   return "";
 }

@@ -124,6 +124,7 @@ struct Profile {
   EquityLimits equity_limits{};
   SetInstructions protection{};  // without a key. An instruction that it omits is off
   std::string payment_instructions{};  // plain text that tells investors how to deposit
+  std::filesystem::path host_directory{};  // the data directory of the node that runs it, with its users; empty: none
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.

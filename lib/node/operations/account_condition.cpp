@@ -7,6 +7,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/operations/drift_problems.hpp"
@@ -117,11 +118,14 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
 }  // namespace
 
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
-                                        StatusProjection& fold) {
+                                        StatusProjection& fold, const BindingsByStrategy& strategies) {
   ShardReading reading(journal, account);
   fold.advance(journal, account);  // after `reading` is created, so that the fold covers all its intents
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
   condition.followed = read_followed_sources(reading);
+  for (const auto& [name, plan] : reading.state<Treasury>(account).plans.offered)
+    for (const PlanPart& part : plan.parts)
+      if (part.is_held()) condition.held_by_plans.insert(part.products.begin(), part.products.end());
   std::set<ProductId> held;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
     if (!state.investor.empty() && (state.terms.active || state.position != Quantity{})) condition.traded.insert(state.product);
@@ -147,7 +151,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches, now);
-  std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits), std::back_inserter(condition.tasks));
+  std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits, strategies), std::back_inserter(condition.tasks));
   condition.resizes = open_resizes(reading);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);

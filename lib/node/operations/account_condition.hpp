@@ -26,6 +26,7 @@ struct AccountCondition {
   std::vector<MismatchHealth> mismatches{};  // the first mismatches_listed_max
   MismatchCounts mismatch_counts{};
   FollowedSources followed{};
+  std::set<ProductId> held_by_plans{};
   std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
   std::set<ProductId> failed_exits{};
   std::vector<HealthProblem> tasks{};
@@ -43,6 +44,6 @@ struct AccountCondition {
 
 // Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.
 AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
-                                        StatusProjection& fold);
+                                        StatusProjection& fold, const BindingsByStrategy& strategies);
 
 }  // namespace tally

@@ -36,11 +36,20 @@ std::vector<StrategyProgress> debounced_strategy_progress(const StrategyRunner& 
   }
 }
 
+// No signal brings a held part its first price, and the next bar may be a day away.
+std::vector<ProductId> unpriced_held_parts(const HealthObservations& observed) {
+  std::vector<ProductId> products;
+  for (const ProductId product : observed.account.held_by_plans)
+    if (!observed.market.mark(product) && !observed.account.ended.contains(product)) products.push_back(product);
+  return products;
+}
+
 }  // namespace
 
 HealthMonitor::HealthMonitor(AccountNode& node, const std::optional<DataDirectory>& data)
     : node_(node), started_at_(node.time().now()), probe_(node.profile().venue_reach.address) {
   if (data) users_.emplace(*data);
+  node.add_configured_sources();
   condition_.reconciling = true;  // until the first check
   published_.set(health_ = assessed_ = assess_health(initial_observations()));
   tracker_.note_start(checked_at_);
@@ -125,6 +134,8 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
   if (const std::vector<ProductId> products = protected_products(condition_); observed.knows_hours && !products.empty())
     node_.live_marks()->quotes().refresh(products, PriceNeed::watch);  // the next bar may be a day away
+  if (const std::vector<ProductId> products = unpriced_held_parts(observed); observed.knows_hours && !products.empty())
+    node_.live_marks()->quotes().refresh(products, PriceNeed::watch);
   for (const ProductId product : condition_.guarded)
     if (observed.knows_hours && node_.live_marks()->quotes().lacks_quotes(product)) observed.unquoted.insert(product);
   if (auto warnings = stop_distances_.check(observed, Clock::now(), condition_current_at_); !warnings.empty())
@@ -150,7 +161,8 @@ void HealthMonitor::refresh_condition() {
   projection_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
   const Time newest_alert_at = projection_.facts().newest_alert_at;
   const auto began = Clock::now();
-  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), projection_);
+  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), projection_,
+                                      node_.strategy_bindings());
   alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
   condition_current_at_ = checked_at;

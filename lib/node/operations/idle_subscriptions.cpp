@@ -8,16 +8,14 @@
 #include "messages/codes.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/storage/shard_reading.hpp"
-#include "strategy/engine/contract_role.hpp"
+#include "node/strategies/bound_products.hpp"
 
 namespace tally {
 namespace {
 
 // A strategy that is still loading lists no products.
 bool may_signal_in(const StrategyProgress& strategy, ProductId product) {
-  return strategy.products.empty() || std::ranges::any_of(strategy.products, [&](const StrategyProgress::Product& bound) {
-           return bound.product == product || strategy::is_contract_of(bound.product, product);
-         });
+  return strategy.products.empty() || is_bound_to(strategy.products, product);
 }
 
 bool resembles_a_strategy(SignalSourceId source, const std::vector<StrategyProgress>& strategies) {

@@ -130,10 +130,10 @@ void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }
 
-// Whether the mismatch needs no task, because the plan waits for a signal or more money, or a refusal is already reported.
+// Whether the mismatch needs no task, because the plan waits for a signal or more money, or plan_tasks() reports it.
 bool is_explained_by_plan(const TreasuryState& treasury, const PositionMismatch& mismatch, ShardReading& reading) {
   const Subscription::State& state = reading.state<Subscription>(mismatch.subscription.symbol());
-  if (has_refused_purchase(state) || is_saving_for_order(treasury, state, mismatch.rule)) return true;
+  if (has_refused_purchase(state) || is_flat_holding(state) || is_saving_for_order(treasury, state, mismatch.rule)) return true;
   const InvestmentPlan* plan = plan_of(treasury, mismatch.investor);
   if (!plan || !plan->waits_for_signal || mismatch.rule != Code::JOINED_LATE) return false;
   const auto& holdings = reading.state<Investor>(mismatch.investor.symbol()).holdings;

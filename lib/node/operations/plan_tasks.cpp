@@ -13,6 +13,7 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "node/operations/small_savings.hpp"
 #include "node/operations/task_list.hpp"
 #include "node/operations/task_text.hpp"
 #include "node/views/position_mismatches.hpp"
@@ -128,6 +129,52 @@ void add_changed_plan_tasks(const PlanRegister& plans, TaskList& tasks) {
                           names.size() == 1 ? names.front() : "--plan " + std::string(plan.text())));
 }
 
+void add_blocked_part_tasks(ShardReading& reading, Symbol account, const BindingsByStrategy& strategies, TaskList& tasks) {
+  const PlanRegister& plans = reading.state<Treasury>(account).plans;
+  std::set<PlanId> followed;
+  for (const auto& [investor, follower] : plans.followers) followed.insert(follower.plan);
+  for (const PlanId plan : followed)
+    for (const PlanObstacle& obstacle : plan_obstacles(reading, account, plans.offered.at(plan), strategies))
+      if (obstacle.is_certain) tasks.add(Code::PLAN_PART_BLOCKED, plan.text(), obstacle.text + '.', obstacle.remedy + '.');
+}
+
+// Accepting the missed entry does not end this task, because later deposits still reach the part.
+void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+  std::map<InvestorId, std::pair<Money, std::vector<std::string>>> idle;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (!is_flat_holding(state) || !state.terms.active || state.ended || has_refused_purchase(state)) return;
+    if (is_resizing(state) || state.pending || wishes::is_busy(state) || is_cash_unsettled(treasury, state.investor)) return;
+    const Money amount = equity(state, state.price);
+    if (amount < small_balance_limit(treasury.minimum_unit) || is_below_smallest_order(treasury, state)) return;
+    if (state.missed && is_saving_for_order(treasury, state, state.missed->rule)) return;
+    idle[state.investor].first += amount;
+    idle[state.investor].second.emplace_back(name.text());
+  });
+  for (const auto& [investor, parts] : idle)
+    tasks.add(Code::HELD_PART_IDLE, investor.text(),
+              fmt::format("{} is not invested in {}. A held part gets no signal, so it does not enter by itself.",
+                          task_amount(treasury, parts.first), first_names(parts.second)),
+              fmt::format("To invest it, run `tally investor rebalance {}`. To buy only one part, run `tally subscription enter "
+                          "{}`. If it should stay cash, deactivate the subscription.",
+                          investor.text(), parts.second.front()));
+}
+
+// A bust or a late split can leave a position in a subscription that a rebalance has emptied.
+void add_leftover_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+  for (const auto& [investor, follower] : treasury.plans.followers)
+    for (const auto& [name, holding] : reading.state<Investor>(investor.symbol()).holdings) {
+      if (!holding.plan || !holding.plan->retired || holding.stake.position == Quantity{}) continue;
+      const Subscription::State& state = reading.state<Subscription>(name.symbol());
+      if (!wishes::closable(state, held(state)) || wishes::is_busy(state) || !resize_refusal(state).empty() ||
+          is_cash_unsettled(treasury, investor))
+        continue;
+      tasks.add(problem_of(Code::PLAN_DIFFERS, Severity::warning,
+                           fmt::format("{} has left the plan of {}, but holds {} {}.", name.text(), investor.text(),
+                                       state.position.text(), state.product.text()),
+                           std::string(name.text()), fmt::format("Run `tally investor rebalance {}`.", investor.text())));
+    }
+}
+
 // A plan adopts existing subscriptions only when the investor joins it, so the advice is to leave the plan and join again.
 std::string name_collision_remedy(const TreasuryState& treasury, InvestorId investor, const Investor::Holding& holding) {
   std::uint64_t number = treasury.subscriptions.size();
@@ -210,7 +257,8 @@ bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
                              [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
 }
 
-std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle) {
+std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle,
+                                      const BindingsByStrategy& strategies) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (!offers_plans(treasury.rules)) return {};  // the remedies would be denied
   TaskList tasks;
@@ -220,7 +268,10 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
       if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(name.text(), state, severity));
     });
   add_idle_deposit_tasks(reading, account, idle, tasks);
+  add_blocked_part_tasks(reading, account, strategies, tasks);
+  add_idle_holding_tasks(reading, treasury, tasks);
   add_unpaid_fee_tasks(treasury, tasks);
+  add_leftover_tasks(reading, treasury, tasks);
   add_changed_plan_tasks(treasury.plans, tasks);
   add_payout_wait_tasks(treasury, tasks);
   std::vector<HealthProblem> rows;

@@ -1,17 +1,19 @@
-// Operator tasks in the status report for money that is not invested as intended: idle deposits, unpaid fees, changed investment
-// plans, and refused or delayed trades for a deposit or a rebalance.
+// Operator tasks in the status report for money that is not invested as intended: idle deposits and held parts, unpaid fees,
+// changed or blocked investment plans, and refused or delayed trades for a deposit or a rebalance.
 #pragma once
 
 #include <functional>
 
 #include "actors/treasury/state.hpp"
+#include "node/account/plan_obstacles.hpp"
 #include "node/core/health.hpp"
 #include "node/operations/idle_deposits.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
 
-std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle);
+std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle,
+                                      const BindingsByStrategy& strategies = {});
 
 bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor);
 

@@ -8,11 +8,15 @@
 
 namespace tally {
 
+inline bool is_below_smallest_order(const TreasuryState& treasury, const Subscription::State& state) {
+  const LotTerms lot = current_lot_terms(treasury, state.product);
+  return equity(state, state.price).units() / lot.lots_min < lot.value.units();
+}
+
 inline bool is_saving_for_order(const TreasuryState& treasury, const Subscription::State& state, const RuleId& refusal) {
   if (!plan_of(treasury, state.investor) || held(state) != Quantity{}) return false;
   if (refusal != Code::WITHDRAWAL) return refusal == Code::BELOW_MIN_LOT || given_back::is_dust(refusal);
-  const LotTerms lot = current_lot_terms(treasury, state.product);
-  return !state.slot && equity(state, state.price).units() / lot.lots_min < lot.value.units();
+  return !state.slot && is_below_smallest_order(treasury, state);
 }
 
 }  // namespace tally

@@ -9,15 +9,11 @@
 
 #include "files/time_text.hpp"
 #include "messages/codes.hpp"
+#include "node/storage/users/provider_sources.hpp"
 #include "node/storage/users/secret.hpp"
 
 namespace tally {
 namespace {
-
-// A login with no account either has access to all accounts or can still be assigned to any of them.
-bool login_covers(const std::string& login_account, std::string_view account) {
-  return login_account.empty() || login_account == account;
-}
 
 HealthProblem expiring_token_task(const StoredUser& user, const StoredToken& token) {
   const std::string id = id_of_secret(token.hash);

@@ -35,7 +35,7 @@ std::set<SignalSourceId> HeardSources::all() const {
 
 std::string HeardSources::typo_warning(SignalSourceId source) const {
   std::lock_guard lock(mutex_);
-  if (sources_.contains(source)) return "";
+  if (sources_.contains(source) || source == holding_source()) return "";
   std::string source_list;
   std::size_t listed = 0;
   for (const SignalSourceId other : sources_) {

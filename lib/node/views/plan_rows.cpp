@@ -12,6 +12,7 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "node/views/plan_notes.hpp"
 
 namespace tally {
 namespace {
@@ -128,7 +129,8 @@ bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investo
   const Money cash = investable_cash(state, pending), minimum_amount = small_balance_limit(treasury.minimum_unit);
   if (state.holdings.empty()) return cash >= minimum_amount;
   const PlanPortfolio portfolio = portfolio_of(state, *plan);
-  if (std::ranges::any_of(portfolio.others, must_be_closed)) return true;
+  for (const PlanPortfolio::Member& other : portfolio.others)
+    if (must_be_closed(other) || can_join_plan(reading, portfolio, other)) return true;
   if (cash < minimum_amount &&
       std::ranges::none_of(portfolio.parts, [&](const PlanPortfolio::Part& part) { return part.equity >= minimum_amount; }))
     return false;  // all their money is outside the plan
@@ -166,7 +168,9 @@ std::vector<PlanPart> plan_parts_from_portfolio(ShardReading& reading, Symbol ac
                 uninvested_pending_deposits(reading, account, investor, state.unallotted - pooled_cash(state));
   for (const auto& [name, holding] : state.holdings) {
     if (!holding.terms.active || holding.source == delivery_source()) continue;
-    const PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
+    PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
+    if (first.is_held())  // the investor may have lower terms, which a held part cannot specify
+      first.terms = {Ratio::whole(1), Ratio::whole(1), holding.terms.loss_max, holding.terms.notional_max, false};
     auto& [part, sum] =
         found.try_emplace({holding.source, holding.group ? ProductId{} : holding.product}, first, Money{}).first->second;
     if (std::ranges::count(part.products, holding.product) == 0) part.products.push_back(holding.product);

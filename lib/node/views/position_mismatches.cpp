@@ -64,7 +64,9 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
     return set(missed, Code::INSUFFICIENT_FUNDS, "the broker rejected a larger order for insufficient funds");
   if (!state.terms.active) return set(missed, Code::INACTIVE, "the subscription is inactive");
   if (!state.heard || state.heard->direction != row.source_direction)
-    return set(missed, Code::JOINED_LATE, "it began to follow the source after the source had entered");
+    return set(missed, Code::JOINED_LATE,
+               state.source == holding_source() ? "its capital has not been invested"
+                                                : "it began to follow the source after the source had entered");
   set(missed, Code::POSITION_CHANGED, "a late fill, a correction or a corporate action changed the position");
 }
 
@@ -78,6 +80,8 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
   const bool unfinished =
       lacks_purchase || state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
   if (!unfinished && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return std::nullopt;
+  if (!unfinished && is_flat_holding(state) && (!state.terms.active || equity(state, state.price) <= Money{}))
+    return std::nullopt;  // its source never exits, so an unused part would be listed for ever
   PositionMismatch row{subscription, state.investor, state.source, product, direction, state.position};
   explain_mismatch(state, row);
   if (is_partial_entry(state)) {
@@ -104,12 +108,16 @@ PositionReason position_reason(SubscriptionId subscription, const Subscription::
   const bool is_flat = held(state) == Quantity{};
   const std::optional<PositionMismatch> mismatch = mismatch_of(subscription, state, sources);
   const bool exit_is_retried = mismatch && mismatch->rule == Code::EXIT_UNFILLED;
+  const bool is_held = state.source == holding_source();
   if (state.heard && state.heard->by_operator) {
-    if (is_flat) return {"There is no position, because " + cause_of_forced_exit(state)};
+    if (is_flat)
+      return {"There is no position, because " + cause_of_forced_exit(state) +
+              (is_held && state.terms.active ? ". It is bought again only by a rebalance or a late entry" : "")};
     if (mismatch && mismatch->status == MismatchStatus::working)
       return {"The position is being closed, because " + cause_of_forced_exit(state), exit_is_retried};
   }
   if (is_flat && !state.terms.active) return {"There is no position, and the subscription is inactive"};
+  if (is_held && !mismatch) return {is_flat ? "There is no position until money is invested in it" : ""};
   if (!state.heard && !mismatch) return {is_flat ? "There is no position until the next entry signal" : ""};
   const auto [product, direction] = sources.of(state);
   const std::string signal = "The latest signal of " + std::string(state.source.text()) + " is " +
@@ -119,7 +127,8 @@ PositionReason position_reason(SubscriptionId subscription, const Subscription::
   if (!mismatch) return {signal};
   const bool is_missed =
       mismatch->status == MismatchStatus::missed && mismatch->rule != Code::JOINED_LATE && !state.entry_accepted;
-  return {signal + ". This subscription differs" + (mismatch->reason.empty() ? "" : ", because " + mismatch->reason),
+  return {(is_held ? "The held position is not at its target" : signal + ". This subscription differs") +
+              (mismatch->reason.empty() ? "" : ", because " + mismatch->reason),
           is_missed || exit_is_retried};
 }
 
@@ -143,6 +152,10 @@ bool has_refused_purchase(const Subscription::State& state) {
 bool is_purchase_too_small(const Subscription::State& state) {
   const RuleId rule = resize_refusal(state);
   return has_refused_purchase(state) && (rule == Code::BELOW_MIN_LOT || given_back::is_dust(rule));
+}
+
+bool is_flat_holding(const Subscription::State& state) {
+  return state.source == holding_source() && (held(state) == Quantity{} || abs(state.position) < state.lot);
 }
 
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool include_broker_text) {

@@ -51,6 +51,8 @@ RuleId resize_obstacle(const Subscription::State& state);
 // Whether a purchase with new money was refused while the subscription is still active.
 bool has_refused_purchase(const Subscription::State& state);
 bool is_purchase_too_small(const Subscription::State& state);
+// Whether a held part has no position, apart from a fraction of a lot. No signal will open one.
+bool is_flat_holding(const Subscription::State& state);
 
 // {"mismatches": [...]}
 boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches);

@@ -24,7 +24,8 @@ CommandParties parties_in(const RebalanceInvestors& c) {
 
 CommandParties parties_in(const SetPlan& c) {
   CommandParties parties;
-  for (const PlanPart& part : c.plan.parts) parties.named_sources.push_back(part.source);
+  for (const PlanPart& part : c.plan.parts)
+    if (!part.is_held()) parties.named_sources.push_back(part.source);
   return parties;
 }
 

@@ -78,6 +78,7 @@ std::pair<Bundle, BundleLog> AccountConfiguration::current() {
 
 Profile AccountConfiguration::profile_in(const std::filesystem::path& folder) const {
   Profile profile = unpacked_profile(folder);
+  profile.host_directory = ports_.data.path;
   const Profile named = read_profile(unpacked_file(folder, bundled_profile));
   for (std::size_t i = 0; i < named.strategies.size(); ++i) {
     const std::string& name = named.strategies[i].file;
@@ -287,6 +288,7 @@ void AccountConfiguration::start_without_bundle() {
   if (!profile.incomplete_products.empty()) throw ProfileError(obstacle.empty() ? products_incomplete : obstacle);
   node_ = nullptr;
   ports_.tear_down();
+  profile.host_directory = ports_.data.path;
   node_ = &ports_.build(std::move(profile));
   if (!in_cluster()) keep_profile(ports_.data, file);
   if (!obstacle.empty())

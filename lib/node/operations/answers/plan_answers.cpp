@@ -14,6 +14,7 @@
 #include "node/views/plan_notes.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
+#include "node/views/statements/reports.hpp"
 
 namespace tally {
 namespace {
@@ -84,7 +85,7 @@ struct PlanSentence {
   }
 
   std::string operator()(const InvestmentDue& due) const {
-    if (due.step != InvestmentStep::sale) return "";
+    if (due.step != InvestmentStep::sale && due.step != InvestmentStep::pause) return "";
     std::vector<std::string> names;
     for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor.text());
     return "Rebalancing " + abridged_names(names) +
@@ -111,9 +112,12 @@ struct PlanSentence {
     if (std::ranges::any_of(treasury.plans.rebalances, includes_investor)) when = "after the rebalance that is under way";
     if (treasury.payouts.contains(investor)) when = "after the withdrawal that is under way";
     if (treasury.plans.unposted.contains({investor, key})) when = "after the broker shows it";
-    return "The plan " + std::string(plan->name.text()) + " invests the deposit " + when +
-           (plan->waits_for_signal ? ". Each part then waits for its next signal"
-                                   : ". A closed market or a halt delays the trades");
+    const auto held_parts = std::ranges::count_if(plan->parts, &PlanPart::is_held);
+    const char* delay = ". A closed market or a halt delays the trades";
+    if (plan->waits_for_signal && held_parts < std::ssize(plan->parts))
+      delay = held_parts == 0 ? ". Each part then waits for its next signal"
+                              : ". Each part with a source then waits for its next signal";
+    return "The plan " + std::string(plan->name.text()) + " invests the deposit " + when + delay;
   }
 };
 
@@ -131,6 +135,8 @@ std::string unusual_terms_sentence(ShardReading& reading, const AddSubscription&
 
 std::string idle_allotment_sentence(ShardReading& reading, Symbol account, SubscriptionId name) {
   const Subscription::State& state = reading.state<Subscription>(name.symbol());
+  if (state.source == holding_source() && state.terms.active)
+    return "A held part gets no signal. To invest the capital, run `tally subscription enter " + std::string(name.text()) + '`';
   if (state.position == Quantity{} || !state.terms.active || !offers_plans(reading.state<Treasury>(account).rules)) return "";
   return "The capital stays cash until the next entry. To add it to the open position, run `tally subscription enter " +
          std::string(name.text()) + '`';
@@ -142,6 +148,9 @@ PlanPreview preview_plan_command(AccountDryRun& trial, const Where& where, const
   ShardReading& reading = trial.reading();
   PlanPreview preview = preview_plan(reading, trial.account(), command, trial.marks(), trial.now());
   const TreasuryState& treasury = reading.state<Treasury>(trial.account());
+  if (!preview.fills.empty())
+    for (const auto& [investor, gain] : gains_of_fills(trial.journal(), trial.account(), preview.fills))
+      preview.gains.push_back({investor, whole_units(gain, treasury.minimum_unit).whole});
   std::optional<VenueConfigured> exchange;
   if (reading.state<BrokerSession>(trial.account()).sender.empty()) try {
       exchange = read_profile(profile_file(where.profile, data_directory(where).path, where.account)).venue;

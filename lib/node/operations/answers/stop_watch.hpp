@@ -25,6 +25,7 @@ struct ClosedPosition {
   Quantity lot{};        // the product's lot size
   Quantity dust{};       // a remainder that is below the venue's minimum order size
   bool closing = false;  // an exit had already been requested
+  bool is_held_part = false;
 };
 // Whether nothing is left, or only dust that no order could sell.
 bool is_closed(const ClosedPosition& position);

@@ -62,7 +62,8 @@ ClosedPositions positions_held(ShardReading& reading, Symbol account, const Trad
     const Subscription::State& state = reading.state<Subscription>(id.symbol());
     if (state.position == Quantity{}) continue;
     const Quantity lot = reading.state<NettingBook>(state.product.symbol()).lot;
-    held[id] = {state.product, state.position, state.position, lot, state.dust, held_flat(state)};
+    held[id] = {
+        state.product, state.position, state.position, lot, state.dust, held_flat(state), state.source == holding_source()};
   }
   return held;
 }
@@ -82,6 +83,9 @@ Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
         ClosedPosition& position = flattened.positions[handled->subscription];
         position.held = position.left = handled->position;
       }
+  if (std::ranges::any_of(flattened.positions, [](const auto& position) { return position.second.is_held_part; }))
+    flattened.remarks.emplace_back(
+        "A held part gets no next signal. Buy it again with `tally investor rebalance` or `tally subscription enter`.");
   return flattened;
 }
 
