@@ -5,9 +5,11 @@
 #include <iostream>
 
 #include "actors/investor/investor.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "app/broker/live_files.hpp"
 #include "files/yaml_document.hpp"
 #include "node/account/access/node_access.hpp"
+#include "node/core/fresh_key.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/broker/live_profile.hpp"
 #include "node/config/profile.hpp"
@@ -30,6 +32,7 @@ struct GoLivePlan {
   std::string profile{};
   std::map<std::filesystem::path, std::filesystem::path> files{};
   SubscriptionCopies copies{};
+  std::vector<InvestmentPlan> holding_plans{};  // no signal would invest the copies of their held parts
 };
 
 // Validates all inputs before anything is written.
@@ -46,7 +49,10 @@ GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
     plan.files = live_account_files(data_directory(line.where), paper.account, live, options.config);
     if (options.no_subscriptions) return plan;
     const std::vector<ProductDefined>& products = live.products;
-    ShardReading(*paper.journal, paper.account).for_each<Investor>([&](Symbol investor, const Investor::State& state) {
+    ShardReading reading(*paper.journal, paper.account);
+    for (const auto& [name, offered] : reading.state<Treasury>(paper.account).plans.offered)
+      if (std::ranges::any_of(offered.parts, &PlanPart::is_held)) plan.holding_plans.push_back(offered);
+    reading.for_each<Investor>([&](Symbol investor, const Investor::State& state) {
       for (const auto& [name, held] : state.holdings)
         if (held.source != delivery_source() &&
             std::ranges::find(products, held.product, &ProductDefined::product) == products.end())
@@ -83,6 +89,16 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
             << "  6. tallyd" << data << "\n";
 }
 
+// The account is complete without its plans, so a refusal is only reported. Returns whether the plan was copied.
+bool copy_holding_plan(const CommandLine& line, NodeAccess& node, const InvestmentPlan& plan) try {
+  const SetPlan command{fresh_key(), OperatorId("go-live"), plan};
+  require_booked(node.submit(command, line.producer()), command);
+  return true;
+} catch (const std::runtime_error& error) {
+  std::cerr << "The plan " << plan.name.text() << " was not copied: " << error.what() << '\n';
+  return false;
+}
+
 void create_live_account(const CommandLine& line, const GoLiveOptions& options) {
   const DataDirectory live{options.to};
   if (std::filesystem::exists(live.path) && !(std::filesystem::is_directory(live.path) && std::filesystem::is_empty(live.path)))
@@ -108,13 +124,23 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   }
   for (const ChangeSubscription& change : plan.copies.member_changes)
     require_booked(node->submit(change, line.producer()), change);
-  if (!line.json) return print_go_live_steps(plan, options);
+  boost::json::array plans;
+  for (const InvestmentPlan& offered : plan.holding_plans)
+    if (copy_holding_plan(line, *node, offered)) plans.emplace_back(offered.name.text());
+  if (!line.json) {
+    print_go_live_steps(plan, options);
+    if (!plans.empty())
+      std::cout << "The plans with held parts were copied too. Those parts get no signal, so skip step 3 for their investors.\n"
+                << "After step 6, run `tally investor plan NAME PLAN` and `tally investor rebalance NAME`.\n";
+    return;
+  }
   print_json(boost::json::object{{"account", plan.broker.account.text()},
                                  {"venue", plan.broker.venue.text()},
                                  {"data", options.to},
                                  {"profile", live.profile().string()},
                                  {"subscriptions", std::move(copied)},
-                                 {"groups", std::move(groups)}});
+                                 {"groups", std::move(groups)},
+                                 {"plans", std::move(plans)}});
 }
 
 }  // namespace

@@ -23,25 +23,44 @@ struct InvestingOptions {
   bool no_plan = false, yes = false, dry_run = false;
 };
 
+// Prints a table with the first rows of `items`.
+void print_preview_rows(std::vector<Column> columns, const auto& items, const auto& cells_of, std::ostream& out) {
+  if (items.empty()) return;
+  Table table(std::move(columns));
+  for (const auto& item : std::span(items).first(std::min(items.size(), printed_trades_max))) table.row(cells_of(item));
+  table.print(out, on_terminal());
+  if (items.size() > printed_trades_max) out << "and " << items.size() - printed_trades_max << " more (use --json to see all)\n";
+}
+
 void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasury, std::ostream& out) {
   const auto money = [&](Money amount) { return money_text(abs(amount), treasury.minimum_unit) + ' ' + treasury.currency; };
   const auto trade_text = [](const auto& trade) {
     return (trade.quantity < Quantity{} ? "sell " : "buy ") + abs(trade.quantity).text() + ' ' +
            std::string(trade.product.text());
   };
-  const std::span trades(preview.trades);
-  Table table({{"INVESTOR"}, {"SUBSCRIPTION"}, {"TRADE"}, {"PRICE", true}, {"VALUE", true}, {"NEW POSITION", true}});
-  for (const PreviewedTrade& trade : trades.first(std::min(trades.size(), printed_trades_max)))
-    table.row({std::string(trade.investor.text()), std::string(trade.subscription.text()), trade_text(trade), trade.price.text(),
-               money(trade.value), trade.position.text()});
+  const auto name = [](const auto& id) { return std::string(id.text()); };
+  const auto move_cells = [&](const PreviewedMove& move) {
+    return std::vector{name(move.investor), name(move.from), name(move.to), move.quantity.text() + ' ' + name(move.product),
+                       money(move.value)};
+  };
+  const auto trade_cells = [&](const PreviewedTrade& trade) {
+    return std::vector{name(trade.investor), name(trade.subscription), trade_text(trade),
+                       trade.price.text(),   money(trade.value),       trade.position.text()};
+  };
+  const auto gain_cells = [&](const PreviewedGain& sold) {
+    return std::vector{name(sold.investor), money_text(sold.gain, treasury.minimum_unit) + ' ' + treasury.currency};
+  };
+  const std::vector<PreviewedTrade>& trades = preview.trades;
+  if (!preview.moves.empty()) out << "Lots that move without a trade, and keep their date and cost:\n";
+  print_preview_rows({{"INVESTOR"}, {"FROM"}, {"TO"}, {"QUANTITY", true}, {"VALUE", true}}, preview.moves, move_cells, out);
   out << (trades.empty() ? "No trades at the present prices.\n" : "Expected trades at the present prices:\n");
-  if (!trades.empty()) table.print(out, on_terminal());
-  if (trades.size() > printed_trades_max)
-    out << "and " << trades.size() - printed_trades_max << " more (use --json to see all)\n";
+  print_preview_rows({{"INVESTOR"}, {"SUBSCRIPTION"}, {"TRADE"}, {"PRICE", true}, {"VALUE", true}, {"NEW POSITION", true}},
+                     trades, trade_cells, out);
   if (preview.orders.size() < trades.size())
     for (const PreviewedOrder& order : preview.orders)
       out << "Netted: " << trade_text(order) << " for " << money(order.value) << '\n';
   if (!trades.empty()) out << "Estimated cost: " << (preview.estimated_cost ? money(*preview.estimated_cost) : "unknown") << '\n';
+  print_preview_rows({{"INVESTOR"}, {"REALIZED GAIN", true}}, preview.gains, gain_cells, out);
   if (preview.fees_paid > Money{}) out << "Cash raised for unpaid fees: " << money(preview.fees_paid) << '\n';
   for (const std::string& note : preview.notes) out << note << '\n';
   out.flush();
@@ -158,11 +177,12 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
   keep.example("tally investor keep-cash bob-lee");
   keep.add_option("INVESTOR", options->investor, "Investor's id or name").required();
 
-  Command rebalance = add_one(
-      "rebalance", run_rebalance,
-      "Trade back to the plan's weights, and raise cash for unpaid fees. It also applies the plan's edits, and invests the free "
-      "cash. It shows the trades and their cost first. It sells, then buys, and nets the trades of all investors. Without a "
-      "plan, it sells only to pay fees or an overdraft, and buys with each subscription's idle cash.");
+  Command rebalance =
+      add_one("rebalance", run_rebalance,
+              "Trade back to the plan's weights, and raise cash for unpaid fees. It also applies the plan's edits, and invests "
+              "the free cash. It shows the trades and their cost first. It moves lots between an investor's subscriptions if "
+              "that saves a trade. It sells, then buys, and nets the trades of all investors. Without a plan, it sells only to "
+              "pay fees or an overdraft, and buys with each subscription's idle cash.");
   rebalance.example("tally investor rebalance bob-lee").example("tally investor rebalance --plan main --dry-run");
   rebalance.add_option("INVESTOR", options->investor, "Investor's id or name");
   rebalance.add_option("--plan", options->plan, "Instead of INVESTOR: all investors of this plan");

@@ -281,6 +281,74 @@ class Commands(PlanAccount):
         self.assertEqual(json.loads(self.tally("plan", "show", "main", "--json", "--data=asked")), plan | {"investors": ["me"]})
 
 
+class HeldParts(PlanAccount):
+    def setUp(self) -> None:
+        super().setUp()
+        self.write("rules.yaml", "strategy: rules\nuniverse: [main]\ntimeframes: {anchor: 1m}\n"
+                                 "rules: {main: {long: close < 1, exit: close > 1}}\n")
+        self.open_account(products=PRODUCTS, more="strategies: [{file: rules.yaml, bind: {main: X}}]\n")
+        self.play(1, A=100, B=50, X=10, Y=20, Z=40)
+        self.write("weights.csv", "Ticker;Weight\nA;60,0 %\nB;40 %\nZ;0\n")
+        self.assertNotIn("signal", self.do("plan create main --file weights.csv"))
+
+    def status(self) -> str:
+        return self.run_tally("status", "--data", "data").stdout
+
+    def test_a_table_is_bought_copied_and_bought_again_after_a_flatten(self) -> None:
+        self.as_previewed("investor add ann 10000")
+        held = self.held()
+        self.assertEqual(sorted(held.values()), [60, 80])
+        exported = self.do("plan show main --yaml")
+        self.assertNotIn("source", exported)
+        self.set_plan("create copy", exported)
+        self.assertRegex(self.do("plan create like --like ann"), r"\(held\) +A +0.6")
+        self.assertEqual([row["parts"] for row in self.read("plan list")], [self.read("plan show main")["parts"]] * 3)
+        self.assertIn("no next signal", self.do("flatten --yes"))
+        self.assertRegex(self.status(), "HELD_PART_IDLE.*10,000.00 USD")
+        self.do(f"subscription enter {min(held)}")
+        self.assertRegex(self.status(), "HELD_PART_IDLE.*4,000.00 USD")
+        self.as_previewed("investor rebalance ann --yes")
+        self.assertEqual(self.held(), held)
+        self.assertNotIn("Waiting", self.status())
+
+    def test_the_preview_shows_moves_apart_from_trades_and_their_gain(self) -> None:
+        self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,0,A,100,40,2020-01-02\n")
+        self.do("investor import opening.csv --yes")
+        self.do("investor plan ann main")
+        self.assertRegex(self.do("investor rebalance ann --dry-run"), "(?s)Lots that move.*ann.A .*sell 40 A.*ann +2,400.00 USD")
+        self.set_plan("change main", "A: 100%")
+        self.assertRegex(self.do("investor rebalance ann --yes"), "(?s)Lots that move.*100 A.*No trades")
+        self.assertEqual(self.read("subscription mismatches")["mismatches"], [])
+
+    def test_moved_lots_keep_their_cost_in_the_statements_and_take_a_correction(self) -> None:
+        self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,0,A,100,40,2020-01-02\n")
+        self.set_plan("change main", "A: 100%")
+        for line in "investor import opening.csv --yes", "investor plan ann main", "investor rebalance ann --yes":
+            self.do(line)
+        self.do("investor correct ann --product A --cost 50 --reason typo --yes")
+        ann = self.read("statement")["investors"][0]
+        self.assertEqual((self.held(), ann["realized"], ann["unrealized"]), ({"ann-hold-A": 100}, "0", "5000"))
+        self.assertNotIn("Realized P&L  ", self.do("statement ann --period all"))
+        self.check_books()
+
+    def test_a_part_that_can_never_trade_is_a_warning_and_then_a_task(self) -> None:
+        unbound = "parts: [{source: rules, product: Y, weight: 1}]"
+        self.assertIn("can never trade Y with the strategy rules", self.set_plan("create other", unbound))
+        self.assertIn("No problems", self.status())
+        self.do("investor add ann 1000 --plan other")
+        self.assertIn("PLAN_PART_BLOCKED", self.status())
+        self.assertNotIn("No problems", self.status())
+        self.assertNotIn("Warning", self.set_plan("change other", unbound.replace("Y", "X")))
+        self.assertNotIn("PLAN_PART_BLOCKED", self.status())
+        self.do("risk set maxOpenPositions=1")
+        self.do("user add pat --role provider --of tips --no-password")
+        self.assertRegex(self.do("plan change main --file weights.csv"), "can never trade.*maxOpenPositions=2")
+        self.kill(self.node)
+        changed = self.set_plan("change other", unbound.replace("1}", "0.5}, {source: tips, product: A, weight: 0.5}"))
+        for text in "can never trade Y", "cannot enter while the others are open":
+            self.assertIn(text, changed)
+
+
 class Routes(PlanAccount):
     serve, request, ok = console_api_test.Api.serve, console_api_test.Api.request, console_api_test.Api.ok
 
@@ -305,6 +373,8 @@ class Routes(PlanAccount):
         self.ok("ada", "investors", {"name": "Cy", "amount": "5"})
         self.do("investor deposit ann 10000 --keep-cash")
         self.do("reconcile")
+        self.assertEqual([part["weight"] for part in self.call("ada", "plans/table", {"csv": "A,60%\nB,0"})["parts"]], ["0.6"])
+        self.assertIn("line 2: B: the weight", self.request("ada", "plans/table", {"csv": "A,60%\nB,40"})[1])
         self.ok("ada", "plans", {"name": "half", "like": "ann"})
         self.assertEqual(self.request("ada", "plans", {"name": "other", "like": "a b"})[0], 400)
         self.assertEqual([(row["plan"], row["invested"], row["invested_share"]) for row in self.call("ada", "investors")["rows"]],
