@@ -2,6 +2,7 @@
 // balances.
 #include "app/setup/account_plan.hpp"
 
+#include <algorithm>
 #include <numeric>
 #include <sstream>
 
@@ -52,7 +53,7 @@ void write_plan_products(const AccountPlan& plan, std::ostream& out) {
     if (plan.broker && product.symbol != product.defined.product.text()) out << ", symbol: " << plan_scalar(product.symbol);
     out << "}\n";
   }
-  out << "\nstrategies:\n";
+  if (!plan.strategies.empty()) out << "\nstrategies:\n";
   for (const ChosenStrategy& strategy : plan.strategies) {
     out << "  - {file: " << plan_scalar(strategy.file) << ", bind: {";
     const StrategyBinding& first = strategy.bind.front();
@@ -73,7 +74,29 @@ std::int64_t AccountPlan::bar_ns() const {
   return length;
 }
 
+FirstLimits first_limits(const AccountPlan& plan) {
+  constexpr FirstLimits only_held{.daily_loss_percent = 20, .drawdown_percent = 100};
+  constexpr Ratio leverage_max = Ratio::whole(250);  // an order may be four times that, and a limit is at most 1,000
+  FirstLimits limits;
+  if (!plan.offered) return limits;
+  Ratio held, invested, leverage = Ratio::whole(1);
+  for (const PlanPart& part : plan.offered->parts) {
+    invested += part.weight;
+    if (part.is_held()) held += part.weight;
+    leverage = std::clamp(part.terms.leverage_max, leverage, leverage_max);
+  }
+  const auto widened = [&](std::int64_t from, std::int64_t to) {
+    return from + (to - from) * held.units() / std::max<std::int64_t>(invested.units(), 1);
+  };
+  limits.daily_loss_percent = widened(limits.daily_loss_percent, only_held.daily_loss_percent);
+  limits.drawdown_percent = widened(limits.drawdown_percent, only_held.drawdown_percent);
+  limits.exposure = (limits.exposure * leverage.units() - 1) / Ratio::whole(1).units() + 1;
+  return limits;
+}
+
 std::string first_profile_text(const AccountPlan& plan) {
+  const FirstLimits limits = first_limits(plan);
+  const auto fraction = [](std::int64_t percent) { return Ratio::from_units(Ratio::whole(percent).units() / 100).text(); };
   std::ostringstream out;
   out << "# Written by `tally init`. After an edit, run `tally config apply`. See docs/configuration.md for all keys.\n"
       << "account: {account: " << plan_scalar(plan.account.text()) << ", currency: " << plan_scalar(plan.currency()) << "}\n"
@@ -82,12 +105,14 @@ std::string first_profile_text(const AccountPlan& plan) {
   write_plan_products(plan, out);
   out << "\ntradepicker: {maxOpenPositions: 10000}  # so large that products can be added\n"
       << "limits:  # fractions of the account's equity, so they follow deposits and profits\n"
-      << "  grossNotionalFractionMax: 2\n"
-      << "  orderNotionalFractionMax: 4  # a reversal closes one position and opens the next in one order\n"
-      << "  dailyLossFractionMax: 0.03\n"
+      << "  grossNotionalFractionMax: " << limits.exposure << '\n'
+      << "  orderNotionalFractionMax: " << 2 * limits.exposure
+      << "  # a reversal closes one position and opens the next in one order\n"
+      << "  dailyLossFractionMax: " << fraction(limits.daily_loss_percent) << '\n'
       << "  dailyLossHaltEnds: true  # at the end of the UTC day\n"
-      << "  drawdownMax: 0.2\n"
-      << "  leverageMax: 2  # each subscription enters at 1 or less, but fees and losses raise the leverage of its position\n"
+      << "  drawdownMax: " << fraction(limits.drawdown_percent) << '\n'
+      << "  leverageMax: " << limits.exposure
+      << "  # twice that of an entry, because fees and losses raise the leverage of a position\n"
       << "  positionMax: 1000000000000000000  # in units of any product, so the notional limits apply first\n"
       << "  orderQuantityMax: 1000000000000000000\n";
   return out.str();

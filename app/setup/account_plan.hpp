@@ -17,10 +17,19 @@ struct AccountPlan {
   InvestorId investor{};
   Money cash{};  // the account's total cash
   bool console = true;
+  std::optional<InvestmentPlan> offered{};  // from --plan. It replaces the first subscriptions
 
   std::string currency() const { return broker ? broker->currency() : "USD"; }
-  std::int64_t bar_ns() const;  // the greatest common divisor of the strategies' bar lengths
+  std::int64_t bar_ns() const;  // the greatest common divisor of the strategies' bar lengths, or 0 without a strategy
 };
+
+struct FirstLimits {
+  std::int64_t daily_loss_percent = 3, drawdown_percent = 20;
+  std::int64_t exposure = 2;  // as a multiple of the equity
+};
+
+// Held parts stay invested through a drawdown, so the loss limits widen with their share of the invested money.
+FirstLimits first_limits(const AccountPlan& plan);
 
 // The new account's profile, as YAML. With a broker, lot and tick sizes are omitted, because the broker supplies them.
 std::string first_profile_text(const AccountPlan& plan);

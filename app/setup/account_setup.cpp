@@ -8,6 +8,7 @@
 #include <set>
 
 #include "actors/investor/investor.hpp"
+#include "app/backtest/config/plan_file.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/commands/operations/config_commands.hpp"
 #include "app/commands/investors/opening_import.hpp"
@@ -89,6 +90,7 @@ class AccountSetup {
   }
 
   CreatedAccount run() {
+    if (!answers_.plan_file.empty()) read_offered_plan();
     ask_for_broker();
     ask_for_products();
     ask_for_strategies();
@@ -105,11 +107,12 @@ class AccountSetup {
       deposit();
     else
       import_balances();
-    FirstSubscriptions subscriptions = subscribe();
+    FirstSubscriptions subscriptions = plan_.offered ? FirstSubscriptions{} : subscribe();
     // A script that gives every answer must get the same account, whether or not it was started from a terminal.
-    std::string plan_summary = record_first_plan(draft_command_line_, plan_.investor, has_asked_question());
+    std::string plan_summary = plan_.offered ? record_offered_plan(draft_command_line_, plan_)
+                                             : record_first_plan(draft_command_line_, plan_.investor, has_asked_question());
     draft_.publish();
-    return {plan_, std::move(subscriptions), std::move(plan_summary)};
+    return {plan_, std::move(subscriptions), std::move(plan_summary), !opening_table_.empty()};
   }
 
  private:
@@ -140,6 +143,12 @@ class AccountSetup {
         std::cerr << "  " << error.what() << '\n';
         repeat();
       }
+  }
+
+  void read_offered_plan() {
+    if (!answers_.capital.empty() || !answers_.risk.empty() || !answers_.slots.empty())
+      throw BadRequest("--plan specifies the weights, the risk and the slots. Omit --capital, --risk and --slots");
+    ask({"--plan", ""}, answers_.plan_file, [&](const std::string& file) { plan_.offered = read_plan_file(file); });
   }
 
   void require_node_js() const {
@@ -189,15 +198,30 @@ class AccountSetup {
   void ask_for_products() {
     std::string given;
     for (const std::string& product : answers_.products) given += product + ',';
-    ask({"--product", "Products, separated by commas", plan_.broker ? plan_.broker->default_products() : "DEMO"}, given,
-        [&](const std::string& list) {
+    if (plan_.offered) given = with_plan_products(*plan_.offered, given, plan_.broker ? plan_.broker->default_products() : "");
+    ask({plan_.offered && answers_.products.empty() ? "--plan" : "--product", "Products, separated by commas",
+         plan_.broker ? plan_.broker->default_products() : "DEMO"},
+        given, [&](const std::string& list) {
           if (plan_.broker) plan_.broker->choose_products(list);
           plan_.products = plan_.broker ? plan_.broker->products() : products_named(list, false);
         });
   }
 
+  bool asks_for_products() const { return answers_.products.empty() && !plan_.offered; }
+
+  void add_strategies_of_plan() {
+    for (const std::string& given : answers_.strategies)
+      ask({"--strategy", "Strategy"}, given, [&](const std::string& choice) { add_strategy(choice); });
+    for (const PlanPart& part : plan_.offered->parts)
+      if (!part.is_held() && std::ranges::count(plan_.strategies, part.source.text(), &ChosenStrategy::name) == 0)
+        throw BadRequest("--plan: the source " + std::string(part.source.text()) +
+                         " needs its strategy. Pass it with --strategy. If it is a signal provider, add its part later with "
+                         "`tally plan change`");
+  }
+
   void ask_for_strategies() {
     plan_.strategies.clear();
+    if (plan_.offered) return add_strategies_of_plan();
     const char* example = real_money_ ? "" : plan_.broker ? "crossing" : "quickstart";
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
       ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", chosen_strategy_.value_or(example)},
@@ -216,9 +240,10 @@ class AccountSetup {
   void add_strategy(const std::string& choice) {
     ChosenStrategy strategy;
     int attempts = 0;
-    retry_with_corrections([&] { strategy = choose_strategy(choice, plan_.products); },
+    const std::vector<PlanPart> parts = plan_.offered.value_or(InvestmentPlan{}).parts;
+    retry_with_corrections([&] { strategy = choose_strategy(choice, plan_.products, parts); },
                            [&](const std::string& why) -> Questions {
-                             const bool may_change = answers_.products.empty() && plan_.strategies.empty() &&
+                             const bool may_change = asks_for_products() && plan_.strategies.empty() &&
                                                      (++attempts == 1 || !answers_.strategies.empty());
                              if (!may_change || why.find("--product") == std::string::npos) return nullptr;
                              return [this] { ask_for_products(); };
@@ -265,7 +290,8 @@ class AccountSetup {
   // keys and for keys of the other account type, so a second failure also repeats the choice between paper and real money.
   Questions questions_to_repeat(const std::string& why) {
     const auto is_named = [&](const BrokerProduct& product) { return contains_whole_word(why, product.symbol); };
-    if (answers_.products.empty() && std::ranges::any_of(plan_.products, is_named))
+    if (plan_.offered && std::ranges::any_of(plan_.products, is_named)) return nullptr;
+    if (asks_for_products() && std::ranges::any_of(plan_.products, is_named))
       return [this] {
         ask_for_products();
         ask_for_strategies();

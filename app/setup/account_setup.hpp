@@ -19,12 +19,14 @@ struct SetupAnswers {
   AlertAnswers alerts{};
   ProtectionAnswers protection{};
   bool fractional = false;
+  std::string plan_file{};
 };
 
 struct CreatedAccount {
   AccountPlan plan{};
   FirstSubscriptions subscriptions{};
   std::string plan_summary{};
+  bool has_opening_balances = false;
 };
 
 // Questions and progress go to standard error.

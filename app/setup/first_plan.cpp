@@ -1,12 +1,14 @@
-// Records a new account's default investment plan, `main`, with the proportions of the first investor's subscriptions.
+// Records a new account's first investment plan, `main`.
 #include "app/setup/first_plan.hpp"
 
 #include <algorithm>
 #include <cctype>
+#include <iostream>
 
 #include "actors/treasury/plans/plans.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/operations/answers/command_result.hpp"
+#include "node/views/plan_notes.hpp"
 #include "node/views/plan_rows.hpp"
 
 namespace tally {
@@ -41,6 +43,49 @@ std::string record_first_plan(const CommandLine& line, InvestorId investor, bool
   book(FollowPlan{fresh_key(), by, investor, plan.name});
   book(KeepCash{fresh_key(), by, investor});  // the first deposit is already allocated, even if not yet posted
   return text + "  New deposits of " + name + " follow it too.\n";
+}
+
+std::string with_plan_products(InvestmentPlan& plan, std::string given, const std::string& known) {
+  for (PlanPart& part : plan.parts)
+    for (ProductId& product : part.products) {
+      const std::string written(product.text());
+      const auto name_of = [](const std::string& item) { return products_named(item, false).front().defined.product; };
+      const auto item_in = [&, name = name_of(written)](const std::string& list) -> std::optional<std::string> {
+        for (const std::string& item : list_items(list))
+          if (name_of(item) == name || item.ends_with('=' + written)) return item;
+        return std::nullopt;
+      };
+      const auto listed = item_in(given);
+      const std::string item = listed.value_or(item_in(known).value_or(written));
+      if (!listed) given.append(",").append(item);
+      product = name_of(item);
+    }
+  return given;
+}
+
+std::string record_offered_plan(const CommandLine& line, const AccountPlan& account) {
+  const auto node = open_node(line.where);
+  const auto book = [&](const Message& command) {
+    const CommandAnswer answer = node->submit(command, line.producer());
+    require_booked(answer, command);
+    for (const std::string& note : answer.notes) std::cerr << note << ".\n";
+  };
+  InvestmentPlan plan = *account.offered;
+  plan.name = PlanId("main");
+  const OperatorId by = first_plan_author(line.by);
+  book(SetPlan{fresh_key(), by, plan});
+  book(FollowPlan{fresh_key(), by, account.investor, plan.name});
+  if (!account.survey.simulated) book(KeepCash{fresh_key(), by, account.investor});  // the dry run would reject the purchases
+  std::vector<std::string> parts;
+  parts.reserve(plan.parts.size());
+  for (const PlanPart& part : plan.parts) {
+    std::string& text = parts.emplace_back(Ratio::from_units((part.weight.units() + 50'000) / 100'000 * 10'000'000).text());
+    text.append(" % ").append(part.is_held() ? "" : part.source.text()).append(part.is_held() ? "" : " on ");
+    text.append(part.slots > 0 ? "a group" : part.products.front().text());
+  }
+  const std::string cash = plan_cash_note(plan);
+  return "  " + std::string(account.investor.text()) + " follows the plan main: " + abridged_names(parts) +
+         (cash.empty() ? "" : ". " + cash) + ".\n";
 }
 
 }  // namespace tally

@@ -16,6 +16,7 @@ std::string protective_stops_yaml(const AccountPlan& plan, const std::string& mu
   if (multiple == "none" || multiple == "no") return "";
   const Ratio ratio = Ratio::parse(multiple);
   if (ratio <= Ratio{}) throw BadRequest("the multiple must be above 0, or none");
+  if (plan.strategies.empty()) throw BadRequest("held parts have no stop ratio to multiply. Omit this option");
   std::string stops;
   for (const ChosenStrategy& strategy : plan.strategies) {
     if (const std::string error = instruction_error({{{SignalSourceId(strategy.name), ratio, {}}}}); !error.empty())

@@ -36,7 +36,8 @@ std::vector<std::string> chosen_product_names(const std::string& list, const std
 
 }  // namespace
 
-ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products) {
+ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products,
+                               const std::vector<PlanPart>& parts) {
   std::error_code unreadable;  // under `sudo -u`, the working directory may be another user's
   const std::size_t equals = std::filesystem::exists(choice, unreadable) ? std::string::npos : choice.rfind('=');
   const std::string named = choice.substr(0, equals);
@@ -63,7 +64,13 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
       throw BadRequest(input + " cannot be copied with the strategy. Move it into the strategy's folder");
     chosen.files[(folder / relative).string()] = read_file(input);
   }
-  const auto names = chosen_product_names(equals == std::string::npos ? "" : choice.substr(equals + 1), products);
+  std::string planned;
+  for (const PlanPart& part : parts)
+    for (const ProductId product : part.products)
+      if (part.source.text() == chosen.name) planned.append(product.text()).append(",");
+  if (!parts.empty() && planned.empty())
+    throw BadRequest("no part of the plan has the source " + chosen.name + ". Add one, or omit this strategy");
+  const auto names = chosen_product_names(equals == std::string::npos ? planned : choice.substr(equals + 1), products);
   for (const backtest::Assignment& run : backtest::assignments_of(program->definition, names, true, "--product"))
     for (const auto& [role, product] : run.bind) chosen.bind.push_back({role, ProductId(product)});
   return chosen;

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "app/setup/entry_size.hpp"
+#include "messages/plan_terms.hpp"
 #include "messages/strategies.hpp"
 #include "node/broker/broker_config.hpp"
 
@@ -24,8 +25,10 @@ struct ChosenStrategy {
   std::optional<Ratio> risk{};  // the risk fraction; if unset, the default sizing applies
 };
 
-// `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.
-ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products);
+// `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Without that list, it trades the products
+// of its `parts`, or else all. Throws std::runtime_error.
+ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products,
+                               const std::vector<PlanPart>& parts = {});
 
 // Runs the strategy on synthetic bars. Throws BadRequest if it has a program that does not start.
 EntryStops try_strategy(const std::filesystem::path& file);

@@ -57,8 +57,13 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   print_first_subscriptions(created);
   std::cout << created.plan_summary;
   const std::string where = line.where.data ? " --data " + shell_word(data.path) : "";
-  std::cout << "  A daily loss of 3 % pauses entries for the day, and a drawdown of 20 % halts them until you resume.\n"
-            << "  The exposure may reach twice the equity. You can change these limits in " << data.profile().string() << ".\n"
+  const FirstLimits limits = first_limits(plan);
+  std::cout << "  A daily loss of " << limits.daily_loss_percent << " % pauses entries for the day, and "
+            << (limits.drawdown_percent < 100
+                    ? "a drawdown of " + std::to_string(limits.drawdown_percent) + " % halts them until you resume.\n"
+                    : "no drawdown halts them.\n")
+            << "  The exposure may reach " << (limits.exposure == 2 ? "twice" : std::to_string(limits.exposure) + " times")
+            << " the equity. You can change these limits in " << data.profile().string() << ".\n"
             << "  To see what they cost, run `tally backtest --data " << data.path.string() << " --bars PRODUCT=FILE`.\n";
   if (!real && plan.broker && plan.broker->config(data.path).broker == "external")
     std::cout << "To test the broker with a few small orders, run `tally broker selftest" << where << "` first.\n";
@@ -68,17 +73,23 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   if (!for_package && !personal_service(invoking_user()))
     std::cout << "To run it from every boot, use `tally service install" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
+  if (!plan.offered) return;
+  if (real || created.has_opening_balances)
+    std::cout << "Then invest by the plan with `tally investor rebalance " << plan.investor.text() << where << "`.\n";
+  else
+    std::cout << "The plan invests the deposit once the account runs and the market is open.\n";
 }
 
 }  // namespace
 
 void add_init_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand(
-      "init",
-      "Create an account with a broker, a strategy and a first investor. In a terminal, it asks for what you do not pass as an "
-      "option: five questions for synthetic prices, and more for a broker. If it fails, it creates no account, and you can run "
-      "it again. Then start tallyd.");
+  Command command =
+      app.add_subcommand("init",
+                         "Create an account with a broker, a strategy or a plan, and a first investor. In a terminal, it asks "
+                         "for what you do not pass as an option: five questions for synthetic prices, and more for a broker. If "
+                         "it fails, it creates no account, and you can run it again. Then start tallyd.");
   command.example("tally init")
+      .example("tally init --plan weights.csv")
       .example("tally init --broker alpaca --keys keys.yaml --product SPY,QQQ --strategy breakout --yes");
   const auto answers = std::make_shared<SetupAnswers>();
   command.add_option("--broker", answers->broker,
@@ -91,6 +102,9 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--product", answers->products, "The broker's symbol, or NAME=SYMBOL. Repeatable, or separated by commas.");
   command.add_option("--strategy", answers->strategies,
                      "Strategy file or bundled example. Append =PRODUCT,... unless it trades all products. Repeatable.");
+  command.add_option("--plan", answers->plan_file,
+                     "Plan file, or CSV table of product and weight. The account gets its products and limits that fit it, and "
+                     "the first investor follows it.");
   command.add_option("--investor", answers->investor,
                      "Name of the first investor (default: me, or the only one in --opening-balances)");
   command.add_option("--deposit", answers->deposit, "Their deposit (default: the cash at the broker, or else 100000)");

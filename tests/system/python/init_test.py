@@ -66,6 +66,15 @@ class WithoutBroker(InitTest):
         self.assertRegex(halted.stdout, r"TRADING_HALTED.*\n.*tally risk resume")
         self.assert_refused("", 4, "already holds an account")
 
+    def test_a_plan_sets_the_products_their_strategy_and_the_limits(self):
+        self.write("plan.yaml", "parts: [{product: A, weight: 40%}, {source: crossing, product: B, weight: 40%, leverage: 1.5}]")
+        self.assert_refused("--plan plan.yaml", 2, "crossing needs its strategy")
+        self.assert_refused("--plan plan.yaml --strategy breakout", 2, "no part of the plan has the source breakout")
+        self.assert_refused("--plan plan.yaml --capital all", 2, "Omit --capital")
+        self.assertRegex(self.init("--plan=plan.yaml", "--strategy=crossing"),
+                         "(?s)me follows the plan main: 40 % A, 40 % crossing on B.*drawdown of 60 %.*3 times the equity")
+        self.assertIn("bind: {main: B}", (self.folder / "data/profile.yaml").read_text())
+
     def test_the_paper_account_takes_opening_positions_and_keeps_them_over_a_restart(self):
         self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,1000,DEMO,10,90,2024-01-02\n")
         self.assert_refused("--opening-balances opening.csv", 2, "tally investor import")
@@ -271,6 +280,16 @@ class WithBroker(InitTest):
         terminal = Terminal(self, "investor", "name", "ann", "Ann")
         terminal.expect(f"/data: {money}")
         terminal.process.wait()
+
+    def test_a_table_of_weights_is_bought_without_a_strategy_and_goes_live(self):
+        self.write("weights.csv", "AAA,60%\nBBB,40%\n")
+        self.options = ["--broker=mock.yaml", "--keys=keys.yaml", "--plan=weights.csv"]
+        self.assertIn("no drawdown halts them", self.init())
+        self.start_node("data")
+        self.eventually(lambda: [round(self.exchange.positions.get(name, 0) / 100) for name in ("AAA", "BBB")] == [6, 4])
+        await_status(self)
+        live = json.loads(self.tally("broker", "go-live", "--config=mock.yaml", "--to=live", "--json"))
+        self.assertEqual((live["plans"], len(live["subscriptions"])), (["main"], 2))
 
     def test_answers_rejected_by_the_broker_are_prompted_for_again(self):
         (self.folder / "keys.yaml").rename(self.folder / "typed.yaml")
