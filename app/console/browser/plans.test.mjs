@@ -1,8 +1,10 @@
 // Browser tests of an investment plan, from its creation to its removal. Each test builds on the state left by the previous one.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { after, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
 import { confirm, eventually, fill, password, press, shows, visit } from './fixture.mjs';
+import { upload_prices } from './strategy_steps.mjs';
 import { World } from './world.mjs';
 
 const limit = { timeout: 300_000 };
@@ -84,6 +86,21 @@ test('One dialog adds, invests and invites an investor, and a retry adds nobody 
   await visit(own, `why/${statement('lea-roth').subscriptions[0].subscription}%231`);
   await shows(own.locator('.story'), /The deposit of 20,?000\S* changed/);
   await own.context().close();
+});
+
+test('A plan is backtested with monthly deposits', limit, async () => {
+  await upload_prices(page, 'SPY');
+  writeFileSync(`${world.data}.plan.csv`, 'product,weight\nSPY,0.6\n');
+  world.tally('plan', 'create', 'saver', '--file', `${world.data}.plan.csv`);
+  await visit(page, 'investors');
+  await page.getByRole('button', { name: 'Backtest the plan saver' }).click();
+  await fill(dialog, { Amount: '500' });
+  await audit();
+  await press(dialog, 'Run backtest');
+  await page.getByRole('img', { name: 'Equity and net deposits over time' }).waitFor();
+  await shows(page.locator('dl.figures'), /from 11,500.00 USD/);
+  await audit();
+  world.tally('plan', 'remove', 'saver');
 });
 
 test('A recorded and an announced deposit can stay cash', limit, async () => {
@@ -177,4 +194,21 @@ test('A plan without investors can be removed', limit, async () => {
   await press(dialog, 'Confirm');
   await finish();
   await page.locator('.plans').waitFor({ state: 'detached' });
+});
+
+test('A plan of held products starts from a table, and can be edited', limit, async () => {
+  const upload = (text) => dialog.getByLabel('CSV file').setInputFiles({ name: 'w.csv', mimeType: 'text/csv', buffer: Buffer.from(text) });
+  await visit(page, 'investors');
+  await press(page, 'New plan…');
+  await dialog.getByText('from a table').click();
+  await upload('SPY;60\nBTC-USD;40');
+  await shows(dialog.locator('.refused'), /ine 1: SPY: the weight/);
+  await upload('SPY;0,6\nBTC-USD;0,4');
+  await shows(dialog, /Part 2/);
+  await audit();
+  await confirm(page, { Name: 'saver' });
+  await press(page, 'Edit…');
+  await fill(dialog.locator('fieldset').last(), { Weight: '30' });
+  await confirm(page, {});
+  await shows(page.locator('.plans'), /60 % SPY held, 30 % BTC-USD held, 10 % cash/);
 });

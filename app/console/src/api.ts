@@ -1227,6 +1227,18 @@ export interface PlaceRow {
   at: Instant;
 }
 
+export interface PlanBacktestRequest {
+  plan: string;
+  recorded?: boolean;
+  from?: string;
+  until?: string;
+  capital?: string;
+  deposit?: string;
+  withdraw?: string;
+  rebalance?: string;
+  management_fee?: string;
+}
+
 export interface PlanLike {
   name: string;
   like: string;
@@ -1254,6 +1266,8 @@ export interface PlanPreview {
   fees_paid: Decimal;
   left_out: string[];
   notes: string[];
+  moves: PreviewedMove[];
+  gains: PreviewedGain[];
 }
 
 export interface PlanRow {
@@ -1263,6 +1277,14 @@ export interface PlanRow {
   cash_weight: Decimal;
   investors: string[];
   differing: string[];
+}
+
+export interface PlanTable {
+  csv: string;
+}
+
+export interface PlanTableParts {
+  parts: PlanPart[];
 }
 
 export interface PlaybackRequest {
@@ -1325,6 +1347,20 @@ export interface PreviewedDeposit {
   date: string;
   reference: string;
   repeated: boolean;
+}
+
+export interface PreviewedGain {
+  investor: string;
+  gain: Decimal;
+}
+
+export interface PreviewedMove {
+  investor: string;
+  from: string;
+  to: string;
+  product: string;
+  quantity: Decimal;
+  value: Decimal;
 }
 
 export interface PreviewedOrder {

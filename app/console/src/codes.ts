@@ -77,6 +77,8 @@ export const problem_rows: Record<string, ProblemRow> = {
   DEPOSIT_IDLE: { label: "Deposit not invested", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
   FEES_UNPAID: { label: "Fees unpaid", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
   PLAN_DIFFERS: { label: "Plan changed", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
+  PLAN_PART_BLOCKED: { label: "Plan part cannot trade", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
+  HELD_PART_IDLE: { label: "Held part not invested", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
   RESIZE_REFUSED: { label: "Plan trade refused", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
   INVESTMENT_DELAYED: { label: "Investment delayed", screen: "investors", remedy: "", obstacle: "", critical_obstacle: "" },
   DAILY_LOSS_PAUSE: { label: "Paused for the day", screen: "risk", remedy: "", obstacle: "Entries wait until midnight UTC, because the daily loss limit is reached.", critical_obstacle: "Entries wait until midnight UTC, because the daily loss limit is reached." },

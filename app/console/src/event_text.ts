@@ -5,6 +5,7 @@ import { grouped, percent, sign, signed, size } from './decimal';
 import { kind_title } from './fact_forms';
 import { field_title, fields_summary } from './message_text';
 import { capitalized } from './rules';
+import { holding_source, source_label } from './sources';
 import { at_ns, moment } from './time';
 
 type Fields = { [field: string]: string | undefined };
@@ -19,6 +20,7 @@ type Body = Fields & {
   balance: Fields;
   shares: Fields[];
   delivery: Fields;
+  move: Fields;
   command: { [kind: string]: Fields | undefined };
   auto_convert: boolean;
   granted: boolean;
@@ -30,6 +32,8 @@ const listed = (...parts: (string | false | undefined)[]): string => parts.filte
 
 /** "TRADING_HALTED" as " (trading halted)". */
 const cause = (rule: string | undefined): string => (rule ? ` (${field_title(rule).toLowerCase()})` : '');
+
+const move_text = ({ quantity, product, from, to }: Fields): string => `${figure(quantity)} ${product} from ${from} to ${to}`;
 
 const other_changes: Fields = { cash_drift: 'Assigned difference', transfer: 'Transfer' };
 
@@ -79,7 +83,7 @@ function subscription_text(body: Body): string {
     body.auto_convert && 'automatic currency conversion',
     group && `in group ${group}`,
   );
-  return `${Number(version) === 1 ? 'Subscribed' : 'Changed the subscription'} to ${source} on ${product}: ${settings}`;
+  return `${Number(version) === 1 ? 'Subscribed' : 'Changed the subscription'} to ${source_label(source ?? '')} on ${product}: ${settings}`;
 }
 
 /** An investor's own withdrawal takes this path even if the account requires no second approval. */
@@ -110,7 +114,8 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   EntryExpired: ({ product, obstacle }) =>
     `The entry in ${product} expired${cause(obstacle) || ' (the signal arrived too late)'}`,
   PendingEntryCancelled: ({ product, rule }) => `Cancelled the pending entry in ${product}${cause(rule)}`,
-  LateEntryRequested: ({ source, product }) => `Requested to follow the last signal of ${source} on ${product}`,
+  LateEntryRequested: ({ source, product }) =>
+    source === holding_source ? `Requested to buy the held ${product}` : `Requested to follow the last signal of ${source} on ${product}`,
 
   // Money
   LedgerChange: (body) => change_text(other_changes[body.kind ?? ''] ?? kind_title(body.kind as FactKind), body),
@@ -150,6 +155,9 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   PlanFollowed: ({ plan }) => (plan.name ? `Follows the plan ${plan.name}` : 'Follows no plan'),
   CashKept: ({ by }) => `${by} kept a deposit as cash`,
   PaymentDeclared: ({ keep_cash }) => (keep_cash ? 'Marked a deposit to stay in cash' : 'Marked a payment as a separate one'),
+  LotMoveProposed: ({ move }) => `Proposed to move ${move_text(move)}`,
+  LotMoveAccepted: ({ move }) => `Agreed to move ${move_text(move)}`,
+  LotsMoved: ({ move }) => `Moved ${move_text(move)} without a trade`,
   ResizeRequested: () => 'Requested its subscriptions to adjust their positions to their capital',
   ResizeDeferred: ({ product, obstacle }) => `Postponed the adjustment of its position in ${product}${cause(obstacle)}`,
   ResizeEnded: ({ refusal }) => (refusal ? `Could not adjust its position${cause(refusal)}` : 'Finished adjusting its position'),

@@ -4,6 +4,7 @@ import type { FlattenTold } from './api';
 import { post_to_account, useRequest } from './request';
 import { Quantity } from './parts/figures';
 import { ErrorNotice } from './parts/shown';
+import { with_console_steps } from './tasks';
 
 type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
 
@@ -49,7 +50,7 @@ export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTo
       </ul>
       {remarks.map((remark) => (
         <p key={remark} className="muted">
-          {remark}
+          {with_console_steps(remark)}
         </p>
       ))}
     </div>

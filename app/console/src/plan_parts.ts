@@ -2,6 +2,7 @@
 // plan.
 import type { PlanPart, PlanRow } from './api';
 import { compare, percent, rounded, sign } from './decimal';
+import { holding_source } from './sources';
 import { percentage_to_edit, read_number, read_percentage } from './typed_number';
 
 export const products_in = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
@@ -9,8 +10,12 @@ export const products_in = (text: string): string[] => text.split(/[\s,]+/).filt
 export const abridged = (names: string[], most = 5): string =>
   names.slice(0, most).join(', ') + (names.length > most ? ` and ${names.length - most} more` : '');
 
+export const is_held = ({ source }: { source: string }): boolean => source === '' || source === holding_source;
+
 export const part_text = ({ weight, source, products, slots }: EditedPart): string =>
-  `${percent(weight, 2)} ${source} on ${slots === '0' ? abridged(products) : `${slots} of ${products.length} products`}`;
+  is_held({ source })
+    ? `${percent(weight, 2)} ${abridged(products)} held`
+    : `${percent(weight, 2)} ${source} on ${slots === '0' ? abridged(products) : `${slots} of ${products.length} products`}`;
 
 export const plan_text = ({ parts, cash_weight }: Pick<PlanRow, 'parts' | 'cash_weight'>): string =>
   abridged(parts.map(part_text)) + (sign(rounded(cash_weight, 4)) > 0 ? `, ${percent(cash_weight, 2)} cash` : '');
@@ -21,7 +26,7 @@ export type PartDraft = Record<'source' | 'products' | 'weight' | 'risk' | 'leve
 export const empty_draft: PartDraft = { source: '', products: '', weight: '', risk: '100', leverage: '1', slots: '' };
 
 export const draft_of = (part: PlanPart): PartDraft => ({
-  source: part.source,
+  source: is_held(part) ? '' : part.source,
   products: part.products.join(', '),
   weight: percentage_to_edit(part.weight),
   risk: percentage_to_edit(part.terms.risk_fraction),
@@ -42,14 +47,15 @@ export const numbers_of = (draft: PartDraft) => ({
 export type EditedPart = Partial<PlanPart> & Pick<PlanPart, 'source' | 'products' | 'weight' | 'slots' | 'terms'>;
 
 /** Returns undefined while a field is incomplete. As in a plan file, a new risk fraction below 100 % requires a stop ratio. */
-export function part_of(draft: PartDraft): EditedPart | undefined {
+export function part_of(typed: PartDraft): EditedPart | undefined {
+  const draft = is_held(typed) ? { ...typed, risk: '100', leverage: '1', slots: '' } : typed;
   const { before, source } = draft;
   const { weight, risk, leverage, slots: typed_slots } = numbers_of(draft);
   const products = products_in(draft.products);
   const slots = is_rotation(draft) ? typed_slots.value : '0';
-  if (!source || products.length === 0 || !weight.value || !risk.value || !leverage.value || !slots) return undefined;
+  if (products.length === 0 || !weight.value || !risk.value || !leverage.value || !slots) return undefined;
   const is_partial = (fraction: string): boolean => compare(fraction, '1') < 0;
-  const keeps_rule = before && is_partial(before.terms.risk_fraction) === is_partial(risk.value);
+  const keeps_rule = before && !is_held(draft) && is_partial(before.terms.risk_fraction) === is_partial(risk.value);
   const stop_required = keeps_rule ? before.terms.stop_required : is_partial(risk.value);
   const terms = { active: true, ...before?.terms, risk_fraction: risk.value, leverage_max: leverage.value, stop_required };
   return { ...before, source, products, weight: weight.value, slots, terms };

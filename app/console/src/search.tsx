@@ -4,6 +4,7 @@ import { is_staff, useMe } from './me';
 import { Dialog } from './parts/dialog';
 import { to } from './route';
 import { screens_of } from './screens';
+import { holding_source } from './sources';
 import { useWatch } from './watch';
 
 type Hit = { name: string; description: string; href: string };
@@ -27,7 +28,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
       })),
       ...holdings.rows.map(({ subscription, investor, source, product }) => ({
         name: subscription,
-        description: `${investor} follows ${source} on ${product}`,
+        description: source === holding_source ? `${investor} holds ${product}` : `${investor} follows ${source} on ${product}`,
         href: to('investors', investor, subscription),
       })),
     ],

@@ -11,7 +11,16 @@ export const screen_for = ({ code, is_alert }: StatusProblem): string =>
 export const is_cash_task = ({ code, is_alert }: StatusProblem): boolean =>
   !is_alert && ['CASH_MISSING', 'CASH_UNASSIGNED', 'MONEY_TO_SEND', 'TRANSFER_OPEN'].includes(code);
 
-const plan_codes = ['DEPOSIT_IDLE', 'FEES_UNPAID', 'PLAN_DIFFERS', 'RESIZE_REFUSED', 'INVESTMENT_DELAYED', 'CASH_OVERDRAWN'];
+const plan_codes = [
+  'DEPOSIT_IDLE',
+  'FEES_UNPAID',
+  'PLAN_DIFFERS',
+  'PLAN_PART_BLOCKED',
+  'HELD_PART_IDLE',
+  'RESIZE_REFUSED',
+  'INVESTMENT_DELAYED',
+  'CASH_OVERDRAWN',
+];
 export const is_plan_task = ({ code, is_alert }: StatusProblem): boolean => !is_alert && plan_codes.includes(code);
 
 export type RebalanceScope = { investor: string } | { plan: string };
@@ -41,6 +50,10 @@ const console_steps: [RegExp, string][] = [
   [/run `tally subscription allot (\S+) [^`]*`/g, 'allocate it to $1 on the investor’s page'],
   [/run `tally group change (\S+) [^`]*--capital [^`]*`/g, 'add it to the capital of $1 on the investor’s page'],
   [/ and then `tally subscription enter [^`]*`/g, ', and then rebalance there'],
+  [/ To buy only one part, run `[^`]*`\./g, ''],
+  [/`tally investor rebalance` or `tally subscription enter`/g, 'a rebalance or a late entry'],
+  [/capital, run `tally subscription enter [^`]*`/g, 'capital, rebalance the investor'],
+  [/Run `tally risk set maxOpenPositions=(\d+)[^`]*`/g, 'Raise the limit to $1 on the Risk screen'],
   [/gone, run `tally subscription enter [^`]*`/g, 'gone, enter again'],
   [/position, (run `tally subscription enter )/g, 'position, rebalance the investor if they follow no plan, or $1'],
   [/with `tally investor add` or `tally investor plan`/g, 'when you add them, or under Terms on their page'],

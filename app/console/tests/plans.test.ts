@@ -30,8 +30,15 @@ test('A new part needs each of its fields, and a stop ratio only below a risk fr
   const draft = { ...empty_draft, source: 'trend', products: 'SPY', weight: '60' };
   assert.equal(part_of(draft)?.terms.stop_required, false);
   assert.equal(part_of({ ...draft, risk: '2' })?.terms.stop_required, true);
-  for (const fault of [{ source: '' }, { products: ' ' }, { products: 'SPY, QQQ' }, { weight: '0' }, { leverage: '1,500' }])
+  for (const fault of [{ products: ' ' }, { products: 'SPY, QQQ' }, { weight: '0' }, { leverage: '1,500' }])
     assert.equal(part_of({ ...draft, ...fault }), undefined);
+});
+
+test('A part without a source is held, whatever its hidden fields contain', () => {
+  const held = part_of({ ...draft_of({ ...rotation, source: 'tally:hold' }), products: 'SPY' });
+  assert.deepEqual([held?.source, held?.slots, held?.terms.risk_fraction, held?.terms.leverage_max], ['', '0', '1', '1']);
+  assert.equal(plan_text({ parts: [{ ...rotation, ...held }], cash_weight: '0' }), '33.33 % SPY held');
+  assert.equal(part_of({ ...draft_of(rotation), source: '' }), undefined);
 });
 
 test('A plan is described by its weights', () => {

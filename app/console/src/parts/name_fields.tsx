@@ -2,6 +2,7 @@
 // create one.
 import { useState, type ReactNode } from 'react';
 import { useStrategies } from '../request_strategy';
+import { holding_source } from '../sources';
 import { useWatch } from '../watch';
 import { ChoiceField, TextField } from './command_dialog';
 
@@ -53,9 +54,11 @@ export function InvestorField({ also = [], ...props }: Props & { also?: string[]
   return <NameField {...props} options={options} />;
 }
 
-export function SourceField(props: Props): JSX.Element {
+/** `also` adds sources that may have no signal or subscription yet. */
+export function SourceField({ also = [], ...props }: Props & { also?: string[] }): JSX.Element {
   const strategies = useStrategies().rows.map(({ strategy }) => strategy);
   const with_source = [...useWatch('subscriptions', {}, 'now').rows, ...useWatch('signals', {}, 'now').rows];
-  const names = [...strategies, ...with_source.map(({ source }) => source)].sort();
+  const followed = with_source.map(({ source }) => source).filter((source) => source !== holding_source);
+  const names = [...also, ...strategies, ...followed].sort();
   return <NameField other="Another source…" {...props} options={new Map(names.map((name) => [name, name]))} />;
 }

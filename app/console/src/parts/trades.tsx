@@ -3,6 +3,7 @@ import type { ClosedTradeRow, OpenTradeRow } from '../api';
 import { figure_text } from '../backtest_result';
 import { grouped, sign } from '../decimal';
 import { to } from '../route';
+import { source_label } from '../sources';
 import { exit_reason_text } from '../trade_text';
 import { Gain, Money, Price, Quantity, Percentage } from './figures';
 import { InvestorName } from './investor_name';
@@ -107,7 +108,7 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
   return present<OpenTradeRow>([
     product_column(!investor),
     has_amounts && !investor && { head: 'Investor', cell: holder, wide: true },
-    !source && { head: 'Source', cell: (row) => row.source, wide: true },
+    !source && { head: 'Source', cell: (row) => source_label(row.source), wide: true },
     ...entry_columns(has_amounts),
     !!(investor ?? source) && { head: 'Opened', cell: (row) => <When at={row.opened_at} date seconds={false} />, wide: true },
     { head: 'Entry', cell: (row) => <Price of={row.entry_price} />, ...detail },
@@ -171,7 +172,7 @@ function closed_columns(rows: ClosedTradeRow[], { source }: Owner): Column<Close
   const has_amounts = rows.some(({ quantity }) => quantity);
   return present<ClosedTradeRow>([
     product_column(false),
-    !source && { head: 'Source', cell: (row) => row.source, wide: true },
+    !source && { head: 'Source', cell: (row) => source_label(row.source), wide: true },
     ...entry_columns(has_amounts),
     { head: 'Closed', cell: (row) => <When at={row.closed_at} date seconds={false} /> },
     { head: 'Duration', cell: duration, figure: true, wide: true },

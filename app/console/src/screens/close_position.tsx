@@ -9,6 +9,7 @@ import { Dialog } from '../parts/dialog';
 import { Quantity } from '../parts/figures';
 import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
+import { holding_source } from '../sources';
 
 export function ClosePosition({ line }: { line: SubscriptionStatement }): JSX.Element | null {
   const { role } = useMe();
@@ -42,7 +43,11 @@ function Confirmation({ line, close }: { line: SubscriptionStatement; close: () 
             {sign(line.position) > 0 ? 'Sell' : 'Buy'} <Quantity of={size(line.position)} /> {line.product} at the market price?
           </p>
           {line.active && (
-            <p className="muted">The subscription stays active, so a later signal from {line.source} can open a new position.</p>
+            <p className="muted">
+              {line.source === holding_source
+                ? 'Its money, and its share of new deposits, then stay cash until a rebalance or a late entry buys it again.'
+                : `The subscription stays active, so a later signal from ${line.source} can open a new position.`}
+            </p>
           )}
           {request.problem && <ErrorNotice problem={request.problem} />}
           <div className="row">

@@ -9,6 +9,7 @@ import { PlainTable } from '../parts/table';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
+import { holding_source } from '../sources';
 import { useWatch } from '../watch';
 import { ClosePosition } from './close_position';
 import { trace_address } from './intent_timeline';
@@ -29,7 +30,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           </a>
           <span className="muted">
             {' '}
-            {line.source === 'delivered' ? 'was delivered' : `follows ${line.source}`}
+            {line.source === 'delivered' ? 'was delivered' : line.source === holding_source ? 'is held' : `follows ${line.source}`}
             {holding?.group && ` in ${holding.group}`}
             {!line.active && line.source !== 'delivered' && ', disabled'}
           </span>
@@ -154,7 +155,7 @@ function HoldingDetails({ line, holding }: { line: SubscriptionStatement; holdin
       </section>
       <ClosePosition line={line} />
       {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf line={line} holding={holding} />}
-      {line.source !== 'delivered' && (
+      {!['delivered', holding_source].includes(line.source) && (
         <div className="whole-row">
           <SourceRecord source={line.source} title={`Record of ${line.source}`} />
           <ClosedTrades source={line.source} label={`Trades of ${line.source}`} />

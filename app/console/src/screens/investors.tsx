@@ -41,7 +41,7 @@ function InvestorList(): JSX.Element {
           <>
             <button onClick={() => set_dialog('new')}>Add investor…</button>
             {investors.rows.length > 0 && <button onClick={() => set_dialog('deposits')}>Deposits from a file…</button>}
-            {investors.rows.length > 0 && <button onClick={() => set_dialog('plan')}>New plan…</button>}
+            <button onClick={() => set_dialog('plan')}>New plan…</button>
             <button onClick={() => set_dialog('opening')}>Opening balances…</button>
             {investors.rows.length > 0 && <button onClick={() => set_dialog('closing')}>Close an investor…</button>}
           </>

@@ -10,6 +10,7 @@ import { ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
+import { holding_source, source_label } from '../sources';
 import { useCondition } from '../status';
 import { moment } from '../time';
 import { useWatch } from '../watch';
@@ -43,7 +44,7 @@ export function Mismatches(): JSX.Element {
             columns={[
               { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
               { head: 'Product', cell: (row) => row.product },
-              { head: 'Source', cell: (row) => `${row.source}: ${direction_of(row)}`, wide: true },
+              { head: 'Source', cell: (row) => `${source_label(row.source)}: ${direction_of(row)}`, wide: true },
               { head: 'Position', cell: (row) => <Quantity of={row.position} with_sign />, figure: true, wide: true },
               { head: 'Reason', cell: reason_of, grow: true },
               {
@@ -83,6 +84,7 @@ export function LateEntry({
   if (!row) return null;
   const whom = rows.length === 1 ? name_of(row.investor) : `${rows.length} subscriptions`;
   const investors = [...new Set(rows.map(({ investor }) => name_of(investor)))].join(', ');
+  const occasion = row.source === holding_source ? 'rebalance' : 'signal';
   const entry = row.entry_size ? 'Complete the entry in' : `Go ${direction_of(row)}`;
   return (
     <Dialog title={`${accept ? 'Missed' : 'Late'} entry for ${whom}`} close={close}>
@@ -101,7 +103,7 @@ export function LateEntry({
         <>
           <p>
             {accept
-              ? `Leave ${row.product} as it is for ${investors} until the next signal? No order is sent, and you can still enter later.`
+              ? `Leave ${row.product} as it is for ${investors} until the next ${occasion}? No order is sent, and you can still enter later.`
               : `${entry} ${row.product} for ${investors}? The entry is sized at the current price, and must pass the risk checks.`}
           </p>
           {request.problem && <ErrorNotice problem={request.problem} />}

@@ -4,6 +4,7 @@ import { Gain } from '../parts/figures';
 import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to } from '../route';
+import { source_label } from '../sources';
 import { useWatch } from '../watch';
 
 const label = 'P&L by strategy and signal provider';
@@ -21,7 +22,7 @@ export function SourcePnl(): JSX.Element {
             id={(row) => row.source}
             href={(row) => (row.source === 'delivered' ? undefined : to('strategies', row.source))}
             columns={[
-              { head: 'Source', cell: (row) => row.source },
+              { head: 'Source', cell: (row) => source_label(row.source) },
               { head: 'Realized', cell: (row) => <Gain of={row.realized} />, figure: true, wide: true },
               { head: 'Unrealized', cell: (row) => <Gain of={row.unrealized} />, figure: true, wide: true },
               { head: 'Commissions', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },

@@ -8,6 +8,7 @@ import { Gain, Money, Percentage } from '../parts/figures';
 import { ErrorNotice, WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
+import { holding_source, source_label } from '../sources';
 import { useWatch } from '../watch';
 import { useBudgets } from './budget';
 import { Models } from './models';
@@ -38,7 +39,8 @@ function Sources(): JSX.Element {
     pnl: pnl.rows.find(({ source }) => source === name),
     record: returns.find(({ source }) => source === name),
   }));
-  const status = ({ strategy, pnl }: (typeof rows)[number]): JSX.Element => {
+  const status = ({ name, strategy, pnl }: (typeof rows)[number]): JSX.Element => {
+    if (name === holding_source) return <span className="muted">held parts of plans</span>;
     if (!strategy) return <span className="muted">{pnl?.strategy ? 'not running' : 'signal provider'}</span>;
     return strategy.mistakes.length > 0 ? <span className="loss">needs attention</span> : <EnabledStatus of={strategy} />;
   };
@@ -55,7 +57,7 @@ function Sources(): JSX.Element {
               head: 'Name',
               cell: (row) => (
                 <>
-                  {row.name}
+                  {source_label(row.name)}
                   <OnPhone>{status(row)}</OnPhone>
                 </>
               ),

@@ -14,6 +14,7 @@ import { Table } from '../parts/table';
 import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
+import { holding_source, source_label } from '../sources';
 import { at_ns } from '../time';
 import { useWatch } from '../watch';
 import { Budget, useBudgets } from './budget';
@@ -30,14 +31,14 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
   const strategies = useStrategies();
   const row = strategies.rows.find(({ strategy }) => strategy === name);
   const pnl = useWatch('sources').rows.find(({ source }) => source === name);
-  const is_provider = strategies.state !== 'loading' && !row && !pnl?.strategy;
+  const is_provider = strategies.state !== 'loading' && !row && !pnl?.strategy && name !== holding_source;
   const source = useWatch(row && 'strategies/{strategy}', { strategy: name }, 'now');
   return (
     <>
       <header className="head wrapping">
         <h1>
           <Breadcrumb href={to('strategies')} title="Strategies" />
-          {name}
+          {source_label(name)}
         </h1>
         {row && <StrategyActions of={row} />}
         {is_provider && is_operator(me) && !at && <SendSignalButton source={name} />}

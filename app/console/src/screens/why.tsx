@@ -9,6 +9,7 @@ import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { capitalized } from '../rules';
+import { source_label } from '../sources';
 import { useWatch } from '../watch';
 import { is_of_stop } from '../trade_marks';
 import { SignalTable } from './signal_parts';
@@ -79,7 +80,7 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
           columns={[
             { head: 'Time', cell: (row) => <When at={row.at} date /> },
             { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
-            { head: 'Source', cell: (row) => row.source, wide: true },
+            { head: 'Source', cell: (row) => source_label(row.source), wide: true },
             { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} with_sign />, figure: true },
             { head: 'Product', cell: (row) => row.product },
             { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
