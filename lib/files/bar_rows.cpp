@@ -111,7 +111,8 @@ void BarRows::find_prices(std::optional<QuoteSide> side) {
   auto trades = prices("");
   const auto bid = prices("bid_"), ask = prices("ask_");
   // A wider file probably has the other prices under unknown names.
-  if (const auto close = rows_->column("close"); close && rows_->header().size() <= 4 && rows_->time_column())
+  const auto named_columns = std::ssize(rows_->header()) - std::ranges::count(rows_->header(), "");
+  if (const auto close = rows_->column("close"); close && named_columns <= 4 && rows_->time_column())
     if (!rows_->column("open") && !rows_->column("high") && !rows_->column("low")) {
       closes_only_ = true;
       trades = PriceCells{*close, *close, *close, *close};

@@ -155,6 +155,20 @@ const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions
   throw;
 }
 
+// A file that is read for a second product may have a column of closes for each.
+std::optional<PriceFile> PriceFiles::read_next_column(const std::string& file, const TableOptions& options,
+                                                      std::size_t bytes_max) {
+  if (file != previous_.file || bytes_max == 0 || !options.columns.empty() || !options.symbol.empty()) return std::nullopt;
+  if (!previous_.columns) previous_.columns.emplace(file, options.product);
+  const std::shared_ptr<FileBytes> bytes = previous_.columns->take(options.product);
+  if (!bytes) return std::nullopt;
+  BarRows rows(file, std::nullopt, options, BarRows::Late::refused, bytes);
+  PriceFile read = read_price_rows(rows, bytes_max, true);
+  read.sha256 = previous_.sha256;
+  if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());
+  return read;
+}
+
 const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSide> side, TableOptions options,
                                   bool infers_settings) {
   const Key key{{std::filesystem::absolute(file).lexically_normal().string(), options.product, options.columns, options.time,
@@ -167,6 +181,7 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > bytes_max)
     bytes_max = 0;
   if (bytes_max == 0 && !infers_settings) return files_[key];
+  if (auto column = side ? std::nullopt : read_next_column(file, options, bytes_max)) return files_[key] = std::move(*column);
   const auto bytes = hashed_bytes_of(file);
   // Files that are read with the same options share a calendar, so its key omits the path and the product name.
   Key options_key = key;
@@ -175,6 +190,7 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   PriceFile read =
       read_price_file(file, bytes, side, options, bytes_max, infers_settings, calendars_[{options_key, infers_settings}]);
   if (bytes) read.sha256 = bytes->finish();
+  if (bytes && file != previous_.file) previous_ = {file, read.sha256, std::nullopt};
   if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());
   return files_[key] = std::move(read);
 }

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "app/backtest/prices/bar_meter.hpp"
+#include "app/backtest/prices/close_columns.hpp"
 #include "files/bar_rows.hpp"
 
 namespace tally::backtest {
@@ -43,7 +44,13 @@ class PriceFiles {
 
   const PriceFile& load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool infers_settings);
 
+  std::optional<PriceFile> read_next_column(const std::string& file, const TableOptions& options, std::size_t bytes_max);
+
   std::size_t bytes_left_, small_bytes_;
+  struct {
+    std::string file, sha256;
+    std::optional<CloseColumns> columns;
+  } previous_;  // the file that was last read in full
   std::map<Key, PriceFile> files_;
   // The timestamps of the latest parsed file, for reuse by files with the same dates. Keyed by the options and by
   // `infers_settings`.

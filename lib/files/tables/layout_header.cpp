@@ -175,6 +175,16 @@ bool find_headerless(LayoutSearch& search) {
   return true;
 }
 
+// If each product has a column of closes, only the times and one product's column keep a name.
+void select_close_column(LayoutSearch& search, std::vector<std::string>& header) {
+  const auto column = close_column_of(header, search.options.symbol.empty() ? search.options.product : search.options.symbol);
+  if (&search.kind != &bar_table || !column || search.mapping.of("close")) return;
+  for (std::size_t i = 1; i < header.size(); ++i)
+    if (name_key(header[i]) != "date") header[i] = i == *column ? "close" : "";
+  search.layout.symbol_in_header = true;
+  search.layout.documented = false;
+}
+
 // Fallback that uses the first row as the header. A missing column is reported later, when a caller requests it.
 void use_first_row_as_header(LayoutSearch& search) {
   if (const std::string_view row = search.rows.held(0);
@@ -196,7 +206,9 @@ void use_first_row_as_header(LayoutSearch& search) {
   }
   search.layout.written = search.layout.names;
   if (!search.kind.timed && search.kind.what != "facts") return;
-  name_columns(search, {search.cells.begin(), search.cells.end()});
+  std::vector<std::string> header = search.layout.written;
+  select_close_column(search, header);
+  name_columns(search, header);
   check_and_report_column_names(search);
 }
 

@@ -7,6 +7,7 @@
 
 #include "files/tables/column_names.hpp"
 #include "files/tables/number_text.hpp"
+#include "files/tables/product_name.hpp"
 #include "files/tables/row_cells.hpp"
 #include "files/tables/written_time.hpp"
 
@@ -109,6 +110,13 @@ std::optional<SymbolHeader> flattened_header(const std::vector<std::string>& nam
   SymbolHeader header;
   for (const std::string& name : names) header.columns.push_back(split_flattened_name(name));
   return with_complete_symbols(std::move(header));
+}
+
+std::optional<std::size_t> close_column_of(const std::vector<std::string>& names, const std::string& product) {
+  if (names.empty() || product.empty()) return std::nullopt;
+  const auto found = std::ranges::find(names.begin() + 1, names.end(), product_name_of(product), product_name_of);
+  if (found == names.end() || std::ranges::count(names, "close", name_key) > 0) return std::nullopt;
+  return static_cast<std::size_t>(found - names.begin());
 }
 
 }  // namespace tally

@@ -32,4 +32,7 @@ std::optional<SymbolHeader> multi_row_header(const RowTexts& rows, std::size_t r
 // Parses a header in which each column name contains its symbol, such as AAPL.Open.
 std::optional<SymbolHeader> flattened_header(const std::vector<std::string>& names);
 
+// In a header such as Date,SPY,AGG, the column that has the closes of `product`.
+std::optional<std::size_t> close_column_of(const std::vector<std::string>& names, const std::string& product);
+
 }  // namespace tally
