@@ -109,7 +109,7 @@ void AccountPair::submit(Message message, Time now, const char* producer) {
   by_entities(now);
   input_.clear();
   hooks_.capture(message, input_);
-  account_.watches().complete(message, input_);
+  if (trusted_at_ != now || !std::holds_alternative<DeadlineReached>(message)) account_.watches().complete(message, input_);
   input_.push_back(std::move(message));
   to_account(input_, now, producer);
   deliver(now);

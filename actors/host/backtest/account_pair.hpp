@@ -79,6 +79,8 @@ class AccountPair {
 
   // Until see(), no entity is notified of the newest closes. The fills within a bar come before its close.
   void hold_prices() { holds_prices_ = true; }
+  // Every product has a price that is newer than its last close, so the timers of this instant need no closes added.
+  void trust_captured_prices(Time now) { trusted_at_ = now; }
   // New prices, all of one moment: whoever waits for them is told. Others need not be shown: the last bars are asked for.
   void see(std::span<const BarObserved* const> bars, Time now);
   // Who waits for prices: entities of the account, and its provider.
@@ -187,6 +189,7 @@ class AccountPair {
   std::uint64_t ways_ = 0;
   std::uint32_t patience_ = 1, wait_ = 0;          // signals until it is tried again
   bool holds_prices_ = false;
+  std::optional<Time> trusted_at_;
   SameCloseGuard same_close_;
 };
 

@@ -95,6 +95,10 @@ bool Engine::take(const MarketChunk& chunk) {
   }
 }
 
+void Engine::open_for_command(const MarketChunk& chunk) {
+  if (opened_ || open_bars(chunk, Time{INT64_MAX})) pair_.trust_captured_prices(now_);
+}
+
 void Engine::finish() {
   if (to_sample_) sample_at(now_);
 }

@@ -9,7 +9,7 @@
 //   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
 //   6. roles that trade contracts take their next steps
 //   7. scheduled inputs of this very time are taken, such as dividends, splits and signals from a file
-// For a same-open group, and for an entry that waits for its quote, step 1 begins at the bars' open (time_step.hpp).
+// For a same-open group, a plan's command and an entry that waits for its quote, step 1 begins at the bars' open (time_step.hpp).
 // Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
 // that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
@@ -100,6 +100,9 @@ class Engine {
 
   // False where it was stopped; the cascade under way has run to its end.
   bool take(const MarketChunk& chunk);
+  // For a scheduled input: opens the next bars of the chunk that is being taken, so that its orders are sized and filled at
+  // their opening prices. The caller must have current prices shown for all other products.
+  void open_for_command(const MarketChunk& chunk);
   // Takes the last sample.
   void finish();
 
