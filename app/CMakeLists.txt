@@ -33,7 +33,7 @@ target_link_libraries(tally_demo_main PUBLIC tally_demo)
 tally_library(app
   "COLD commands/[a-l]*.cpp commands/*/[a-l]*.cpp"
   "COLD commands/*.cpp commands/*/*.cpp"
-  "COLD backtest/config/config*.cpp"
+  "COLD backtest/config/plan_argument.cpp backtest/config/config*.cpp"
   "backtest/*.cpp backtest/*/*.cpp"
   "COLD drill/*.cpp"
   "COLD job/*.cpp job/scenarios/*.cpp"

@@ -69,10 +69,11 @@ void Run::warm_up(const std::vector<MarketChunk>& before) {
 }
 
 bool Run::take(const MarketChunk& chunk) {
-  if (chunk.bars.empty()) return true;
+  if (chunk.bars.empty() || is_spent_) return true;
   if (!began_) begin(chunk);
   for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
-  bars_ = chunk.bars;
+  chunk_ = &chunk;
+  if (!config_.plans.empty()) plan_schedule_.extend(chunk);
   if (!next_visit_) plan_visit(engine_.bars() == 0 ? *began_ : engine_.now());
   const bool went = engine_.take(chunk);
   if (listeners_.warm_up) input_checks_.take(chunk);
@@ -86,7 +87,7 @@ bool Run::take(const MarketChunk& chunk) {
   if (listeners_.record.detail >= Detail::statistics) record_.benchmark().pass(chunk, engine_.now(), record_.first_prices());
   if (listeners_.gaps) record_.look_for_gaps(chunk, closes, engine_.now());
   if (listeners_.curves) record_.add_to_price_curves(closes, engine_.now());
-  return went;
+  return went || is_spent_;
 }
 
 void Run::finish() {
@@ -98,9 +99,11 @@ std::vector<std::string> Run::warnings() const {
   const Recorder::BarOf bar_of = [this](ProductId product) { return last_bar(product); };
   std::vector<std::string> all = stranded_contract_warnings(config_, record_, bar_of, engine_.now());
   std::ranges::move(stranded_member_warnings(config_, record_, bar_of, engine_.now()), std::back_inserter(all));
+  std::ranges::move(plan_schedule_.warnings(), std::back_inserter(all));
   all.insert(all.end(), config_.notes.begin(), config_.notes.end());
   const auto needs_operator = [](const TradingStop& stop) { return !stop.until && stop.rule == Code::DRAWDOWN_EXCEEDED; };
-  if (config_.account && !config_.resume_after_ns && std::ranges::any_of(record_.denials().stops(), needs_operator))
+  if ((config_.account || record_.plan()) && !config_.resume_after_ns &&
+      std::ranges::any_of(record_.denials().stops(), needs_operator))
     all.emplace_back("A drawdown halt lasts until an operator resumes. To simulate one, add --resume-after 0.");
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
@@ -133,6 +136,9 @@ const BarObserved* Run::last_bar(ProductId product) const { return engine_.last_
 std::optional<ExchangeRate> Run::rate_of(const std::string& currency) const {
   const auto rate = std::ranges::find(config_.rates, currency, &RateSeries::currency);
   const BarObserved* bar = rate == config_.rates.end() ? nullptr : engine_.last_bar(rate->series);
+  if (!bar && record_.plan() && rate != config_.rates.end())  // a plan trades at the first open
+    if (const auto open = market_.mark(config_.bars[rate->series].product); open && open->price > Price{})
+      return ExchangeRate{exchange_rate_of(open->price, rate->inverted), source, open->at};
   if (!bar || bar->close <= Price{}) return std::nullopt;
   return ExchangeRate{exchange_rate_of(bar->close, rate->inverted), source, bar->closed_at};
 }
@@ -149,8 +155,15 @@ void Run::show(const BarObserved& bar) {
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {
   const auto marked = [this](ProductId product) { return mark(product); };
-  return figures_of(equity, record_.conduct(began_.value_or(Time{}), engine_.now(), marked), record_.trades(),
-                    listeners_.record.detail);
+  std::vector<Figure> all = figures_of(equity, record_.conduct(began_.value_or(Time{}), engine_.now(), marked), record_.trades(),
+                                       listeners_.record.detail);
+  if (!record_.plan()) return all;
+  record_.plan()->add_figures(engine_.now(), record_.equity(marked), all);
+  Money fees = record_.fees();
+  for (const auto& [kind, amount] : record_.income())
+    if (kind == FactKind::management_fee || kind == FactKind::performance_fee || kind == FactKind::provider_share) fees -= amount;
+  all.push_back({"total_fees", number_of(fees)});
+  return all;
 }
 
 // Sets everything up at the first bar's open, in the same order as a node.
@@ -163,12 +176,18 @@ void Run::begin(const MarketChunk& first) {
   for (Message& message : venue_configuration(config_.profile)) engine_.pair().configure_venue(std::move(message), start);
   engine_.pair().submit(started, start, "backtest");  // selects the rules, and reconciles with the venue, which allows entries
   set_up_account();
+  if (!config_.plans.empty()) set_up_plans();
   for (std::size_t i = 0; i < programs_.size(); ++i) add_strategy(i);
 }
 
 void Run::set_up_account() {
   for (const ProductDefined& product : config_.profile.products) market_.define(product);
-  for (Message& message : account_configuration(config_.profile)) submit(std::move(message), "the profile");
+  for (Message& message : account_configuration(config_.profile)) {
+    // A jump would block rebalances until an operator confirms it. The price files were already checked for splits.
+    if (auto* account = std::get_if<AccountConfigured>(&message); account && !config_.plans.empty())
+      account->price_jump_factor = Ratio::whole(1'000);
+    submit(std::move(message), "the profile");
+  }
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
     submit(VenuePermissionsReported{config_.profile.account.account, venue.allow_short, venue.allow_credit}, "the profile");
   if (config_.broker_terms) report_order_sizes(*config_.broker_terms);
@@ -209,6 +228,11 @@ void Run::submit(Message message, const std::string& what) {
 
 // A run without a part of its setup would look like a strategy that does not trade, and one without a fact would be wrong.
 void Run::submit_or_throw(Message message, Time now, const std::string& denied) {
+  if (const auto denial = try_submit(std::move(message), now, denied))
+    throw ProfileError(denied + " (" + std::string(denial->rule.text()) + "): " + denial->reason);
+}
+
+std::optional<CommandDenied> Run::try_submit(Message message, Time now, const std::string& denied) {
   AdmissionContext context{nullptr, config_.profile.account.account.symbol(), now, config_.profile.account.minimum_unit};
   if (const auto* booking = std::get_if<BookFact>(&message); booking && covers_a_period(*booking->fact))
     context.journal = history_.get();
@@ -217,7 +241,7 @@ void Run::submit_or_throw(Message message, Time now, const std::string& denied) 
   checks_denials_ = true;
   engine_.pair().submit(std::move(message), now, "backtest");
   checks_denials_ = false;
-  if (denial_) throw ProfileError(denied + " (" + std::string(denial_->rule.text()) + "): " + denial_->reason);
+  return std::exchange(denial_, std::nullopt);
 }
 
 void Run::add_strategy(std::size_t index) {
@@ -281,12 +305,12 @@ EngineHooks Run::hooks() {
         Price::from_units(config_.product(bars.product)->tick.units() * config_.profile.venue.half_spread_ticks));
   EngineHooks hooks;
   hooks.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
-  if (!config_.groups.empty() && config_.bars.size() > fully_recorded_products_max)
+  if (config_.has_groups() && !config_.has_held_parts() && config_.bars.size() > fully_recorded_products_max)
     hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
   hooks.show = [this](const BarObserved& bar) { show(bar); };
   if (config_.broker || config_.broker_terms)
     hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };
-  const bool has_operator = config_.resume_after_ns || !config_.commands.empty();
+  const bool has_operator = config_.resume_after_ns || !config_.commands.empty() || !config_.plans.empty();
   if (!config_.facts.empty() || !config_.signals.empty() || has_operator)
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};
   if (!config_.rates.empty()) hooks.rate_of = [this](ProductId product) { return rate_of(config_.product(product)->currency); };
@@ -304,6 +328,7 @@ EngineHooks Run::hooks() {
   };
   hooks.sample = [this, marked = Recorder::Mark([this](ProductId product) { return mark(product); })](Time at) {
     record_.sample(at, marked);
+    is_spent_ = record_.plan() && record_.plan()->is_spent();
   };
   hooks.sample_closes = [this](std::span<const BarObserved> bars) { return restated_.empty() && record_.sample_closes(bars); };
   if (config_.broker) hooks.entry_window = [this](const StrategyIntent& intent) { return expired_window(config_, intent); };
@@ -313,6 +338,7 @@ EngineHooks Run::hooks() {
   hooks.liquidation = config_.liquidation;
   hooks.liquidated = [this](Time now) { halt(now); };
   hooks.stop = listeners_.stop ? listeners_.stop : [] { return false; };
+  if (config_.calendar.withdrawal.months > 0) hooks.stop = [this, asked = hooks.stop] { return is_spent_ || asked(); };
   open_desk(hooks);
   if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && !history_ && config_.books.empty() &&
       !hooks.before_signal && !has_operator && !config_.broker_terms)

@@ -7,6 +7,7 @@
 
 #include "actors/host/backtest/engine.hpp"
 #include "actors/host/backtest/fast_path/intent_rows.hpp"
+#include "app/backtest/inputs/plan_schedule.hpp"
 #include "app/backtest/prices/book_feed.hpp"
 #include "app/backtest/inputs/input_checks.hpp"
 #include "app/backtest/results/record.hpp"
@@ -57,6 +58,7 @@ class Run {
   void set_up_account();
   void report_order_sizes(const BrokerSection& broker);
   void submit(Message message, const std::string& what);
+  std::optional<CommandDenied> try_submit(Message message, Time now, const std::string& denied);
   void submit_or_throw(Message message, Time now, const std::string& denied);
   void show(const BarObserved& bar);
   std::optional<ExchangeRate> rate_of(const std::string& currency) const;
@@ -82,6 +84,9 @@ class Run {
   void plan_visit(Time after);
   void visit(Time now);
   void resume(Time now);
+  void set_up_plans();
+  void take_plan_command(Time now);
+  Price current_price(ProductId product) const;
 
   const Config& config_;
   std::vector<strategy::ProgramPtr> programs_;
@@ -97,7 +102,10 @@ class Run {
   std::optional<CommandDenied> denial_;
   std::size_t next_fact_ = 0, next_signal_ = 0, next_command_ = 0, resume_keys_ = 0;
   std::optional<Time> next_visit_, halted_since_;
-  std::span<const BarObserved> bars_;  // of the chunk that is being taken
+  const MarketChunk* chunk_ = nullptr;  // the one that is being taken
+  PlanSchedule plan_schedule_{config_};
+  std::vector<RebalanceInvestors> postponed_;  // until the open withdrawals are paid
+  bool is_spent_ = false;                      // the money has run out, which ends the run
   Time signals_wait_until_{INT64_MIN};
   std::map<ProductId, std::pair<Time, Price>> restated_;  // a price that a fact set, until the product's next bar
   std::set<ProductId> defined_contracts_;

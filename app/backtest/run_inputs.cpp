@@ -9,6 +9,7 @@ namespace tally::backtest {
 
 std::optional<Time> Run::next_input() const {
   std::optional<Time> next = next_visit_;
+  if (const Time planned = plan_schedule_.next_at(); planned < next.value_or(Time{INT64_MAX})) next = planned;
   if (next_fact_ < config_.facts.size()) next = std::min(next.value_or(Time{INT64_MAX}), config_.facts[next_fact_].due);
   if (next_signal_ == config_.signals.size()) return next;
   const Time signal = std::max(config_.signals[next_signal_].at, signals_wait_until_);
@@ -20,6 +21,7 @@ std::optional<Time> Run::next_input() const {
 // close.
 void Run::take_inputs(Time now) {
   take_signals(now);
+  if (plan_schedule_.next_at() <= now) return take_plan_command(now);  // its timers fire before the next input
   for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
     if (config_.facts[next_fact_].fact.effective_at > *began_) book(config_.facts[next_fact_], now);
   if (next_visit_ && *next_visit_ <= now) visit(now);
@@ -32,8 +34,8 @@ void Run::take_signals(Time now) {
   };
   while (is_due_by(*began_)) ++next_signal_;
   if (!is_due_by(now) || now < signals_wait_until_) return;
-  const auto bar = std::ranges::upper_bound(bars_, now, {}, &BarObserved::closed_at);
-  if (now != signals_wait_until_ && bar != bars_.end() && bar->opened_at < now) {
+  const auto bar = std::ranges::upper_bound(chunk_->bars, now, {}, &BarObserved::closed_at);
+  if (now != signals_wait_until_ && bar != chunk_->bars.end() && bar->opened_at < now) {
     signals_wait_until_ = bar->closed_at;
     return;
   }

@@ -12,6 +12,7 @@
 #include "app/backtest/config/account_copy.hpp"
 #include "app/backtest/advised.hpp"
 #include "app/backtest/config/assumptions.hpp"
+#include "app/backtest/config/plan_argument.hpp"
 #include "app/backtest/interrupt.hpp"
 #include "app/backtest/config/default_config.hpp"
 #include "app/backtest/prices/price_files.hpp"
@@ -170,6 +171,17 @@ Config config_of_strategy(const Asked& asked, PriceFiles& prices) {
   return config;
 }
 
+Config config_of_plan(const Asked& asked, PriceFiles& prices) {
+  if (asked.config) throw CommandFailed(exit_usage, "--plan cannot be combined with --config. Set 'plan' in the file.");
+  const fs::path file = asked.write_config.value_or("made-up.yaml");
+  DefaultSettings settings = asked.settings;
+  settings.parameters = named_parameters(asked);
+  Config config =
+      read_default_config(plan_config_text(asked.bars, asked.strategy, asked.words, file.parent_path(), settings, &prices), file);
+  if (asked.write_config) keep(std::exchange(config.made_up, {}), file);
+  return config;
+}
+
 Config config_of_account(const Asked& asked, PriceFiles& prices) {
   if (asked.config) throw CommandFailed(exit_usage, "--data cannot be combined with --config. Set 'data' in the file.");
   if (!asked.strategy.empty() || asked.entry)
@@ -207,10 +219,12 @@ Config config_of(const Asked& asked) {
   if (asked.config && asked.entry)
     throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
   if (asked.account_name && !asked.account) throw CommandFailed(exit_usage, "--account requires --data");
+  if (!asked.config) check_plan_options(asked.settings, asked.account.has_value(), asked.entry.has_value());
   PriceFiles prices(asked.mode == "matches-only" ? PriceFiles::matches_only_budget : PriceFiles::full_budget);
   Config config;
   try {
     if (asked.account) config = config_of_account(asked, prices);
+    else if (!asked.settings.plan.empty()) config = config_of_plan(asked, prices);
     else if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty()))
       config = config_of_strategy(asked, prices);
     else if (asked.config && asked.write_config)

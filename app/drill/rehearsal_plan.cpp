@@ -50,6 +50,8 @@ void refuse_unrehearsable(const backtest::Config& config) {
   for (const auto& [used, feature] : {std::pair{!config.signal_files.empty(), "signal files"},
                                       {!config.contracts.empty(), "chains of futures or options"},
                                       {!config.books.empty(), "order books"},
+                                      {config.has_held_parts() || (config.subscriptions.empty() && config.groups.empty()),
+                                       "plans with held parts or without subscriptions"},
                                       {!config.rates.empty(), "foreign currencies"},
                                       {!config.sweep.empty() || config.walk_forward, "sweeps or walk-forward tests"},
                                       {config.timeframe_ns > ns_per_day, "bars longer than a day"},
@@ -205,7 +207,10 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
     sizes[one.product.text()] = {one.quantity_min.text(), one.quantity_max.text(), one.notional_min.text(),
                                  one.notional_max.text()};
 
-  if (config.account) options.amend = [](backtest::Config& plain) { plain = backtest::without_account_terms(plain); };
+  options.amend = [](backtest::Config& plain) {
+    plain.plans.clear();  // the rehearsed account gets only their subscriptions
+    if (plain.account) plain = backtest::without_account_terms(plain);
+  };
   run_backtest_into(directory / "plain", options);
   std::vector<std::pair<Time, Message>> investor_commands;
   if (with_scripted_investor)
@@ -214,7 +219,10 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
   boost::json::array& scheduled = plan["life"].emplace_array();
   for (const auto& [at, command] : investor_commands) scheduled.push_back(boost::json::array{at.ns, to_json(command)});
 
-  options.amend = [&](backtest::Config& reference) { reference.commands = investor_commands; };
+  options.amend = [&](backtest::Config& reference) {
+    reference.plans.clear();
+    reference.commands = investor_commands;
+  };
   options.broker = std::make_shared<backtest::BrokerModel>(model_of_broker(broker, bars));
   options.resume_after = "0";  // as the simulated operator does
   run_backtest_into(directory / "backtest", options);

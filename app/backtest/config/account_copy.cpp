@@ -2,6 +2,7 @@
 #include "app/backtest/config/account_copy.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
+#include "actors/investor/portfolio.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -157,6 +158,40 @@ void copy_investors(ShardReading& reading, Config& config) {
     if (deposit > Money{}) config.investors.push_back({investor, deposit});
 }
 
+// The plan as it applies to one investor: within their ceilings, and without the parts that are inactive for them.
+InvestmentPlan personal_plan(const Investor::State& investor, const PlanPortfolio& portfolio, InvestmentPlan plan) {
+  plan.parts.clear();
+  for (const PlanPortfolio::Part& part : portfolio.parts)
+    if (part.is_active)
+      plan.parts.emplace_back(*part.planned).terms =
+          planned_terms(investor, *part.planned, part.group ? nullptr : part.members.front().holding);
+  return plan;
+}
+
+// The followers keep their copied subscriptions, and the run's first rebalance gives those the plan's weights.
+void copy_plans(ShardReading& reading, const PlanRegister& recorded, Config& config) {
+  for (const InvestorChoice& choice : config.investors) {
+    const auto follower = recorded.followers.find(choice.investor);
+    if (follower == recorded.followers.end()) continue;
+    const Investor::State& investor = reading.state<Investor>(choice.investor.symbol());
+    const InvestmentPlan& offered = recorded.offered.at(follower->second.plan);
+    const PlanPortfolio portfolio = portfolio_of(investor, offered);
+    for (const PlanPortfolio::Member& other : portfolio.others)
+      if (other.is_dropped())
+        std::erase_if(config.subscriptions, [&](const auto& add) { return add.subscription == other.subscription; });
+    std::erase_if(config.groups, [&](const AddGroup& add) {
+      return add.investor == choice.investor && std::ranges::count(portfolio.dropped_groups, add.group) > 0;
+    });
+
+    InvestmentPlan plan = personal_plan(investor, portfolio, offered);
+    if (plan != offered) plan.name = PlanId("variant:" + std::to_string(config.plans.size() + 1));
+    const auto same = std::ranges::find_if(config.plans, [&](const FollowedPlan& known) {
+      return known.plan.parts == plan.parts && known.plan.waits_for_signal == plan.waits_for_signal;
+    });
+    (same != config.plans.end() ? *same : config.plans.emplace_back(FollowedPlan{plan, {}})).investors.push_back(choice.investor);
+  }
+}
+
 void copy_fees(const FeeRegister& recorded, Config& config) {
   if (!recorded.terms.empty()) config.profile.fees.clear();
   for (const auto& [scope, terms] : recorded.terms)
@@ -171,7 +206,7 @@ void copy_protection(StandingInstructions recorded, const Profile& applied, Prof
 }
 
 // Hashes the copied settings. The profile and the strategies are left out, because their files are hashed separately.
-std::string hash_of_copy(const Config& config) {
+std::string hash_of_copy(const Config& config, const PlanRegister& plans) {
   HashOfMessages hash;
   hash.add(limits_command(config.profile, {}, {}));
   if (const auto budgets = budgets_command(config.profile, {}, {})) hash.add(*budgets);
@@ -181,6 +216,11 @@ std::string hash_of_copy(const Config& config) {
   for (const AddSubscription& add : config.subscriptions) hash.add(add);
   for (const AddGroup& add : config.groups) hash.add(add);
   for (const ChangeSubscription& change : config.member_changes) hash.add(change);
+  for (const auto& [name, plan] : plans.offered) hash.add(SetPlan{{}, {}, plan});
+  for (const auto& [plan, investors] : config.plans) {
+    hash.add(SetPlan{{}, {}, plan});
+    for (const InvestorId investor : investors) hash.add(FollowPlan{{}, {}, investor, plan.name});
+  }
   return hash.finish();
 }
 
@@ -200,7 +240,9 @@ void copy_account(const Where& where, Config& config) {
   copy_broker_terms(data, reading, config);
   copy_investors(reading, config);
   copy_fees(reading.state<Treasury>(opened.account).fees, config);
-  config.account = {data.path, hash_of_copy(config)};
+  const PlanRegister plans = reading.state<Treasury>(opened.account).plans;
+  copy_plans(reading, plans, config);
+  config.account = {data.path, hash_of_copy(config, plans), plans.offered};
 }
 
 Config without_account_terms(Config config) {

@@ -10,7 +10,8 @@
 
 namespace tally::backtest {
 
-// Sets the profile, the broker's terms, the investors, their subscriptions and `account`. Throws Failure and ProfileError.
+// Sets the profile, the broker's terms, the investors, their subscriptions and plans, and `account`. Throws Failure and
+// ProfileError.
 void copy_account(const Where& where, Config& config);
 
 // Keeps the strategies, subscriptions and costs, but removes risk limits, budgets, protection settings and broker terms.

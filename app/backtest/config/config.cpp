@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/backtest/config/account_copy.hpp"
+#include "app/backtest/config/config_plan.hpp"
 #include "app/backtest/config/python_strategy.hpp"
 #include "app/backtest/config/untrusted_files.hpp"
 #include "market/bars/timeframe.hpp"
@@ -65,11 +66,11 @@ class Reader {
     read_market(top_, config_);
     read_input_files(top_, root_, config_);
     if (config_.account && !top_.has("strategies")) take_account_strategies();
-    else if (top_.has("strategies") || config_.signal_files.empty()) read_strategies();
+    else if (top_.has("strategies") || (config_.signal_files.empty() && !names_plan(top_))) read_strategies();
     read_accounts(top_, config_);
+    read_plan_calendar(top_, config_);
     for (const StopSetting& stop : config_.profile.protection.stops)  // a typo must not pass as a test with stops
-      if (top_.has("protection") && std::ranges::count(config_.subscriptions, stop.source, &AddSubscription::source) == 0 &&
-          std::ranges::count(config_.groups, stop.source, &AddGroup::source) == 0)
+      if (top_.has("protection") && !is_followed(stop.source))
         top_.refuse("protection", "has a stop for '" + std::string(stop.source.text()) +
                                       "', which no subscription follows. Use the name of a strategy or a signal source");
     read_terms(top_, root_, config_);
@@ -78,6 +79,12 @@ class Reader {
   }
 
  private:
+  bool is_followed(SignalSourceId source) const {
+    const auto follows = [&](const auto& one) { return one.source == source; };
+    return std::ranges::any_of(config_.subscriptions, follows) || std::ranges::any_of(config_.groups, follows) ||
+           std::ranges::any_of(config_.plans, [&](const auto& one) { return std::ranges::any_of(one.plan.parts, follows); });
+  }
+
   void read_base() {
     if (top_.has("data")) {
       if (!config_.files_below.empty()) top_.refuse("data", "is not allowed with --files-below, because it reads an account");
@@ -88,6 +95,7 @@ class Reader {
     if (!std::filesystem::exists(config_.profile_file))
       top_.refuse("profile", "cannot find file " + config_.profile_file.string());
     config_.profile = read_profile(config_.profile_file);
+    if (names_plan(top_) && !top_.has("profile")) config_.profile.limits = nonbinding_limits();
   }
 
   void read_broker() {
@@ -104,10 +112,13 @@ class Reader {
   // A role that is bound to a list runs once for each product.
   void take_account_strategies() {
     for (const StrategySetting& setting : config_.profile.strategies) {
+      const auto is_priced = [&](const StrategyBinding& bound) { return has_bars(bound.product); };
+      if (names_plan(top_) && std::ranges::none_of(setting.bind, is_priced)) continue;  // the plan may not need it
       if (!setting.contracts.empty())
         top_.refuse("data", "the account trades futures or options. List its strategies with their chains under 'strategies'");
       for (const StrategyBinding& bound : setting.bind) {
-        if (!has_bars(bound.product))
+        if (names_plan(top_) && !is_priced(bound) && strategy::is_copy(bound.role)) continue;
+        if (!is_priced(bound))
           top_.refuse("data", "the account's strategies need bars of " + std::string(bound.product.text()) + ". Add --bars " +
                                   std::string(bound.product.text()) + "=FILE");
         const bool is_copy = strategy::is_copy(bound.role);

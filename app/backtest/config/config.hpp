@@ -19,7 +19,7 @@
 #include "files/bars/bar_generator.hpp"
 #include "files/facts/price_history.hpp"
 #include "files/statistics/equity_report.hpp"
-#include "messages/groups.hpp"
+#include "messages/plan_terms.hpp"
 #include "node/config/profile.hpp"
 #include "node/config/contract_binding.hpp"
 #include "node/strategies/strategy_file.hpp"
@@ -143,6 +143,27 @@ struct InvestorChoice {
 };
 BOOST_DESCRIBE_STRUCT(InvestorChoice, (), (investor, deposit))
 
+struct FollowedPlan {
+  InvestmentPlan plan;
+  std::vector<InvestorId> investors;
+};
+BOOST_DESCRIBE_STRUCT(FollowedPlan, (), (plan, investors))
+
+struct RecurringPayment {
+  Money amount;
+  std::int32_t months = 0;  // the length of its calendar period; 0: never
+};
+BOOST_DESCRIBE_STRUCT(RecurringPayment, (), (amount, months))
+
+// The payments and rebalances of each investor who follows a plan.
+struct PlanCalendar {
+  RecurringPayment deposit, withdrawal;
+  std::int32_t rebalance_months = 0;
+
+  bool has_payments() const { return deposit.months + withdrawal.months > 0; }
+};
+BOOST_DESCRIBE_STRUCT(PlanCalendar, (), (deposit, withdrawal, rebalance_months))
+
 struct WalkForward {
   std::int64_t train_ns = 0;
   std::int64_t test_ns = 0;
@@ -153,6 +174,7 @@ struct WalkForward {
 struct CopiedAccount {
   std::filesystem::path data;
   std::string sha256;  // of the settings that came from its journal
+  std::map<PlanId, InvestmentPlan> offered_plans{};
 };
 
 struct BrokerModel;
@@ -201,11 +223,16 @@ struct Config {
   std::optional<std::int64_t> resume_after_ns{};     // none: nobody resumes a halt
   std::vector<std::pair<Time, Message>> commands{};  // by time. One within a bar waits for its close
   std::vector<std::string> notes{};                  // warnings about the configuration
+  std::vector<FollowedPlan> plans{};
+  std::filesystem::path plan_file{};  // empty if no plan comes from a file of its own
+  PlanCalendar calendar{};
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none
-  bool is_traded(ProductId id) const;                 // by a subscription or a group
+  bool is_traded(ProductId id) const;                 // by a subscription, a group or a plan
   bool is_investable(const BarSource& source) const;  // false for contracts, currency pairs and exchange rates
+  bool has_held_parts() const;
+  bool has_groups() const;  // also as parts of a plan
   bool has_signals(SignalSourceId source, ProductId id) const;
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "app/backtest/config/config_entry.hpp"
+#include "app/backtest/config/config_plan.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -68,11 +69,12 @@ class AccountsReader {
 
   // Adopts the subscriptions copied from an account, and drops those without signals. The capital of a dropped subscription stays
   // with its investor, so limits that are fractions of equity keep their size.
-  void adopt_copies() {
+  void adopt_copies(const YamlSection& top) {
+    note_holdings_without_plan();
     std::set<SignalSourceId> sources_without_signals;
     const auto lacks_signals = [&](SignalSourceId source, ProductId product) {
       const bool left_out = !config_.has_signals(source, product);
-      if (left_out) sources_without_signals.insert(source);
+      if (left_out && source != holding_source()) sources_without_signals.insert(source);
       return left_out;
     };
     std::erase_if(config_.subscriptions, [&](const AddSubscription& add) { return lacks_signals(add.source, add.product); });
@@ -84,13 +86,47 @@ class AccountsReader {
     }
     std::erase_if(config_.groups, [](const AddGroup& add) { return add.products.empty(); });
     std::erase_if(config_.member_changes, [&](const auto& change) { return !members.contains(change.subscription); });
+    for (FollowedPlan& followed : config_.plans) {
+      for (PlanPart& part : followed.plan.parts) {
+        if (!part.is_held())
+          std::erase_if(part.products, [&](ProductId product) { return lacks_signals(part.source, product); });
+        else if (!config_.bars_of(part.products.front()))
+          top.refuse("data",
+                     "a plan of the account holds " + std::string(part.products.front().text()) + ". Add its prices with --bars");
+      }
+      std::erase_if(followed.plan.parts, [](const PlanPart& part) { return part.products.empty(); });
+    }
+    std::erase_if(config_.plans, [](const FollowedPlan& followed) { return followed.plan.parts.empty(); });
+    fit_plans_to_bars();
     for (const SignalSourceId source : sources_without_signals)
       config_.notes.push_back("Subscriptions to '" + std::string(source.text()) + "' are left out, because no strategy gives " +
                               "their signals. To include them, pass --signals " + std::string(source.text()) + "=FILE.");
   }
 
+  void fit_plans_to_bars() {
+    for (FollowedPlan& followed : config_.plans)
+      for (PlanPart& part : followed.plan.parts) {
+        if (part.slots == 0) continue;
+        fit_to_bars(part);
+        part.same_open = part.same_open || !config_.account || config_.profile.clock == ClockChoice::live;
+      }
+  }
+
  private:
-  void fit_to_bars(AddGroup& add) const {
+  // Only a plan buys a held product.
+  void note_holdings_without_plan() {
+    std::set<InvestorId> investors;
+    for (const AddSubscription& add : config_.subscriptions)
+      if (add.source == holding_source() && !config_.has_signals(add.source, add.product)) investors.insert(add.investor);
+    for (const FollowedPlan& followed : config_.plans)
+      for (const InvestorId investor : followed.investors) investors.erase(investor);
+    for (const InvestorId investor : investors)
+      config_.notes.push_back("The held products of " + std::string(investor.text()) +
+                              " are tested as cash, because that investor follows no plan. To test them, pass --plan FILE.");
+  }
+
+  template <class Group>
+  void fit_to_bars(Group& add) const {
     add.timing.window_ms = 0;  // all signals of a time step arrive at one instant
     add.timing.exit_wait_ms = std::max(add.timing.exit_wait_ms, 6 * (config_.timeframe_ns / ns_per_ms));
   }
@@ -148,7 +184,12 @@ void open_windows_for_groups(Config& config) {
     const auto groups = std::ranges::count_if(
         config.groups, [&](const AddGroup& group) { return std::ranges::count(group.products, product.product) != 0; });
     const auto subscriptions = std::ranges::count(config.subscriptions, product.product, &AddSubscription::product);
-    if (groups > 0 && groups + subscriptions > 1)
+    std::size_t planned = 0;  // the same holds for the strategies of a plan
+    for (const FollowedPlan& followed : config.plans)
+      for (const PlanPart& part : followed.plan.parts)
+        if (!part.is_held() && config.subscriptions.empty() && std::ranges::count(part.products, product.product) != 0)
+          planned += part.slots > 0 ? followed.investors.size() : 1;
+    if ((groups > 0 && groups + subscriptions > 1) || planned > 1)
       product.netting_window_ms = std::max<std::int64_t>(product.netting_window_ms, 1);
   }
 }
@@ -157,9 +198,9 @@ void open_windows_for_groups(Config& config) {
 
 void read_accounts(YamlSection& top, Config& config) {
   AccountsReader reader(config);
-  if (config.account && !top.has("investors") && !top.has("subscriptions") && !top.has("groups")) {
-    reader.adopt_copies();
-    if (config.subscriptions.empty() && config.groups.empty())
+  if (config.account && !top.has("investors") && !top.has("subscriptions") && !top.has("groups") && !names_plan(top)) {
+    reader.adopt_copies(top);
+    if (config.subscriptions.empty() && config.groups.empty() && config.plans.empty())
       top.refuse("data",
                  "no subscription with capital follows a strategy of the account. Add one, or pass --signals SOURCE=FILE");
     return open_windows_for_groups(config);
@@ -168,13 +209,17 @@ void read_accounts(YamlSection& top, Config& config) {
   config.subscriptions.clear();
   config.groups.clear();
   config.member_changes.clear();
+  config.plans.clear();
   for (YamlSection& section : top.list("investors")) reader.read_investor(section);
   if (config.investors.empty()) top.refuse("investors", "must have at least one entry");
-  if (top.has("subscriptions") || !top.has("groups"))
+  if (top.has("subscriptions") || (!top.has("groups") && !names_plan(top)))
     for (YamlSection& section : top.list("subscriptions")) reader.read_subscription(section);
   if (top.has("groups"))
     for (YamlSection& section : top.list("groups")) reader.read_group(section);
-  if (config.subscriptions.empty() && config.groups.empty()) top.refuse("subscriptions", "must have at least one entry");
+  if (names_plan(top)) read_followed_plan(top, config);
+  reader.fit_plans_to_bars();
+  if (config.subscriptions.empty() && config.groups.empty() && config.plans.empty())
+    top.refuse("subscriptions", "must have at least one entry");
   open_windows_for_groups(config);
 }
 

@@ -4,12 +4,16 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/backtest/config/account_copy.hpp"
+#include "app/backtest/config/plan_argument.hpp"
+#include "app/backtest/config/plan_file.hpp"
 #include "app/backtest/prices/bars_argument_list.hpp"
 #include "app/backtest/config/config_entry.hpp"
 #include "app/backtest/config/config_limits.hpp"
 #include "app/backtest/config/python_strategy.hpp"
 #include "app/backtest/inputs/scheduled_facts.hpp"
 #include "app/backtest/config/strategy_argument.hpp"
+#include "app/backtest/prices/close_columns.hpp"
 #include "app/exit_code.hpp"
 #include "files/signals/signal_file.hpp"
 #include "files/time_text.hpp"
@@ -109,7 +113,7 @@ std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& fol
 }
 
 std::string strategies_text(const std::vector<Assignment>& instances, const std::string& file, const std::string& anchor) {
-  std::string text = "strategies:\n";
+  std::string text;
   for (const Assignment& instance : instances) {
     text += "  - file: " + file + '\n';
     if (instance.renamed) text += "    name: " + quoted(instance.name) + '\n';
@@ -208,7 +212,7 @@ struct DefaultSource {
 };
 
 DefaultSource strategy_source(const fs::path& file, const strategy::Program& program, const std::vector<BarsArgument>& bars,
-                              const fs::path& folder, const DefaultSettings& settings) {
+                              const fs::path& folder, const DefaultSettings& settings, const std::string& planned_name = "") {
   const StrategyDefinition& definition = program.definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
   const bool needs_days = program.anchor_ns > ns_per_day;
@@ -220,7 +224,9 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
                       " --bars FILE --out RESAMPLED.csv`."));
   std::vector<std::string> products;
   for (const BarsArgument& series : bars) products.push_back(series.product);
-  const std::vector<Assignment> instances = assignments_of(definition, products, !settings.slots.empty(), "--bars");
+  std::vector<Assignment> instances = assignments_of(definition, products, !settings.slots.empty(), "--bars");
+  if (!planned_name.empty())
+    for (Assignment& instance : instances) instance = {planned_name, true, instance.bind};
   return {
       std::string(definition.strategy.text()),
       strategies_text(instances, quoted_path_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
@@ -283,6 +289,55 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
 
+// `trading` has the sections that specify the signals and the investors.
+std::string whole_config_text(const std::string& name, const std::vector<BarsArgument>& bars, const std::string& trading,
+                              const TableOptions& table_options, const fs::path& folder, const DefaultSettings& settings) {
+  return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
+         "backtest: " +
+         quoted(name) + "\ntimeframe: " + length_text(bars.front().distance_ns) +
+         "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
+         bars_text(bars, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) + trading +
+         costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
+         "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
+         default_limits_text();
+}
+
+std::vector<BarsArgument> bars_for_plan(const std::vector<BarsArgument>& bars, const std::vector<std::string>& products) {
+  std::vector<BarsArgument> selected;
+  std::string missing;
+  for (const std::string& product : products) {
+    if (const auto found = std::ranges::find(bars, product, &BarsArgument::product); found == bars.end())
+      missing += " --bars " + product + "=FILE";
+    else if (std::ranges::count(selected, product, &BarsArgument::product) == 0)
+      selected.push_back(*found);
+  }
+  if (!missing.empty())
+    refuse("the plan has products without prices. Add" + missing + ", or a file with a column of closes for each.");
+  return selected;
+}
+
+// --strategy serves the source of its name, or the plan's only one. A strategy may read products that the plan does not trade.
+std::string plan_strategies_text(const fs::path& plan, const std::map<std::string, std::vector<std::string>>& sources,
+                                 const std::string& strategy, const std::vector<BarsArgument>& bars, const fs::path& folder,
+                                 const DefaultSettings& settings) {
+  const std::string given = strategy.empty() ? ""
+                            : sources.size() == 1
+                                ? sources.begin()->first
+                                : std::string(program_of(strategy_file(strategy), bars)->definition.strategy.text());
+  if (!strategy.empty() && !sources.contains(given))
+    refuse("no part of the plan follows '" + given + "'. Name it as a part's source, or omit --strategy.");
+  std::string text;
+  for (const auto& [source, products] : sources) {
+    const fs::path file = source == given ? strategy_file(strategy) : strategy_beside_plan(plan, source);
+    const std::vector<BarsArgument> traded = bars_for_plan(bars, products);
+    const strategy::ProgramPtr program = program_of(file, traded);
+    text += strategy_source(file, *program, program->definition.roles.size() > traded.size() ? bars : traded, folder, settings,
+                            source)
+                .text;
+  }
+  return text.empty() ? text : "strategies:\n" + text;
+}
+
 }  // namespace
 
 // Returns the whole generated configuration.
@@ -296,20 +351,40 @@ std::string made_up_config(const std::vector<std::string>& arguments, const std:
   strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
   const std::vector<BarsArgument> bars =
       measured_arguments(arguments, table_options, program ? program->anchor_ns : ns_per_minute, settings, files);
-  const std::string timeframe = length_text(bars.front().distance_ns);
   if (is_python_file(file)) program = program_of(file, bars);
   const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
                                        : file_source(settings.signals, bars, folder, table_options, settings.signal_stamp);
   const SubscriptionTerms sizing = strategy::default_sizing(source.stops, !settings.slots.empty());
-  return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
-         "backtest: " +
-         quoted(source.name) + "\ntimeframe: " + timeframe +
-         "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
-         bars_text(bars, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) +
-         source.text + subscriptions_text(source.instances, terms_text(sizing, settings.risk, entry), settings) +
-         costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
-         "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
-         default_limits_text();
+  const std::string investors = subscriptions_text(source.instances, terms_text(sizing, settings.risk, entry), settings);
+  return whole_config_text(source.name, bars, (program ? "strategies:\n" : "") + source.text + investors, table_options, folder,
+                           settings);
+}
+
+std::string plan_config_text(const std::vector<std::string>& arguments, const std::string& strategy,
+                             const TableOptions& table_options, const fs::path& folder, const DefaultSettings& settings,
+                             PriceFiles* files) {
+  const fs::path file = plan_file_named(settings.plan);
+  std::string trading = "plan: " + quoted_path_from(folder, file) + '\n' + plan_options_text(settings);
+  auto sources = products_by_source(read_plan_file(file));
+  std::vector<std::string> products;
+  for (const auto& [source, its_products] : sources) products.insert(products.end(), its_products.begin(), its_products.end());
+  if (products.empty()) refuse(file.string() + " has no part with a weight. Add one.");
+  sources.erase("");
+  std::vector<BarsArgument> bars = measured_arguments(with_close_columns_listed(arguments, [&] { return products; }),
+                                                      table_options, ns_per_minute, settings, files);
+  // Other products would only lengthen the period, unless a strategy reads them or a fact delivers them.
+  if (auto planned = bars_for_plan(bars, products); sources.empty() && settings.facts.empty()) bars = std::move(planned);
+  if (!settings.signals.empty()) {
+    const DefaultSource signals = file_source(settings.signals, bars, folder, table_options, settings.signal_stamp);
+    if (sources.erase(signals.name) == 0)
+      refuse("no part of the plan follows '" + signals.name + "'. Pass --signals SOURCE=FILE with a part's source.");
+    trading += signals.text;
+  }
+  trading += plan_strategies_text(file, sources, strategy, bars, folder, settings);
+  std::string name = file.stem().string().substr(0, Symbol::length_max);
+  std::ranges::replace_if(
+      name, [](unsigned char letter) { return std::isalnum(letter) == 0 && letter != '_'; }, '-');
+  return whole_config_text(name, bars, trading, table_options, folder, settings);
 }
 
 std::string account_config_text(const fs::path& data, const std::optional<std::string>& account,
@@ -317,20 +392,36 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
                                 const DefaultSettings& settings, PriceFiles* files) {
   DefaultSettings others = settings;
   for (std::string* allowed : {&others.signals, &others.signal_stamp, &others.slippage, &others.fee_rate, &others.commission,
-                               &others.commission_min, &others.commission_max, &others.management_fee, &others.performance_fee})
+                               &others.commission_min, &others.commission_max, &others.management_fee, &others.performance_fee,
+                               &others.plan, &others.deposit, &others.withdraw, &others.rebalance})
     allowed->clear();
+  if (!settings.plan.empty()) others.capital.clear();
   if (const char* option = others.first_option_of_defaults())
     refuse(std::string(option) + " cannot be combined with --data, which takes sizes and products from the account. To change " +
            "them, save the configuration with --write-config and edit it.");
-  const std::vector<BarsArgument> measured = measured_arguments(bars, table_options, ns_per_minute, settings, files);
+  const auto products = [&] {
+    Config copy;
+    copy_account({data, {}, account}, copy);
+    std::vector<std::string> names;
+    names.reserve(copy.profile.products.size());
+    for (const ProductDefined& product : copy.profile.products) names.emplace_back(product.product.text());
+    return names;
+  };
+  std::error_code unreadable;
+  const std::string plan = settings.plan.empty() ? ""
+                           : fs::is_regular_file(settings.plan, unreadable)
+                               ? "plan: " + quoted_path_from(folder, settings.plan) + '\n'
+                               : "dataPlan: " + quoted(settings.plan) + '\n';
+  const std::vector<BarsArgument> measured =
+      measured_arguments(with_close_columns_listed(bars, products), table_options, ns_per_minute, settings, files);
   return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +
          quoted(fs::absolute(data).lexically_normal().string()) + (account ? "\ndataAccount: " + quoted(*account) : "") +
          "\ntimeframe: " + length_text(measured.front().distance_ns) + '\n' +
          bars_text(measured, folder, table_options, settings.adjusted) + facts_text(settings.facts, folder, table_options) +
          (settings.signals.empty() ? ""
                                    : file_source(settings.signals, measured, folder, table_options, settings.signal_stamp).text) +
-         costs_text(settings, false) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(measured) +
-         ", riskFree: 0}\n";
+         plan + plan_options_text(settings) + costs_text(settings, false) + fees_text(settings) + "statistics: {zone: UTC, " +
+         periods_text(measured) + ", riskFree: 0}\n";
 }
 
 }  // namespace tally::backtest

@@ -27,6 +27,11 @@ std::string made_up_config(const std::vector<std::string>& bars, const std::stri
                            const std::optional<EntryTerms>& entry, const std::filesystem::path& folder,
                            const DefaultSettings& settings = {}, PriceFiles* files = nullptr);
 
+// The same for the plan in `settings`. `strategy` may be empty.
+std::string plan_config_text(const std::vector<std::string>& arguments, const std::string& strategy,
+                             const TableOptions& table_options, const std::filesystem::path& folder,
+                             const DefaultSettings& settings, PriceFiles* files);
+
 // The configuration that backtests the account in the directory `data`. The account supplies everything but the prices. Costs in
 // `settings` override the account's costs.
 std::string account_config_text(const std::filesystem::path& data, const std::optional<std::string>& account,

@@ -11,6 +11,10 @@ namespace tally::backtest {
 // Returns the first given option that applies only to a generated configuration, or null.
 const char* DefaultSettings::first_option_of_defaults() const {
   for (const auto& [option, value] : {std::pair{"--signals", &signals},
+                                      {"--plan", &plan},
+                                      {"--deposit", &deposit},
+                                      {"--withdraw", &withdraw},
+                                      {"--rebalance", &rebalance},
                                       {"--slots", &slots},
                                       {"--capital", &capital},
                                       {"--risk", &risk},

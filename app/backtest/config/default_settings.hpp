@@ -24,6 +24,7 @@ struct DefaultSettings {
   std::map<std::string, std::string> parameters{};  // only for a Python strategy, which declares no parameters
   bool program_has_stops = false;                   // see entries_have_stops()
   std::string lot{};
+  std::string plan{}, deposit{}, withdraw{}, rebalance{};
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -18,8 +18,9 @@ Price default_spread_of(const Config& config, ProductId product) {
   return Price::from_units(2 * config.profile.venue.half_spread_ticks * config.product(product)->tick.units());
 }
 
-// The default configuration gives every position the same capital.
+// The default configuration gives every position the same capital. The parts of a plan spend their remainders together.
 double capital_per_position(const Config& config) {
+  if (!config.plans.empty()) return number_of(config.investors.front().deposit);
   if (!config.groups.empty()) return number_of(config.groups.front().capital) / static_cast<double>(config.groups.front().slots);
   return config.subscriptions.empty() ? 0 : number_of(config.subscriptions.front().capital);
 }

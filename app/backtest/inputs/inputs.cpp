@@ -57,6 +57,7 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
                                 ? file("configuration", config.file)
                                 : Input{"configuration", config.file.filename().string(), hash_of_text(config.made_up)},
                             file("profile", config.profile_file)};
+  if (!config.plan_file.empty()) inputs.push_back(file("plan", config.plan_file));
   if (config.account) inputs.push_back({"account", std::string(config.profile.account.account.text()), config.account->sha256});
   for (const StrategyChoice& choice : config.strategies) {
     inputs.push_back(file("strategy", choice.file));

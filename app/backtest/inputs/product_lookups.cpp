@@ -5,6 +5,13 @@
 #include "app/backtest/config/config.hpp"
 
 namespace tally::backtest {
+namespace {
+
+bool has_plan_part(const Config& config, const auto& matches) {
+  return std::ranges::any_of(config.plans, [&](const FollowedPlan& one) { return std::ranges::any_of(one.plan.parts, matches); });
+}
+
+}  // namespace
 
 const ProductDefined* Config::product(ProductId id) const {
   for (const auto* products : {&profile.products, &contracts})
@@ -19,8 +26,15 @@ const BarSource* Config::bars_of(ProductId id) const {
 }
 
 bool Config::is_traded(ProductId id) const {
-  return std::ranges::count(subscriptions, id, &AddSubscription::product) != 0 ||
-         std::ranges::any_of(groups, [&](const AddGroup& group) { return std::ranges::count(group.products, id) != 0; });
+  const auto lists = [&](const auto& one) { return std::ranges::count(one.products, id) != 0; };
+  return std::ranges::count(subscriptions, id, &AddSubscription::product) != 0 || std::ranges::any_of(groups, lists) ||
+         has_plan_part(*this, lists);
+}
+
+bool Config::has_held_parts() const { return has_plan_part(*this, &PlanPart::is_held); }
+
+bool Config::has_groups() const {
+  return !groups.empty() || has_plan_part(*this, [](const PlanPart& part) { return part.slots > 0; });
 }
 
 bool Config::is_investable(const BarSource& source) const {

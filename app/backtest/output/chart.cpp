@@ -56,7 +56,7 @@ Scale scale_of(const Chart& chart) {
   if (chart.fill == Chart::Fill::to_zero) {
     scale.high = 0;
     scale.low = std::min(scale.low * 1.05, -1e-4);
-  } else if (scale.low > 0 && scale.high > 20 * scale.low) {
+  } else if (!chart.linear && scale.low > 0 && scale.high > 20 * scale.low) {
     scale = {scale.low / 1.1, scale.high * 1.1, true, scale.from, scale.until};
   } else {
     const double margin = scale.high > scale.low ? (scale.high - scale.low) * 0.05 : std::max(1e-9, std::abs(scale.high) * 0.01);

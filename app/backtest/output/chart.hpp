@@ -33,6 +33,7 @@ struct Chart {
   std::vector<ChartLine> lines;  // the first is the main one: it is filled and drawn on top
   Fill fill = Fill::below;
   bool percent = false;  // values are fractions
+  bool linear = false;   // never a logarithmic axis
   std::vector<ChartMarker> markers;
   std::function<std::string(std::int64_t)> time_text;  // for the readout under the pointer; none if empty
 };

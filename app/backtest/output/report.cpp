@@ -3,9 +3,11 @@
 #include <boost/json.hpp>
 #include <cmath>
 
+#include "app/backtest/config/config_plan.hpp"
 #include "app/backtest/output/chart.hpp"
 #include "app/backtest/output/models_text.hpp"
 #include "app/backtest/output/period_words.hpp"
+#include "app/backtest/output/plan_output.hpp"
 #include "app/backtest/output/report_charts.hpp"
 #include "app/backtest/output/report_style.hpp"
 #include "app/backtest/output/summary_text.hpp"
@@ -43,6 +45,7 @@ class Page {
     header();
     notices();
     cards();
+    if (record_.plan()) html_ += plan_section(config_, *record_.plan());
     html_ += equity_section(config_, run_) + months_section(summary_) + price_section(config_, run_);
     side_by_side(&Page::drawdowns, &Page::costs);
     side_by_side(&Page::conduct, &Page::tails);
@@ -109,11 +112,14 @@ class Page {
 
   void cards() {
     const double final = number_of(record_.equity(mark())), initial = number_of(record_.initial());
-    const double gained = initial > 0 ? final / initial - 1 : 0;
+    const auto& plan = record_.plan();
+    const double paid_in = plan ? figure("net_deposits") : initial;
+    const double gained = plan ? figure("total_return") : initial > 0 ? final / initial - 1 : 0;
     html_ += "<section class=\"cards\">";
     const double annual = figure("annual_return_compound"), benchmark = figure("buy_and_hold_return");
     const double drawdown = figure("max_drawdown_all_observations"), days = figure("days");
-    card("Return", percent(gained), tone(gained), grouped(final - initial, 2) + ' ' + escaped(summary_.currency));
+    card(plan ? "Time-weighted return" : "Return", percent(gained), tone(gained),
+         (plan ? "P&amp;L " : "") + grouped(final - paid_in, 2) + ' ' + escaped(summary_.currency));
     card("CAGR", percent(annual), tone(annual),
          days < config_.statistics.periods_per_year
              ? "extrapolated from " + noun_count(static_cast<std::uint64_t>(days), per_period("daily close"))
@@ -121,12 +127,25 @@ class Page {
     card("Buy and hold", percent(benchmark), tone(benchmark), "excess return " + percent(figure("excess_return")));
     card("Max drawdown", percent(drawdown), tone(drawdown), "Calmar ratio " + plain(figure("calmar")));
     card("Sharpe ratio", plain(figure("sharpe")), "", "Sortino ratio " + plain(figure("sortino")));
-    card("Final equity", grouped(final, 2), "", "from " + grouped(initial, 2) + ' ' + escaped(summary_.currency));
+    card("Final equity", grouped(final, 2), "",
+         (plan ? "net deposits " : "from ") + grouped(paid_in, 2) + ' ' + escaped(summary_.currency));
     card("Volatility", percent(figure("annual_volatility")), "", per_period("annualized, from daily closes"));
+    plan ? plan_cards() : trade_cards();
+    html_ += "</section>";
+  }
+
+  void plan_cards() {
+    const double annual = figure("annual_money_weighted_return");
+    const double rate = std::isnan(annual) ? figure("money_weighted_return") : annual;
+    card("Money-weighted return", percent(rate), tone(rate), std::isnan(annual) ? "for the period" : "a year");
+    card("Turnover", percent(figure("annual_turnover")), "", "a year, of mean equity");
+    card("Fees", plain(figure("total_fees")), "", "of which " + money(record_.fees()) + " for trading");
+  }
+
+  void trade_cards() {
     card("Trades", grouped(figure("trades"), 0), "", "win rate " + percent(figure("trade_win_rate")) + ", after fees");
     card("Profit factor", plain(figure("trade_profit_factor")), "", "gross profit / gross loss");
     card("Fees", money(record_.fees()), "", "on " + grouped(number_of(record_.turnover()), 0) + " turnover");
-    html_ += "</section>";
   }
 
   void table(const char* title, const std::vector<std::string>& heads, const char* style = "numbers") {
@@ -198,7 +217,8 @@ class Page {
     table("Income and holding costs", {"Kind", escaped(summary_.currency), "Of initial equity"});
     for (const IncomeLine& line : summary_.income) {
       const double amount = number_of(line.amount);
-      row({escaped(income_label(line.kind)), toned(amount, money(line.amount)), percent(amount / number_of(record_.initial()))});
+      row({escaped(income_label(line.kind)), toned(amount, money(line.amount)),
+           config_.calendar.has_payments() ? "–" : percent(amount / number_of(record_.initial()))});
     }
     html_ += "</tbody></table></div><p class=\"note\">Equity and all returns include these amounts, whether they are paid or "
              "still accrued.</p></section>";
@@ -259,8 +279,8 @@ class Page {
         if (quantity != Quantity{})
           positions += (positions.empty() ? "" : ", ") + quantity.text() + ' ' + escaped(std::string(product.text()));
       row({escaped(std::string(name.text())), grouped(paid, 2), grouped(worth, 2),
-           toned(worth - paid, grouped(worth - paid, 2)), percent(worth / paid - 1), money(investor.fees), money(investor.income),
-           positions.empty() ? "flat" : positions});
+           toned(worth - paid, grouped(worth - paid, 2)), config_.calendar.has_payments() ? "–" : percent(worth / paid - 1),
+           money(investor.fees), money(investor.income), positions.empty() ? "flat" : positions});
     }
     end_table();
   }
@@ -349,6 +369,15 @@ class Page {
            escaped(std::string(add.investor.text()) + " follows " + std::string(add.source.text()) + " in " +
                    noun_count(add.products.size(), "product") + " with " + money(add.capital) + " and " +
                    noun_count(static_cast<std::uint64_t>(add.slots), "slot"))});
+    for (const auto& [plan, followers] : config_.plans) {
+      std::string parts;
+      for (const PlanPart& part : plan.parts) {
+        parts += (parts.empty() ? "" : ", ") + percent(static_cast<double>(part.weight.units()) / 1e9);
+        if (!part.is_held()) parts.append(" ").append(part.source.text()).append(" in");
+        for (const ProductId product : part.products) parts.append(" ").append(product.text());
+      }
+      row({"plan " + escaped(std::string(plan.name.text())), escaped(parts + plan_calendar_text(config_.calendar))});
+    }
     end_table();
   }
 
@@ -411,13 +440,16 @@ std::string report_json(const Config& config, const Summary& summary, const std:
                                  {"net", trip.net().text()},
                                  {"best_moment", trip.best.result.text()},
                                  {"worst_moment", trip.worst.result.text()}});
-  const json::object more{{"strategies", std::move(books)},
-                          {"round_trips", std::move(trips)},
-                          {"investors", std::move(investors)},
-                          {"inputs", std::move(sources)},
-                          {"equity", curve_json(record.equity_curve().points())},
-                          {"benchmark", curve_json(benchmark_curve(record))},
-                          {"prices", std::move(prices)}};
+  json::object more{{"strategies", std::move(books)},
+                    {"round_trips", std::move(trips)},
+                    {"investors", std::move(investors)},
+                    {"inputs", std::move(sources)},
+                    {"equity", curve_json(record.equity_curve().points())},
+                    {"benchmark", curve_json(benchmark_curve(record))},
+                    {"prices", std::move(prices)}};
+  if (const auto& plan = record.plan(); plan && !plan->payments().empty())
+    more["with_payments"] = {{"equity", curve_json(plan->equity_curve().points())},
+                             {"net_deposits", curve_json(plan->deposit_curve().points())}};
   std::string text = summary_json(summary, "");
   text.back() = ',';
   return text + json::serialize(more).substr(1);

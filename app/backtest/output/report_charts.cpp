@@ -14,17 +14,6 @@ namespace {
 
 std::string utc_minute_text(Time at) { return iso_time(at).substr(0, 16).replace(10, 1, " "); }
 
-std::string legend_entry(const std::string& style, const std::string& text) {
-  return "<span><i class=\"key " + style + "\"></i>" + text + "</span>";
-}
-
-Chart chart_of_run(const Config& config, std::string title) {
-  Chart chart;
-  chart.title = std::move(title);
-  chart.time_text = [&config](std::int64_t at) { return bar_end_text(config, Time{at}); };
-  return chart;
-}
-
 ChartMarker chart_marker_of(const Config& config, const Marker& marker) {
   const bool is_long = marker.kind == Marker::Kind::long_entry, is_short = marker.kind == Marker::Kind::short_entry;
   const std::string shape = is_long ? "long" : is_short ? "short" : "exit";
@@ -48,6 +37,17 @@ double largest_return(const std::vector<statistics::PeriodReturn>& periods) {
 }
 
 }  // namespace
+
+std::string legend_entry(const std::string& style, const std::string& text) {
+  return "<span><i class=\"key " + style + "\"></i>" + text + "</span>";
+}
+
+Chart chart_of_run(const Config& config, std::string title) {
+  Chart chart;
+  chart.title = std::move(title);
+  chart.time_text = [&config](std::int64_t at) { return bar_end_text(config, Time{at}); };
+  return chart;
+}
 
 std::string fill_time_text(const Config& config, Time at) {
   const std::string minute = utc_minute_text(at);
@@ -76,9 +76,11 @@ std::vector<ThinPoint> benchmark_curve(const Recorder& record) {
 std::string equity_section(const Config& config, const Run& run) {
   const Recorder& record = run.record();
   if (record.equity_curve().points().size() < 2) return {};
-  Chart equity = chart_of_run(config, "Equity");
-  equity.lines.push_back({"Strategy", "line", record.equity_curve().points()});
-  equity.legend = legend_entry("line", "Strategy, " + escaped(config.profile.account.currency));
+  const std::string name = record.plan() ? "Plan" : "Strategy";
+  const bool has_payments = record.plan() && !record.plan()->payments().empty();
+  Chart equity = chart_of_run(config, has_payments ? "Growth of the initial capital, without payments" : "Equity");
+  equity.lines.push_back({name, "line", record.equity_curve().points()});
+  equity.legend = legend_entry("line", name + ", " + escaped(config.profile.account.currency));
   if (std::vector<ThinPoint> benchmark = benchmark_curve(record); benchmark.size() >= 2) {
     equity.lines.push_back({"Buy and hold", "benchmark", std::move(benchmark)});
     equity.legend += legend_entry("benchmark", "Benchmark: buy and hold, total return without costs");

@@ -1,6 +1,7 @@
 // The charts of the HTML report. Each *_section function returns HTML, or an empty string if there is no data to show.
 #pragma once
 
+#include "app/backtest/output/chart.hpp"
 #include "app/backtest/output/run_files.hpp"
 
 namespace tally::backtest {
@@ -19,5 +20,8 @@ std::string months_section(const Summary& summary);
 std::string fill_time_text(const Config& config, Time at);
 // The end of a bar, to the minute. For a daily or longer bar, the day that it covers.
 std::string bar_end_text(const Config& config, Time closed_at);
+
+Chart chart_of_run(const Config& config, std::string title);
+std::string legend_entry(const std::string& style, const std::string& text);
 
 }  // namespace tally::backtest

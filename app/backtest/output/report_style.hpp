@@ -42,6 +42,8 @@ figcaption span{color:var(--dim);font-size:12.5px}
 .grid{stroke:var(--line);fill:none}
 .line{color:var(--accent)}.fall{color:var(--down)}.price{color:var(--price)}.benchmark{color:var(--benchmark)}
 polyline{fill:none;stroke:currentColor;stroke-width:1.1;stroke-linejoin:round}polyline.line{stroke-width:1.8}
+.part0{color:var(--accent)}.part1{color:var(--benchmark)}.part2{color:#1a9e77}.part3{color:#c9569f}.part4{color:#8a6fd6}
+.part5{color:#d1493f}.part6{color:#2fa9c9}.part7{color:#8f9a27}polyline[class^=part]{stroke-width:1.6}
 polygon{fill:currentColor;opacity:.2}polygon.line{opacity:.08}
 .long{color:var(--up)}.short{color:var(--down)}.exit{color:var(--ink)}
 .symbols{position:absolute;width:0;height:0}

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "actors/host/live/build_version.hpp"
+#include "app/backtest/output/plan_output.hpp"
 #include "market/instrument_resolver/contract_rule.hpp"
 #include "app/backtest/output/entry_file.hpp"
 #include "app/backtest/output/report.hpp"
@@ -188,6 +189,7 @@ Summary RunFiles::finish(Run& run, bool complete, std::vector<std::string> warni
   Summary summary = summary_of(config_, run_id_, run, complete);
   summary.warnings.insert(summary.warnings.begin(), warnings.begin(), warnings.end());
   write_open_lots(run);
+  if (const auto& plan = run.record().plan()) write_plan_tables(config_, *plan, directory_);
   write_configuration();
   directory_.write("statistics.json", json_of(summary.figures) + '\n');
   if (config_.mode == Mode::full) write_report(config_, summary, inputs_, run, directory_);
@@ -246,6 +248,10 @@ void RunFiles::write_configuration() const {
   if (profile.equity_limits != EquityLimits{}) all["equity_limits"] = state_json(profile.equity_limits);
   if (const auto protection = protection_command(profile, {})) all["protection"] = state_json(*protection);
   if (!config_.groups.empty()) all["groups"] = state_json(config_.groups);
+  if (!config_.plans.empty()) {
+    all["plans"] = state_json(config_.plans);
+    all["plan_calendar"] = state_json(config_.calendar);
+  }
   if (!config_.facts.empty()) {
     json::array facts;
     for (const ScheduledFact& scheduled : config_.facts) facts.push_back(state_json(scheduled.fact));
@@ -343,6 +349,8 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   summary.no_statistics = record.no_statistics();
   summary.denials = record.denials().by_rule();
   summary.stops = record.stops();
+  summary.has_plans = record.plan().has_value();
+  if (record.plan()) summary.plan_notices = record.plan()->notices();
   for (DenialsOfRule& denied : summary.denials) advise_for_backtest(denied.rule, denied.reason);
   for (TradingStop& stop : summary.stops) advise_for_backtest(stop.rule, stop.reason);
   summary.stop_breaches = record.stop_breaches();

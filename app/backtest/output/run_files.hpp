@@ -55,6 +55,8 @@ struct Summary {
   std::vector<FinalPosition> open_positions;
   std::vector<IncomeLine> income;
   std::string period = "day";  // between two closes of the equity statistics: day, week or month
+  bool has_plans = false;
+  std::vector<std::string> plan_notices;
 };
 
 class EntryFilesOut;

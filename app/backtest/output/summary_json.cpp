@@ -120,7 +120,8 @@ json::array open_positions_json(const std::vector<FinalPosition>& positions) {
 json::object summary_object(const Summary& summary) {
   json::object income;
   for (const IncomeLine& line : summary.income) income[boost::describe::enum_to_string(line.kind, "")] = line.amount.text();
-  json::array notices;
+  json::array warnings(summary.plan_notices.begin(), summary.plan_notices.end()), notices;
+  warnings.insert(warnings.end(), summary.warnings.begin(), summary.warnings.end());
   for (const RunNotice& notice : notices_of(summary)) notices.emplace_back(notice.line);
   return {{"backtest", summary.name},
           {"run_id", summary.run_id},
@@ -143,7 +144,7 @@ json::object summary_object(const Summary& summary) {
           {"months", periods_json(summary.months)},
           {"years", periods_json(summary.years)},
           {"drawdowns", drawdown_list_json(summary.falls)},
-          {"warnings", json::array(summary.warnings.begin(), summary.warnings.end())},
+          {"warnings", std::move(warnings)},
           {"stop_breaches", stop_breaches_json(summary.stop_breaches)},
           {"open_positions", open_positions_json(summary.open_positions)},
           {"income", std::move(income)},

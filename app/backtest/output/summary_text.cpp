@@ -38,6 +38,14 @@ struct StatisticStyle {
 constexpr StatisticStyle statistic_styles[] = {
     {"total_return", "total return", StatisticStyle::share},
     {"annual_return_compound", "annual return (CAGR)", StatisticStyle::share},
+    {"deposits", "deposits", StatisticStyle::amount},
+    {"withdrawals", "withdrawals", StatisticStyle::amount},
+    {"net_deposits", "net deposits", StatisticStyle::amount},
+    {"total_fees", "total fees", StatisticStyle::amount},
+    {"net_profit", "net P&L", StatisticStyle::amount},
+    {"money_weighted_return", "money-weighted return", StatisticStyle::share},
+    {"annual_money_weighted_return", "annual money-weighted return", StatisticStyle::share},
+    {"annual_turnover", "annual turnover", StatisticStyle::share},
     {"annual_volatility", "annual volatility", StatisticStyle::share},
     {"sharpe", "Sharpe ratio", StatisticStyle::ratio},
     {"sortino", "Sortino ratio", StatisticStyle::ratio},
@@ -110,8 +118,12 @@ std::string holding_time_text(double seconds) {
 
 // The statistics in the summary. statistics.json has all of them, under their keys and unrounded.
 void add_figure_rows(Table& table, const Summary& summary) {
-  for (const char* key : {"total_return",
+  for (const char* key : {"deposits",
+                          "withdrawals",
+                          "net_profit",
+                          "total_return",
                           "annual_return_compound",
+                          "annual_money_weighted_return",
                           "sharpe",
                           "sortino",
                           "max_drawdown_daily_close",
@@ -123,6 +135,7 @@ void add_figure_rows(Table& table, const Summary& summary) {
                           "excess_return",
                           "time_in_market",
                           "mean_exposure",
+                          "annual_turnover",
                           "cost_of_spread",
                           "cost_of_slippage",
                           "trades",
@@ -133,6 +146,8 @@ void add_figure_rows(Table& table, const Summary& summary) {
                           "value_at_risk_95",
                           "expected_shortfall_95"}) {
     if (std::string_view(key).ends_with("cash_dividends") && !benchmark_has_dividends(summary.figures)) continue;
+    const bool is_about_trades = std::string_view(key).starts_with("trade") || std::string_view(key).ends_with("_moment");
+    if (is_about_trades && summary.has_plans && figure_named(summary.figures, "trades") == 0) continue;
     const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
     if (figure != summary.figures.end())
       table.row({in_period_words(statistic_label(key), summary.period), statistic_text(*figure, summary.currency)});
@@ -231,6 +246,8 @@ std::vector<Figure> with_drawdown_dates(std::vector<Figure> figures, const Equit
 std::vector<RunNotice> notices_of(const Summary& summary) {
   using enum RunNotice::Severity;
   std::vector<RunNotice> all;
+  all.reserve(summary.plan_notices.size());
+  for (const std::string& text : summary.plan_notices) all.push_back({blocked, "Plan", text});
   const RuleId pause(Code::DAILY_LOSS_PAUSE);
   for (const TradingStop& stop : summary.stops)
     if (stop.rule != pause) all.push_back({blocked, "Halt", "trading halted " + text_of(stop)});
@@ -245,7 +262,7 @@ std::vector<RunNotice> notices_of(const Summary& summary) {
   if (summary.stop_breaches.breached > 0) all.push_back({warning, "Stops", "warning: " + text_of(summary.stop_breaches)});
   const auto figure = [&](const char* name) { return figure_named(summary.figures, name); };
   if (const double max_exposure = figure("largest_exposure");
-      max_exposure > 0 && max_exposure < 0.5 && !std::isnan(figure("buy_and_hold_return")))
+      !summary.has_plans && max_exposure > 0 && max_exposure < 0.5 && !std::isnan(figure("buy_and_hold_return")))
     all.push_back({warning, "Size",
                    "position size: the run invested " + percent(figure("mean_exposure")) + " of its capital on average and " +
                        percent(max_exposure) + " at most, but buy-and-hold invests all of it. To invest more, raise --risk " +

@@ -32,10 +32,33 @@ EquityTerms benchmark_terms(EquityTerms terms) {
   return terms;
 }
 
+// The copy of an account also has the subscriptions and groups that its plan has created.
+bool tests_one_plan(const Config& config) {
+  if (config.plans.size() != 1) return false;
+  const FollowedPlan& followed = config.plans.front();
+  const auto is_planned = [&](const auto& add, ProductId product) {
+    return std::ranges::count(followed.investors, add.investor) != 0 &&
+           std::ranges::any_of(followed.plan.parts, [&](const PlanPart& part) {
+             return part.source == add.source && std::ranges::count(part.products, product) != 0;
+           });
+  };
+  return std::ranges::all_of(config.subscriptions, [&](const AddSubscription& add) { return is_planned(add, add.product); }) &&
+         std::ranges::all_of(config.groups, [&](const AddGroup& add) { return is_planned(add, add.products.front()); });
+}
+
+double planned_weight_of(const Config& config, ProductId product) {
+  double weight = 0;
+  for (const PlanPart& part : config.plans.front().plan.parts)
+    if (std::ranges::count(part.products, product) != 0)
+      weight += static_cast<double>(part.weight.units()) / static_cast<double>(part.products.size());
+  return weight;
+}
+
 }  // namespace
 
 Benchmark::Benchmark(const Config& config)
     : config_(config), closes_(config.bars.size()), values_(benchmark_terms(config.statistics), Money::whole(1)) {
+  const bool follows_plan = tests_one_plan(config);
   for (std::size_t series = 0; series < config.bars.size(); ++series) {
     const BarSource& bars = config.bars[series];
     const ProductDefined* product = config.product(bars.product);
@@ -45,7 +68,9 @@ Benchmark::Benchmark(const Config& config)
       continue;
     const auto is_delivery = [&](const ScheduledFact& one) { return one.fact.into == bars.product; };
     if (!config.is_traded(bars.product) && std::ranges::any_of(config.facts, is_delivery)) continue;
-    Holding& holding = holdings_.emplace_back(Holding{series});
+    const double weight = follows_plan ? planned_weight_of(config, bars.product) : 1;
+    if (weight == 0) continue;
+    Holding& holding = holdings_.emplace_back(Holding{.series = series, .weight = weight});
     const auto rate = std::ranges::find(config.rates, product->currency, &RateSeries::currency);
     if (rate == config.rates.end()) continue;
     holding.rate_series = rate->series;
@@ -86,6 +111,12 @@ std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first_pri
   return priced_holdings;
 }
 
+double Benchmark::weight_of(const std::vector<const Holding*>& holdings) {
+  double sum = 0;
+  for (const Holding* holding : holdings) sum += holding->weight;
+  return sum;
+}
+
 // Returns the growth factor of a holding. Until the product's first bar, its allocation is held as cash. `price` and `rate` (the
 // FX rate) may be null.
 inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices first_prices, const double* price,
@@ -108,28 +139,30 @@ double Benchmark::total_return(FirstPrices first_prices, const std::function<Pri
   for (const Holding* holding : priced_holdings) {
     const double price = price_of(holding->series), rate = holding->rate_series ? price_of(*holding->rate_series) : 1;
     if (dividends == Dividends::reinvested || holding->cash == 0) {
-      growth_factor.add(growth(*holding, Time{INT64_MAX}, first_prices, &price, &rate));
+      growth_factor.add(holding->weight * growth(*holding, Time{INT64_MAX}, first_prices, &price, &rate));
       continue;
     }
     const double value = (holding->settled ? holding->settled->second : price) * holding->split_shares + holding->cash;
-    growth_factor.add(
-        growth({holding->series, holding->rate_series, holding->rate_is_inverted}, {}, first_prices, &value, &rate));
+    growth_factor.add(holding->weight * growth({holding->series, holding->rate_series, holding->rate_is_inverted}, {},
+                                               first_prices, &value, &rate));
   }
-  return priced_holdings.empty() ? Conduct::none : growth_factor.value() / static_cast<double>(priced_holdings.size()) - 1;
+  return priced_holdings.empty() ? Conduct::none : growth_factor.value() / weight_of(priced_holdings) - 1;
 }
 
 // Returns false if the benchmark has no positive value.
 bool Benchmark::add_sample(const Sample& sample, FirstPrices first_prices, EquityRecord& record) const {
   const auto close_of = [&](std::size_t series) { return closes_[series].first == Time{} ? nullptr : &closes_[series].second; };
-  double sum = 0;
+  double sum = 0, weight = 0;
   for (const Holding& holding : holdings_) {
     const bool ended = holding.settled && holding.settled->first < sample.first;
-    sum += !first_prices[holding.series]
-               ? 1
-               : growth(holding, ended ? sample.first : closes_[holding.series].first, first_prices, close_of(holding.series),
-                        holding.rate_series ? close_of(*holding.rate_series) : nullptr);
+    weight += holding.weight;
+    sum +=
+        !first_prices[holding.series]
+            ? holding.weight
+            : holding.weight * growth(holding, ended ? sample.first : closes_[holding.series].first, first_prices,
+                                      close_of(holding.series), holding.rate_series ? close_of(*holding.rate_series) : nullptr);
   }
-  const double value = sum / static_cast<double>(holdings_.size());
+  const double value = sum / weight;
   const bool defined = value > 1e-15 && value < 1e15;
   if (defined) record.add(sample.first, {Money::from_units(static_cast<Int128>(value * 1e18)), 0}, sample.second);
   return defined;
@@ -168,7 +201,7 @@ std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first_prices
   if (priced_holdings.empty()) return {};
   std::vector<ThinPoint> points =
       priced_holdings.size() == 1 ? closes[priced_holdings.front()->series].points() : samples.points();
-  const double capital_per_holding = initial / static_cast<double>(priced_holdings.size());
+  const double capital_per_weight = initial / weight_of(priced_holdings);
   for (ThinPoint& point : points) point.last = 0;
   for (const Holding* holding : priced_holdings) {
     PointCursor prices(closes[holding->series]);
@@ -177,8 +210,8 @@ std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first_prices
       const ThinPoint *price = prices.newest(point.at), *rate = rates.newest(point.at);
       const bool ended = holding->settled && holding->settled->first.ns < point.at;
       const Time at{price && !ended ? price->at : point.at};  // the number of shares must be that of the price's time
-      point.last +=
-          capital_per_holding * growth(*holding, at, first_prices, price ? &price->last : nullptr, rate ? &rate->last : nullptr);
+      point.last += capital_per_weight * holding->weight *
+                    growth(*holding, at, first_prices, price ? &price->last : nullptr, rate ? &rate->last : nullptr);
     }
   }
   for (ThinPoint& point : points) point.low = point.high = point.last;

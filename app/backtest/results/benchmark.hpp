@@ -1,4 +1,5 @@
 // The benchmark of a backtest: the total return of an equally weighted portfolio of its products, bought at their first opens.
+// A backtest of just one plan weights them in that plan's proportions instead.
 //
 // It pays no costs or taxes. Dividends and spin-offs are reinvested at the previous close less their value, as in a vendor's
 // adjusted close. Foreign products are converted to the account's currency. Products that only supply FX rates are not held.
@@ -43,10 +44,12 @@ class Benchmark {
     std::vector<std::pair<Time, double>> shares{};     // history of the shares held per share originally bought
     std::optional<std::pair<Time, double>> settled{};  // the time and price of a final settlement
     double split_shares = 1, cash = 0;                 // per share bought, if nothing is reinvested
+    double weight = 1;
   };
   using Sample = std::pair<Time, std::optional<std::int64_t>>;
 
   std::vector<const Holding*> holdings(FirstPrices first_prices) const;
+  static double weight_of(const std::vector<const Holding*>& holdings);
   bool add_sample(const Sample& sample, FirstPrices first_prices, EquityRecord& record) const;
   static double growth(const Holding& holding, Time at, FirstPrices first_prices, const double* price, const double* rate);
 

@@ -34,6 +34,8 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
       note_opening(entry);
     return;
   }
+  if (plan_)
+    for (const Event& event : entry.events) plan_->take(event.body, entry.at);
   bool denies = false;
   for (const Event& event : entry.events)
     visit_message(
@@ -47,6 +49,8 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
             take(body);
           else if constexpr (std::same_as<M, InternalNettingSettled>)
             take(body, entry.at);
+          else if constexpr (std::same_as<M, SubscriptionUpdated>)
+            take(body);
           else if constexpr (std::same_as<M, SignalReceived>)
             ++happened_.signals;
           else if constexpr (std::same_as<M, IntentCreated>)
@@ -98,6 +102,7 @@ void Recorder::take(const FillSplit& split) {
   add_costs(split);
   if (!split.base_currency.empty()) return;
   turnover_ += in_account(abs(paid), split.currency);
+  if (plan_) plan_->add_trade(in_account(paid, split.currency));
   for (const SourceQuantity& part : split.sources) {
     Money fee;
     for (const SplitRow& row : split.rows)
@@ -109,6 +114,11 @@ exit_reason_in(split.batch, split.rows, part.source), split.order.text());
     its.trade.fee.value = fee;
     book(its);
   }
+}
+
+// A plan creates its subscriptions during the run.
+void Recorder::take(const SubscriptionUpdated& updated) {
+  if (plan_) source_of_.emplace(updated.subscription, updated.source);
 }
 
 SignalSourceId Recorder::source_of(SubscriptionId subscription) const {
@@ -129,9 +139,9 @@ std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity qu
   const ProductId id = split.batch.product;
   const Held& held = held_.at(id);
   const BarObserved* bar = bar_of_ && !held.in_book ? bar_of_(id) : nullptr;
-  if (!bar) return std::nullopt;
   const auto found = openings_.find(id);
-  if (split.batch.kind == BatchKind::stop) {
+  if (!bar && (held.in_book || found == openings_.end())) return std::nullopt;
+  if (bar && split.batch.kind == BatchKind::stop) {
     if (found != openings_.end() && bar->closed_at < found->second.bar.closed_at) bar = &found->second.bar;
     const Price level = stop_levels_.at(pair_of(split.sources.front().source, id));
     const Price market = quantity > Quantity{} ? std::max(level, bar->open) : std::min(level, bar->open);
@@ -142,7 +152,7 @@ std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity qu
   }
   if (found != openings_.end()) {
     const auto& [opened, quotes] = found->second;
-    if (bar->closed_at < opened.closed_at && opened.opened_at <= split.at)
+    if (!bar || (bar->closed_at < opened.closed_at && opened.opened_at <= split.at))
       return price_costs_of(config_.profile.venue, *held.product, matching::with_open_held(opened, split.at), split.price,
                             quantity, split.at, quotes ? &*quotes : nullptr);
   }
@@ -160,7 +170,7 @@ void Recorder::add_costs(const FillSplit& split) {
 }
 
 void Recorder::take(const InternalNettingSettled& cross, Time at) {
-  ++happened_.crosses;
+  if (cross.batch.kind != BatchKind::move) ++happened_.crosses;
   const ProductId product = cross.batch.product;
   if (!cross.base_currency.empty()) return;
   for (const SourceQuantity& part : cross.sources)

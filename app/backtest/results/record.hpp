@@ -10,6 +10,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "app/backtest/results/plan_record.hpp"
 #include "market/bars/session_gaps.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
 #include "actors/rules/tables/exit_reason.hpp"
@@ -116,6 +117,9 @@ class Recorder {
   // Equity at that time, at these marks (0 where a product has none yet).
   using Mark = std::function<Price(ProductId)>;
   void sample(Time at, const Mark& mark);
+  // From now on, returns and the equity curve exclude deposits and withdrawals. `current` values the account at each of them.
+  void begin_plans(Time began, Mark current);
+  const std::optional<PlanRecord>& plan() const { return plan_; }
   bool sample_closes(std::span<const BarObserved> bars);  // see EngineHooks::sample_closes
   void add_to_price_curves(const strategy::Closes& closes, Time until);
   // The bars that have closed by `until`, after everything that they led to.
@@ -206,6 +210,7 @@ class Recorder {
 
   void take_word(const Message& word);
   void take(const FillSplit& split);
+  void take(const SubscriptionUpdated& updated);
   void take(const InternalNettingSettled& cross, Time at);
   void take(const VenueFactReported& closed);
   void take(const CashAttributed& fact);
@@ -215,6 +220,8 @@ class Recorder {
   void post_changes(const Message& event);
   void post_to_account(const LedgerChange& change);
   void post_to_investor(const LedgerChange& change);
+  void post_payment(const LedgerChange& change);
+  std::vector<Money> market_values(const Mark& mark) const;  // by series
   void post_income(const LedgerChange& change);
   bool counts(const CashRow& row) const;
   double rate_of(const std::string& currency) const;
@@ -283,6 +290,8 @@ class Recorder {
   boost::unordered_flat_map<std::uint64_t, Price> stop_levels_;  // of the newest stop order, by strategy and product
   Happened happened_;
   Denials denials_;
+  std::optional<PlanRecord> plan_;
+  Mark current_price_;
   struct Liquidation {
     Time at;
     Money left;        // of the account's equity

@@ -25,10 +25,21 @@ bool Recorder::counts(const CashRow& row) const { return !row.earned && investor
 void Recorder::post_changes(const Message& event) {
   for_each_ledger_change(event, [this](const LedgerChange& change) {
     if (change.row && !counts(*change.row)) return;
+    if (plan_ && change.cause == ChangeCause::transfer) post_payment(change);
     post_to_investor(change);
     if (change.cause != ChangeCause::fill && change.cause != ChangeCause::cross) post_to_account(change);
     if (change.row) post_income(change);
   });
+}
+
+void Recorder::begin_plans(Time began, Mark current) {
+  plan_.emplace(config_, began, initial_);
+  current_price_ = std::move(current);
+}
+
+void Recorder::post_payment(const LedgerChange& change) {
+  plan_->add_payment({change.at, equity(current_price_), change.cash});
+  investors_[change.investor].deposit += change.cash;
 }
 
 void Recorder::post_to_account(const LedgerChange& change) {

@@ -12,7 +12,8 @@ namespace tally::backtest {
 // Summarizes the run's return, benchmark, exposure and costs.
 Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   Conduct conduct;
-  if (initial_ > Money{}) conduct.earned = statistics::ratio_of(equity(mark) - initial_, initial_);
+  const Money grown = plan_ ? plan_->without_payments(equity(mark)) : equity(mark);
+  if (initial_ > Money{}) conduct.earned = statistics::ratio_of(grown - initial_, initial_);
   conduct.buy_and_hold = benchmark_.total_return(first_, mark, Benchmark::Dividends::reinvested);
   conduct.buy_and_hold_cash_dividends = benchmark_.total_return(first_, mark, Benchmark::Dividends::kept_as_cash);
   conduct.benchmark = benchmark_.performance(first_);
@@ -110,6 +111,14 @@ Money Recorder::gross_exposure(const Mark& mark) const {
   return gross;
 }
 
+std::vector<Money> Recorder::market_values(const Mark& mark) const {
+  std::vector<Money> values(config_.bars.size());
+  for (const auto& [product, multiplier, quantity] : open_)
+    values[series_of_.at(product->product)] =
+        in_account(notional(mark(product->product), quantity, multiplier), product->currency);
+  return values;
+}
+
 void Recorder::add_to_curves(Time at, Money equity) {
   const double number = number_of(equity);
   curve_.add(at.ns, number);
@@ -126,11 +135,13 @@ void Recorder::add_to_curves(Time at, Money equity) {
 void Recorder::sample(Time at, const Mark& mark) {
   advance_sample_day();
   const Money current_equity = equity(mark);
+  const Money grown = plan_ ? plan_->without_payments(current_equity) : current_equity;
+  if (plan_) plan_->sample(at, current_equity, [&] { return market_values(mark); });
   if (listeners_.detail >= Detail::statistics) {
     exposure_.add(gross_exposure(mark), current_equity);
     benchmark_.sample(at, sample_day_);
   }
-  if (listeners_.detail == Detail::report) add_to_curves(at, current_equity);
+  if (listeners_.detail == Detail::report) add_to_curves(at, grown);
   if (listeners_.equity)
     listeners_.equity(at, current_equity, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);
   if (!equity_) {
@@ -140,7 +151,7 @@ void Recorder::sample(Time at, const Mark& mark) {
     equity_.emplace(terms, initial_);
     no_statistics_.clear();
   }
-  add_to_statistics(at, current_equity);
+  add_to_statistics(at, grown);
 }
 
 // Handles only a sweep's usual case, which needs nothing but the equity of one position in the account's currency.

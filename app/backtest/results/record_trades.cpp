@@ -58,6 +58,7 @@ Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const
 
 // Returns the exit reason of a strategy's share of a fill. If its subscriptions differ, any other reason outranks "signal".
 std::string_view Recorder::exit_reason_in(const BatchId& batch, const std::vector<SplitRow>& rows, SignalSourceId source) const {
+  if (batch.kind == BatchKind::move) return "move";
   for (const SplitRow& row : rows)
     if (const auto reason = exit_reasons_.of(batch, row.intent);
         reason != "signal" && source_of(row.intent.subscription) == source)

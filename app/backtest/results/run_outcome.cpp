@@ -27,7 +27,8 @@ std::string text_of_figure(const std::vector<Figure>& figures, const char* name)
 RunOutcome outcome_of(Run& run) {
   run.finish();
   const auto mark = [&](ProductId product) { return run.mark(product); };
-  return {run.record().equity(mark) - run.record().initial(), run.record().fees(), run.figures(run.record().equity_report())};
+  const Money paid_in = run.record().initial() + (run.record().plan() ? run.record().plan()->net_payments() : Money{});
+  return {run.record().equity(mark) - paid_in, run.record().fees(), run.figures(run.record().equity_report())};
 }
 
 RunOutcome outcome_of(const Config& config, const std::string& run_id, std::size_t chunk, Run::Listeners listeners) {

@@ -69,15 +69,21 @@ std::vector<std::string> stranded_contract_warnings(const Config& config, const 
 std::vector<std::string> stranded_member_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
                                                   Time end) {
   std::vector<std::string> warnings;
-  if (config.groups.empty()) return warnings;
+  if (config.groups.empty() && config.plans.empty()) return warnings;
   std::set<ProductId> held;
   for (const OpenLot& lot : record.open_lots()) held.emplace(lot.key.symbol);
   for (const ProductId product : held) {
     const BarObserved* bar = last_bar(product);
     const auto lists = [&](const AddGroup& group) { return std::ranges::count(group.products, product) != 0; };
-    if (!bar || end - bar->closed_at <= closed_market_wait_ns || std::ranges::none_of(config.groups, lists)) continue;
+    if (!bar || end - bar->closed_at <= closed_market_wait_ns ||
+        (config.plans.empty() && std::ranges::none_of(config.groups, lists)))
+      continue;
     warnings.push_back("The position in " + std::string(product.text()) + " cannot be closed, because its bars end at " +
-                       iso_time(bar->closed_at) + ". It keeps its slot and stays valued at " + bar->close.text() +
+                       iso_time(bar->closed_at) +
+                       (config.plans.empty()
+                            ? ". It keeps its slot and"
+                            : ". Later payments and rebalances wait for it, so end the run there with --until. It") +
+                       " stays valued at " + bar->close.text() +
                        ". Add the missing bars, or pass its merger, cash offer or delisting with --facts.");
   }
   return warnings;

@@ -25,7 +25,7 @@ std::optional<std::string> netting_window_warning(const Config& config);
 // States that signal files were not checked for look-ahead bias, and counts the signals that could have no effect.
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end);
 
-// One warning for each product of a subscription group that is still held although its bars have ended.
+// One warning for each product of a subscription group or a plan that is still held although its bars have ended.
 std::vector<std::string> stranded_member_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
                                                   Time end);
 

@@ -18,6 +18,11 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
       .add_option("--signal-stamp", settings.signal_stamp,
                   "Whether a signal's time is the open of the bar that it was computed from, or its end (default: end)")
       .one_of({"open", "end"});
+  command.add_option("--plan", settings.plan,
+                     "Test a plan: its file, the example sixty_forty, or with --data the name of one of the account's plans");
+  command.add_option("--deposit", settings.deposit, "Deposit into the plan each month, quarter or year, e.g. 500/month");
+  command.add_option("--withdraw", settings.withdraw, "Withdraw from the plan each month, quarter or year, e.g. 4000/year");
+  command.add_option("--rebalance", settings.rebalance, "Rebalance the plan each month, quarter or year (default: never)");
   command.add_option("--lookback", settings.lookback, "Number of bars that a Python file's decide() sees (default: 250)");
   command.add_option("--capital", settings.capital, "Initial capital (default: 100000)");
   command.add_option("--risk", settings.risk,
@@ -60,9 +65,11 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
       "backtest",
-      "Test strategies on historical prices. Pass --bars with --strategy or --data, or pass --config. See docs/backtesting.md.");
+      "Test strategies and plans on historical prices. Pass --bars with --strategy, --plan or --data, or pass --config. "
+      "See docs/backtesting.md.");
   command.example("tally backtest --bars AAPL=prices.csv --strategy trend --write-config my.yaml")
       .example("tally backtest --config my.yaml")
+      .example("tally backtest --plan sixty_forty --bars SPY=spy.csv --bars AGG=agg.csv --deposit 500/month --rebalance year")
       .example("tally backtest --data data --bars SPY=spy.csv --resume-after 0")
       .example("tally backtest --bars AAPL=prices.csv --signals signals.csv --facts dividends.csv --commission 0.005")
       .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
@@ -72,8 +79,8 @@ void add_backtest_command(Command app, CommandLine& line) {
                      "bars. A directory of CSV files adds one product per file. Repeatable.");
   command.add_option("--strategy", asked->strategy, "Strategy file, Python file, or the name of a bundled example such as trend");
   command.add_option("--data", asked->account,
-                     "Test the account in this data directory, with its strategies, subscriptions, limits and broker terms, and "
-                     "show what the limits and terms cost. The account is not changed, and its keys are not used.");
+                     "Test the account in this data directory, with its strategies, plans, subscriptions, limits and broker "
+                     "terms, and show what the limits and terms cost. The account is not changed, and its keys are not used.");
   command.add_option("--account", asked->account_name, "Account to test, if --data has several");
   command.add_option("--resume-after", asked->resume_after,
                      "Simulate an operator who resumes a halt after this time, such as 5d or 0, resets the peak and makes the "
