@@ -59,6 +59,20 @@ export const figures: Figure[] = [
   { name: 'longest_losing_streak', title: 'Longest losing streak', as: 'count', better: 'less' },
 ];
 
+/** Only a backtest of a plan has these. */
+const plan_figures: Figure[] = [
+  { name: 'annual_money_weighted_return', title: 'Money-weighted return a year', as: 'return', better: 'more' },
+  { name: 'net_deposits', title: 'Net deposits', as: 'money', means: 'Initial capital plus deposits, less withdrawals' },
+  { name: 'net_profit', title: 'Net P&L', as: 'money', better: 'more' },
+  { name: 'total_fees', title: 'Total fees', as: 'money', better: 'less', means: 'Trading fees and the manager’s fees' },
+  { name: 'annual_turnover', title: 'Turnover a year', as: 'share' },
+];
+
+export const figures_of = (statistics: Statistics): Figure[] => [
+  ...plan_figures.filter(({ name }) => name in statistics),
+  ...figures,
+];
+
 const grouped = (value: number, places: number): string =>
   value.toLocaleString('en-US', { minimumFractionDigits: places, maximumFractionDigits: places }).replace('-', '−');
 
@@ -83,7 +97,7 @@ export type Difference = { figure: Figure; here: string; there: string; by: stri
  * Compares two backtests. `differ` is sorted by relative difference, largest first. `same` has the statistics that display alike.
  */
 export function differences(here: Statistics, there: Statistics): { differ: Difference[]; same: Difference[] } {
-  const all = figures.map((figure) => {
+  const all = figures_of(here).map((figure) => {
     const [a, b] = [here[figure.name], there[figure.name]];
     const [shown_a, shown_b] = [figure_text(a, figure.as), figure_text(b, figure.as)];
     const by = typeof a === 'number' && typeof b === 'number' ? a - b : 0;

@@ -1,4 +1,5 @@
-// Endpoints to edit, backtest, deploy and roll back an account's strategies.
+// Endpoints to edit, backtest, deploy and roll back an account's strategies, and to backtest its plans.
+#include "actors/treasury/treasury.hpp"
 #include "app/gateway/api/config_actions.hpp"
 #include "app/gateway/api/refusal_audit.hpp"
 #include "app/gateway/strategies/common_start.hpp"
@@ -53,6 +54,17 @@ struct DraftBacktestRequest {
   std::optional<std::int32_t> slots{};
 };
 BOOST_DESCRIBE_STRUCT(DraftBacktestRequest, (), (draft, recorded, from, until, capital, risk_fraction, leverage_max, slots))
+
+struct PlanBacktestRequest {
+  std::string plan{};
+  std::optional<bool> recorded{};
+  std::optional<std::string> from{}, until{}, capital{};
+  std::optional<std::string> deposit{}, withdraw{};  // such as 500/month
+  std::optional<std::string> rebalance{};            // month, quarter or year
+  std::optional<std::string> management_fee{};
+};
+BOOST_DESCRIBE_STRUCT(PlanBacktestRequest, (),
+                      (plan, recorded, from, until, capital, deposit, withdraw, rebalance, management_fee))
 
 struct DraftBacktests {
   std::string draft{};                   // the run id of the draft's backtest
@@ -115,7 +127,7 @@ BacktestAllocation requested_allocation(const DraftBacktestRequest& body, const 
   return allocation;
 }
 
-BacktestScope requested_scope(const RequestContext& context, const DraftBacktestRequest& body) {
+BacktestScope requested_scope(const RequestContext& context, const auto& body) {
   BacktestScope scope;
   if (body.from) scope.from = time_of_iso(*body.from);
   if (body.until) scope.until = time_of_iso(*body.until);
@@ -154,6 +166,28 @@ HttpAnswer backtest_draft(RequestContext& context) {
   return json_response(runs);
 }
 
+HttpAnswer backtest_plan(RequestContext& context) {
+  const auto body = parse_body<PlanBacktestRequest>(context);
+  BacktestScope scope = requested_scope(context, body);
+  scope.title = "Plan " + body.plan;
+  TestedPlan& tested = scope.plan.emplace();
+  context.mirrors.with(account_from_path(context), {}, [&](AccountMirror& mirror) {
+    for (const auto& [name, plan] : mirror.states().state<Treasury>(mirror.account()).plans.offered)
+      if (name.text() == body.plan) tested.plan = plan;
+  });
+  if (tested.plan.name.empty()) throw NotFound("$.plan: the account has no such plan. Check its name");
+  tested.capital = body.capital == "0" && body.deposit
+                       ? positive_draft_number<Money>("deposit", body.deposit->substr(0, body.deposit->find('/')))
+                       : positive_draft_number<Money>("capital", body.capital.value_or("100000"));
+  if (body.management_fee.value_or("0") != "0")
+    tested.management_fee = positive_draft_number<Ratio>("management_fee", *body.management_fee);
+  for (const auto& [key, value] :
+       {std::pair{"deposit", body.deposit}, {"withdraw", body.withdraw}, {"rebalance", body.rebalance}})
+    if (value) tested.calendar[key] = *value;
+  return json_response(context.runs.start_prepared(prepare_plan_backtest(ConfigSnapshot(context), scope), context.who.name,
+                                                   prepared_run_key(context, "plan")));
+}
+
 HttpAnswer draft_errors(RequestContext& context) {
   const DraftCheck check = check_draft(ConfigSnapshot(context), parse_body<StrategyDraft>(context));
   if (!check.errors.empty())  // the editor repeats this request while the user types
@@ -181,6 +215,8 @@ std::vector<Action> strategy_actions() {
        type_of<StrategyDraft>(), type_of<DraftCheck>(), draft_errors},
       {"POST", account + "/drafts/backtest", "Queue backtests of a draft and of the version that it would replace",
        Access::operators, type_of<DraftBacktestRequest>(), type_of<DraftBacktests>(), backtest_draft},
+      {"POST", account + "/plans/backtest", "Queue a backtest of a plan, with recurring payments and rebalances",
+       Access::operators, type_of<PlanBacktestRequest>(), type_of<Run>(), backtest_plan},
       {"GET", account + "/strategies/{strategy}/comparison", "Get a strategy's live result and a backtest of the same period",
        Access::operators_and_auditors, nullptr, type_of<LiveComparison>(), strategy_comparison},
   };

@@ -72,7 +72,8 @@ struct RunFile {
 };
 BOOST_DESCRIBE_STRUCT(RunFile, (), (name, bytes))
 
-// The subject of a backtest that the console has configured for one of an account's strategies.
+// The subject of a backtest that the console has configured for one of an account's strategies. For a plan, `strategy` and
+// `text` are empty.
 struct TestedStrategy {
   std::string account{};
   std::string strategy{};

@@ -1,4 +1,5 @@
-// Generates the configuration and input files for a console backtest of one strategy, from the account's own configuration.
+// Generates the configuration and input files for a console backtest of one strategy or plan, from the account's own
+// configuration.
 #include "app/gateway/strategies/strategy_backtest.hpp"
 
 #include <spdlog/spdlog.h>
@@ -34,12 +35,12 @@ std::string backtest_profile_text(const std::string& profile) {
   return with_yaml_value(with_yaml_changes(profile, changes), {"account", "reconcileEveryMs"}, "0");
 }
 
-std::string allocation_terms_yaml(const BacktestAllocation& allocation) {
+// The terms that have the same keys in a subscription and in a plan's part.
+std::string shared_terms_yaml(const auto& allocation) {
   const auto limit = [](const std::optional<Money>& amount) { return amount ? amount->text() : "none"; };
   const SubscriptionTerms& terms = allocation.terms;
-  std::string text = fmt::format("riskFraction: {}, leverageMax: {}, lossMax: {}, notionalMax: {}, stopRequired: {}, active: {}",
-                                 terms.risk_fraction.text(), terms.leverage_max.text(), limit(terms.loss_max),
-                                 limit(terms.notional_max), terms.stop_required, terms.active);
+  std::string text = fmt::format("lossMax: {}, notionalMax: {}, stopRequired: {}", limit(terms.loss_max),
+                                 limit(terms.notional_max), terms.stop_required);
   if (allocation.auto_convert) text += ", autoConvert: true";
   if (!allocation.entry || allocation.entry->type == OrderType::market) return text;
   const EntryTerms& entry = *allocation.entry;
@@ -47,6 +48,35 @@ std::string allocation_terms_yaml(const BacktestAllocation& allocation) {
                       boost::describe::enum_to_string(entry.type, ""), entry.ticks, entry.patience_ms, entry.gives_up,
                       boost::describe::enum_to_string(entry.time_in_force, ""));
   return text + (entry.type == OrderType::stop_limit ? fmt::format(", limitTicks: {}}}", entry.limit_ticks) : "}");
+}
+
+std::string allocation_terms_yaml(const BacktestAllocation& allocation) {
+  return fmt::format("riskFraction: {}, leverageMax: {}, active: {}, {}", allocation.terms.risk_fraction.text(),
+                     allocation.terms.leverage_max.text(), allocation.terms.active, shared_terms_yaml(allocation));
+}
+
+std::string product_list_yaml(const std::vector<ProductId>& products) {
+  std::string text;
+  for (const ProductId id : products) text.append(text.empty() ? "" : ", ").append(yaml_scalar(id.text()));
+  return text;
+}
+
+std::string tested_plan_yaml(const TestedPlan& tested) {
+  std::string text = fmt::format("plan:\n  waitForSignal: {}\n  parts:\n", tested.plan.waits_for_signal);
+  for (const PlanPart& part : tested.plan.parts) {
+    const std::string products = product_list_yaml(part.products);
+    text +=
+        part.slots > 0 ? fmt::format("    - {{products: [{}], slots: {}", products, part.slots) : "    - {product: " + products;
+    text += ", weight: " + part.weight.text();
+    if (!part.is_held())
+      text += fmt::format(", source: {}, risk: {}, leverage: {}", yaml_scalar(part.source.text()),
+                          part.terms.risk_fraction.text(), part.terms.leverage_max.text());
+    text += ", " + shared_terms_yaml(part) + "}\n";
+  }
+  for (const auto& [key, value] : tested.calendar)
+    text += fmt::format("{}: {}\n", key, boost::json::serialize(boost::json::string(value)));
+  if (tested.management_fee) text += fmt::format("fees: {{to: manager, management: {}}}\n", tested.management_fee->text());
+  return text + fmt::format("investors: [{{investor: me, deposit: {}}}]\n", tested.capital.text());
 }
 
 // Formats a dividend, stock split or funding payment as a row of facts.csv.
@@ -60,13 +90,24 @@ std::string backtest_fact_row(const AccountFact& fact) {
 
 class BacktestWriter {
  public:
-  BacktestWriter(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope)
-      : config_(config), draft_(draft), scope_(scope), base_timeframe_(draft.program->definition.anchor) {
-    for (const StrategyBinding& bound : draft.setting.bind) add_product(bound.product);
+  // There is one draft, unless the scope has a plan.
+  BacktestWriter(const ConfigSnapshot& config, std::span<const CompiledDraft> drafts, const BacktestScope& scope)
+      : config_(config), drafts_(drafts), scope_(scope) {
+    for (const CompiledDraft& draft : drafts) {
+      if (draft.program->extensions.program)
+        throw BadRequest("the console does not run a strategy's program. Use tally backtest on the command line");
+      if (!draft.setting.contracts.empty())
+        throw BadRequest("this strategy needs the bars of every contract in its chain. Use tally backtest on the command line");
+      for (const StrategyBinding& bound : draft.setting.bind) add_product(bound.product);
+    }
+    if (!scope.plan) return;
+    notes_ = {"The backtest uses the lots and trading costs of the profile, and no risk limits. Returns exclude payments."};
+    for (const PlanPart& part : scope.plan->plan.parts)
+      for (const ProductId product : part.products) add_product(product);
   }
 
   PreparedRun write() {
-    text_ = "backtest: strategy\nprofile: profile.yaml\n";
+    text_ = fmt::format("backtest: {}\nprofile: profile.yaml\n", scope_.plan ? "plan" : "strategy");
     run_.files["profile.yaml"] = backtest_profile_text(config_.profile_text());
     if (scope_.from) text_ += "from: " + exact_iso_time(*scope_.from) + '\n';
     if (scope_.until) text_ += "until: " + exact_iso_time(*scope_.until) + '\n';
@@ -74,17 +115,18 @@ class BacktestWriter {
       write_recorded_bars(*scope_.recorded);
     else
       write_price_files();
-    write_strategy();
-    write_allocations();
-    for (const StopInstruction& stop : scope_.stops) {
-      if (stop.source.text() != draft_.name) continue;
-      text_ += fmt::format("protection:\n  stops:\n    {}: {}\n", yaml_scalar(draft_.name), stop.multiple.text());
-      notes_.emplace_back("It applies the strategy's protective stop.");
-    }
+    if (!drafts_.empty()) text_ += "strategies:\n";
+    for (const CompiledDraft& draft : drafts_) write_strategy(draft);
+    if (scope_.plan)
+      text_ += tested_plan_yaml(*scope_.plan);
+    else
+      write_allocations();
+    write_stops();
     text_ += fmt::format("statistics: {{zone: UTC}}\ntradepicker: {{maxOpenPositions: 1000000, allowShort: {}}}\n{}",
                          scope_.allows_short, unrestricted_limits_yaml);
-    if (draft_.program->damper) notes_.emplace_back("The strategy's model does not filter entries in this backtest.");
-    run_.put_json(PreparedRun::tested_file, TestedStrategy{config_.account(), draft_.name, draft_.text, notes_});
+    TestedStrategy tested{config_.account(), "", "", notes_};
+    if (!scope_.plan) std::tie(tested.strategy, tested.text) = std::tie(drafts_.front().name, drafts_.front().text);
+    run_.put_json(PreparedRun::tested_file, tested);
     run_.title = scope_.title;
     run_.request.kind = "backtest";
     run_.request.config = text_;
@@ -106,16 +148,23 @@ class BacktestWriter {
   }
 
   BarExport export_plan() const {
-    return {config_.account(), backtest_timeframe(*draft_.program), draft_.program->definition.zone, scope_.from, wall_clock()};
+    if (drafts_.empty()) return {config_.account(), "1d", "UTC", scope_.from, wall_clock()};
+    const strategy::Program& program = *drafts_.front().program;
+    return {config_.account(), backtest_timeframe(program), program.definition.zone, scope_.from, wall_clock()};
   }
 
   void write_price_files() {
     BarExport plan = export_plan();
-    if (price_file_summary(config_, products_.front()).timeframe == base_timeframe_) plan.timeframe = base_timeframe_;
+    const std::string first = price_file_summary(config_, products_.front()).timeframe;
+    if (drafts_.empty() ? bars::bar_length_of(first) > ns_per_day : first == drafts_.front().program->definition.anchor)
+      plan.timeframe = first;
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       const std::string timeframe = price_file_summary(config_, product).timeframe;
       const std::int64_t length = bars::bar_length_of(timeframe), needed = bars::bar_length_of(plan.timeframe);
+      if (needed % length != 0 && drafts_.empty())
+        throw BadRequest(fmt::format("the price file of {} has bars of {}. Use bars of {} for all products", product.text(),
+                                     timeframe, plan.timeframe));
       if (needed % length != 0)
         throw BadRequest(
             fmt::format("the strategy needs bars of {0}, but the price file of {1} has bars of {2}. Set "
@@ -134,12 +183,16 @@ class BacktestWriter {
   void write_recorded_bars(const RecordedMarket& market) {
     BarExport plan = export_plan();
     plan.until = std::min(market.until, scope_.until.value_or(market.until));
-    plan.warm_up_ns = warm_up_span(*draft_.program);
+    std::map<ProductId, std::string> histories;
+    for (const CompiledDraft& draft : drafts_) {
+      plan.warm_up_ns = std::max(plan.warm_up_ns, warm_up_span(*draft.program));
+      histories.insert(draft.setting.history.begin(), draft.setting.history.end());
+    }
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       ExportedSeries series{product, fmt::format("recorded-{}.csv", plan.series.size() + 1)};
-      const auto history = draft_.setting.history.find(product);
-      if (history != draft_.setting.history.end() && std::filesystem::exists(config_.path_of(history->second)))
+      const auto history = histories.find(product);
+      if (history != histories.end() && std::filesystem::exists(config_.path_of(history->second)))
         series.history = add_input_copy(history->second);
       text_ += fmt::format("  - {{product: {}, file: {}, adjusted: none}}\n", yaml_scalar(product.text()), series.file);
       plan.series.push_back(std::move(series));
@@ -158,24 +211,36 @@ class BacktestWriter {
   }
 
   // If a role is bound to several products, the backtest configuration lists the strategy file once per product.
-  void write_strategy() {
-    std::string& file = run_.files["strategy.yaml"] = draft_.text;
-    for (const auto& [path, value] : yaml_values(draft_.text)) {
+  void write_strategy(const CompiledDraft& draft) {
+    const std::string copy_name =
+        drafts_.size() == 1 ? "strategy.yaml" : fmt::format("strategy-{}.yaml", &draft - drafts_.data() + 1);
+    if (draft.program->damper) notes_.emplace_back("The strategy's model does not filter entries in this backtest.");
+    std::string& file = run_.files[copy_name] = draft.text;
+    for (const auto& [path, value] : yaml_values(draft.text)) {
       if (path.front() != "calendar" || (path.back() != "sessions" && path.back() != "holidays")) continue;
       const std::filesystem::path named = YAML::Load(value).Scalar();
-      const std::string copy = add_input_copy((std::filesystem::path(draft_.setting.file).parent_path() / named).string());
+      const std::string copy = add_input_copy((std::filesystem::path(draft.setting.file).parent_path() / named).string());
       if (named.is_absolute()) run_.copies[copy] = named;  // not bundled; a draft can only keep the running version's path
       file = with_yaml_value(file, path, copy);
     }
-    std::string head = "  - file: strategy.yaml\n";
-    if (!draft_.setting.parameters.empty()) head += "    parameters:\n";
-    for (const auto& [name, value] : draft_.setting.parameters)
+    std::string head = "  - file: " + copy_name + '\n';
+    if (!draft.setting.parameters.empty()) head += "    parameters:\n";
+    for (const auto& [name, value] : draft.setting.parameters)
       head += fmt::format("      {}: {}\n", yaml_scalar(name), value.text());
-    text_ += "strategies:\n";
-    for (const StrategyBinding& bound : draft_.setting.bind) {
-      if (strategy::is_copy(bound.role) || bound == draft_.setting.bind.front()) text_.append(head).append("    bind:\n");
+    for (const StrategyBinding& bound : draft.setting.bind) {
+      if (strategy::is_copy(bound.role) || bound == draft.setting.bind.front()) text_.append(head).append("    bind:\n");
       text_ += fmt::format("      {}: {}\n", yaml_scalar(strategy::original_role(bound.role)), yaml_scalar(bound.product.text()));
     }
+  }
+
+  void write_stops() {
+    std::string stops;
+    for (const StopInstruction& stop : scope_.stops)
+      if (std::ranges::count(drafts_, stop.source.text(), &CompiledDraft::name) > 0)
+        stops += fmt::format("    {}: {}\n", yaml_scalar(stop.source.text()), stop.multiple.text());
+    if (stops.empty()) return;
+    text_ += "protection:\n  stops:\n" + stops;
+    notes_.emplace_back("It applies the strategy's protective stop.");
   }
 
   void write_allocations() {
@@ -186,10 +251,10 @@ class BacktestWriter {
     for (const BacktestAllocation& allocation : scope_.allocations) {
       const Money capital = std::max(Money{}, Money::from_units(allocation.capital.units() / unit.units() * unit.units()));
       deposit += capital;
-      std::string products;
-      for (const ProductId id : allocation.products) products.append(products.empty() ? "" : ", ").append(yaml_scalar(id.text()));
-      const std::string common = fmt::format("s{}, investor: all, source: {}, capital: {},\n     {}", ++number,
-                                             yaml_scalar(draft_.name), capital.text(), allocation_terms_yaml(allocation));
+      const std::string products = product_list_yaml(allocation.products);
+      const std::string common =
+          fmt::format("s{}, investor: all, source: {}, capital: {},\n     {}", ++number, yaml_scalar(drafts_.front().name),
+                      capital.text(), allocation_terms_yaml(allocation));
       if (allocation.slots == 0)
         subscriptions += fmt::format("  - {{subscription: {}, product: {}}}\n", common, products);
       else
@@ -203,9 +268,8 @@ class BacktestWriter {
   }
 
   const ConfigSnapshot& config_;
-  const CompiledDraft& draft_;
+  std::span<const CompiledDraft> drafts_;
   const BacktestScope& scope_;
-  const std::string base_timeframe_;
   std::vector<ProductId> products_;
   std::string text_;
   std::vector<std::string> notes_{"The backtest uses the trading costs of the profile, and no risk limits or management fees."};
@@ -255,11 +319,27 @@ std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft
 }
 
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope) {
-  if (draft.program->extensions.program)
-    throw BadRequest("the console does not run a strategy's program. Use tally backtest on the command line");
-  if (!draft.setting.contracts.empty())
-    throw BadRequest("this strategy needs the bars of every contract in its chain. Use tally backtest on the command line");
-  return BacktestWriter(config, draft, scope).write();
+  return BacktestWriter(config, {&draft, 1}, scope).write();
+}
+
+PreparedRun prepare_plan_backtest(const ConfigSnapshot& config, const BacktestScope& scope) {
+  const std::vector<ConfiguredStrategy> strategies = config.strategies();
+  std::vector<CompiledDraft> drafts;
+  for (const PlanPart& part : scope.plan->plan.parts) {
+    const std::string source(part.source.text());
+    if (part.is_held() || std::ranges::count(drafts, source, &CompiledDraft::name) > 0) continue;
+    const auto running = std::ranges::find(strategies, source, &ConfiguredStrategy::name);
+    if (running == strategies.end())
+      throw BadRequest(
+          fmt::format("the plan follows {0}, which is not a strategy of this account. Test it on the command line, with tally "
+                      "backtest --signals {0}=FILE",
+                      source));
+    drafts.push_back(compile_draft(config, {running->text, source}));
+    if (backtest_timeframe(*drafts.back().program) != backtest_timeframe(*drafts.front().program))
+      throw BadRequest(fmt::format("a backtest has one timeframe, but those of {} and {} differ. Test them separately",
+                                   drafts.front().name, source));
+  }
+  return BacktestWriter(config, drafts, scope).write();
 }
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// The backtest of one strategy with an account's products and trading costs, prepared as an ordinary `tally backtest`.
+// The backtest of one strategy or plan with an account's products and trading costs, prepared as an ordinary `tally backtest`.
 //
 // The account's risk limits and management fees are left out, because they depend on its other strategies and investors.
 #pragma once
@@ -30,6 +30,14 @@ RecordedMarket recorded_market(const AccountBooks& books);
 bool account_allows_short(AccountMirror& mirror);
 std::vector<StopInstruction> account_stops(AccountMirror& mirror);
 
+// A plan for one new investor.
+struct TestedPlan {
+  InvestmentPlan plan{};
+  Money capital{};
+  std::map<std::string, std::string> calendar{};  // the keys deposit, withdraw and rebalance, which the backtest validates
+  std::optional<Ratio> management_fee{};
+};
+
 struct BacktestScope {
   std::string title{};
   std::vector<BacktestAllocation> allocations{};
@@ -38,6 +46,7 @@ struct BacktestScope {
   std::optional<RecordedMarket> recorded{};  // if unset, the products' price files are used
   bool allows_short = true;
   std::vector<StopInstruction> stops{};  // the account's protective stops
+  std::optional<TestedPlan> plan{};      // replaces `allocations`
 };
 
 // A weekly or monthly strategy runs on daily bars, so that its orders fill on the next day.
@@ -48,5 +57,6 @@ std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft
 
 // Throws BadRequest if the console cannot run this backtest.
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope);
+PreparedRun prepare_plan_backtest(const ConfigSnapshot& config, const BacktestScope& scope);
 
 }  // namespace tally

@@ -2,9 +2,10 @@
 import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
 import { useFetched } from '../request';
-import { differences, line_diff, figure_text, figures, is_result, is_trials, type Result, type Trials } from '../backtest_result';
+import type { Result, Trials } from '../backtest_result';
+import { differences, line_diff, figure_text, figures_of, is_result, is_trials } from '../backtest_result';
 import { is_operator, useMe } from '../me';
-import { EquityLines, type Curve } from '../parts/equity_lines';
+import { EquityLines, PaymentLines, type Curve } from '../parts/equity_lines';
 import { Loading, ErrorNotice } from '../parts/shown';
 import { PlainTable, Table } from '../parts/table';
 import { navigate, current_route, useRoute, format_route } from '../route';
@@ -60,7 +61,7 @@ function BacktestPage({ of: detail }: { of: RunDetail }): JSX.Element {
             Full report
           </a>
         )}
-        {is_operator(me) && (
+        {is_operator(me) && detail.tested?.strategy !== '' && (
           <a className="button" href={rerun_url(detail)}>
             Edit and rerun
           </a>
@@ -102,8 +103,13 @@ function useCurve(detail: RunDetail | undefined): Curve | undefined {
     if (!run || !has_report || !is_result(result)) return;
     fetch(file_of(run, 'report.json'), { credentials: 'same-origin' })
       .then((answer) => answer.json())
-      .then(({ equity }: { equity: Curve['points'] }) =>
-        set_curve({ name: `${run.title} (run ${run.id})`, points: equity ?? [], initial: Number(result.initial_equity) }),
+      .then(({ equity = [], with_payments }: { equity?: Curve['points'] } & Pick<Curve, 'with_payments'>) =>
+        set_curve({
+          name: `${run.title} (run ${run.id})`,
+          points: equity,
+          initial: Number(result.initial_equity),
+          with_payments,
+        }),
       )
       .catch(() => undefined);
   }, [run?.id, has_report]);
@@ -125,6 +131,8 @@ export function BacktestResults({ of: detail, result }: { of: RunDetail; result:
   const curve = useCurve(detail);
   const { statistics } = result;
   const total_return = statistics.total_return;
+  const figures = figures_of(statistics);
+  const headlines = 'total_fees' in statistics ? ['annual_money_weighted_return', 'total_fees'] : ['trades', 'cost_of_fees'];
   return (
     <>
       <dl className="figures">
@@ -134,11 +142,11 @@ export function BacktestResults({ of: detail, result }: { of: RunDetail; result:
         </div>
         <div>
           <dt>
-            Final equity (from {figure_text(Number(result.initial_equity), 'money')} {result.currency})
+            Final equity (from {figure_text(Number(statistics.net_deposits ?? result.initial_equity), 'money')} {result.currency})
           </dt>
           <dd className="figure">{figure_text(Number(result.final_equity), 'money')}</dd>
         </div>
-        {['max_drawdown_daily_close', 'sharpe', 'trades', 'cost_of_fees'].map((name) => {
+        {['max_drawdown_daily_close', 'sharpe', ...headlines].map((name) => {
           const figure = figures.find((each) => each.name === name)!;
           return (
             <div key={name} title={figure.means}>
@@ -148,6 +156,7 @@ export function BacktestResults({ of: detail, result }: { of: RunDetail; result:
           );
         })}
       </dl>
+      {curve?.with_payments && <PaymentLines of={curve.with_payments} />}
       {curve && <EquityLines curves={[curve]} />}
       <Months of={result} />
       {result.no_statistics && <p className="lead">No statistics are available: {result.no_statistics}.</p>}
