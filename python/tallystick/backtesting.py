@@ -36,12 +36,14 @@ class BacktestResult:
     statistics: dict[str, Any]
     run: dict[str, Any]
     report_html: str
+    weights: Any = None  # this table and the next are empty without a plan
+    payments: Any = None
 
     def __repr__(self) -> str:
         return f"<BacktestResult: {len(self.trades)} trades, {len(self.round_trips)} round trips>"
 
 
-def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: Any = None,
+def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: Any = None, plan: Any = None,
              config: Optional[PathLike] = None, parameters: Optional[Mapping[str, object]] = None,
              lookback: Optional[int] = None, timeframe: str = "1m", out: Optional[PathLike] = None,
              options: Optional[Mapping[str, object]] = None, tally: Optional[PathLike] = None) -> BacktestResult:
@@ -54,7 +56,9 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
                 with a column for each product. Or a signal file or its DataFrame, whose column of times has those at which the
                 signals are known, unless it is named like the bars' times and not ts_utc. options={"signal_stamp": "open"} or
                 "end" overrides either
-    config      a backtest configuration file, instead of the three above
+    plan        a plan file, its contents as a dict, or weights by product as a dict or a Series. `bars` may then have a column of
+                closes for each product. Pass payments as options={"deposit": "500/month", "rebalance": "year"}
+    config      a backtest configuration file, instead of the four above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
     timeframe   for a Python file, the length of a time step. Longer bars override it
@@ -65,7 +69,7 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
         work = Path(temporary)
         output = Path(out) if out is not None else work / "out"
-        request = _Request(strategy, bars, signals, config, parameters or {}, lookback, timeframe, options or {})
+        request = _Request(strategy, bars, signals, config, parameters or {}, lookback, timeframe, options or {}, plan)
         command = [_find_tally(tally), "backtest", "--json", "--out", str(output), *request.arguments(work, [sys.executable])]
         finished = subprocess.run(command, capture_output=True, text=True, errors="replace")
         if finished.returncode != 0:
@@ -90,6 +94,7 @@ class _Request:
     lookback: Optional[int]
     timeframe: str
     options: Mapping[str, object]
+    plan: Any = None
     notes: list[str] = field(default_factory=list)  # assumptions made by arguments(), to show to the user
     temporary: dict[str, tuple[str, Any]] = field(default_factory=dict)  # each written file's argument and row labels
 
@@ -102,7 +107,8 @@ class _Request:
     def arguments(self, work: Path, interpreter: list[str], swept: Optional[Mapping[str, object]] = None) -> list[str]:
         """Writes the tables and the strategy file to `work`. `swept` has one value of each parameter of a sweep."""
         source = self.python_file()
-        bars = {product: _loaded(table) for product, table in frames.by_product(self.bars).items()}
+        given = self.bars if self.plan is None else frames.closes_by_column(_loaded(self.bars))
+        bars = {product: _loaded(table) for product, table in frames.by_product(given).items()}
         options = {name.replace("_", "-"): value for name, value in self.options.items()}
         if any(map(frames.has_daily_rows, bars.values())):  # with daily bars, a datetime at midnight means that date
             options.update({name: value.date() for name, value in options.items()
@@ -114,6 +120,10 @@ class _Request:
                                                   "`bars`" if list(bars) == ["main"] else f"`bars[{product!r}]`")
                      for number, (product, table) in enumerate(bars.items())],
             "param": [f"{name}={_text(value)}" for name, value in self.parameters.items()]}
+        if self.plan is not None:
+            inputs["plan"] = self.plan_file(work)
+            if isinstance(given, (str, os.PathLike)):  # the command finds the products in the file or directory
+                inputs["bars"] = given
         if self.signals is not None:
             inputs["signals"] = self.file_of(self.signal_table(bars, options), work / "signals.csv", "`signals`")
         if source:
@@ -129,6 +139,17 @@ class _Request:
             inputs["strategy"] = work.resolve() / "strategy.yaml"
             self.temporary["strategy.yaml"] = source.name, ()
         return _arguments_of(inputs) + _arguments_of(options)
+
+    def plan_file(self, work: Path) -> PathLike:
+        if isinstance(self.plan, (str, os.PathLike)):
+            return self.plan
+        if not isinstance(self.plan, Mapping) and not frames.is_series(self.plan):
+            raise TypeError(f"a plan is a file, a dict or a Series of weights, not a {type(self.plan).__name__}")
+        plan = dict(self.plan) if "parts" in self.plan else {
+            "parts": [{"product": frames.role_of(str(name)), "weight": _text(weight)} for name, weight in self.plan.items()]}
+        (work / "plan.yaml").write_text(json.dumps(plan, default=_text))
+        self.temporary["plan.yaml"] = "`plan`", ()
+        return work / "plan.yaml"
 
     def signal_table(self, bars: Mapping[str, Any], options: dict[str, object]) -> Any:
         """Returns the signals as one table. Sets the signal-stamp option, unless the table's times are event times."""
@@ -266,7 +287,7 @@ def _read_table(file: Path) -> Any:
     for column in table.columns:
         if column.endswith("ts_utc"):  # parsed by numpy, because only some of the times have a fraction
             table[column] = pandas.to_datetime(table[column].str.rstrip("Z").to_numpy().astype("datetime64[ns]"), utc=True)
-    return table.set_index("ts_utc") if file.name == "equity.csv" else table
+    return table.set_index("ts_utc") if file.name in ("equity.csv", "weights.csv") else table
 
 
 def _read_result(output: Path) -> BacktestResult:
@@ -275,4 +296,5 @@ def _read_result(output: Path) -> BacktestResult:
 
     return BacktestResult(_read_table(output / "equity.csv"), _read_table(output / "trades.csv"),
                           _read_table(output / "round_trips.csv"), json.loads(text("statistics.json", "{}")),
-                          json.loads(text("run.json", "{}")), text("report.html", ""))
+                          json.loads(text("run.json", "{}")), text("report.html", ""), _read_table(output / "weights.csv"),
+                          _read_table(output / "payments.csv"))

@@ -29,6 +29,15 @@ def by_product(bars: Any) -> dict[str, Any]:
     return {product: single_product(table) for product, table in bars.items()}
 
 
+def closes_by_column(table: Any) -> Any:
+    """Splits a DataFrame that has a column of closes for each product. Anything else is returned as it is."""
+    if not hasattr(table, "columns") or table.columns.nlevels > 1 or "close" in (str(name).lower() for name in table.columns):
+        return table
+    if has_row_numbers(table):
+        table = table.set_index(table.columns[0])
+    return {str(name): table[name].dropna() for name in table.columns}
+
+
 def single_product(table: Any) -> Any:
     tickers = _by_ticker(table)
     if len(tickers) > 1:
