@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""Times whole `tally backtest` processes in turns with vectorbt, and prints the ratios of the medians.
+"""Times whole `tally backtest` processes in turns with vectorbt or bt, and prints the ratios of the medians.
 
 crossover  SMA(15/60) on a year of minute bars in a 32 MB file, with full output (elapsed time)
 investors  the same for 100 investors, against 100 portfolios (elapsed time)
 rotation   each month into the best 20 of 500 stocks, on ten years of daily bars in 500 files (CPU time)
 sweep      900 pairs of moving averages on 23 years of daily bars (CPU time)
+plan       twenty years of monthly deposits and rebalances in 2, 50 and 200 products, against bt (CPU time and peak memory)
 
 vectorbt is already imported and compiled. Install it with: micromamba create -p PEERS/vectorbt -c conda-forge vectorbt=0.28
+bt has already run once. Install it with: micromamba create -p PEERS/bt -c conda-forge bt=1.1.3
 """
 import argparse
+import csv
 import datetime
 import json
 import os
@@ -23,6 +26,7 @@ import time
 from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 from optimized import require_optimized
 
@@ -86,6 +90,23 @@ def run_tally(tally: Path, folder: Path, arguments: list[str],
     return seconds, sum(int(row["fills"]) for row in result.get("rows") or [result["happened"]])
 
 
+def python_of(peers: Path, name: str) -> Path:
+    if not (peers / name / "bin/python").exists():
+        sys.exit(f"{name} is not installed in {peers / name}. See --help.")
+    return peers / name / "bin/python"
+
+
+def bt_peer(peers: Path) -> Callable[[dict[str, Any]], Any]:
+    peer = subprocess.Popen([python_of(peers, "bt"), "-W", "ignore", ROOT / "tools/bench/peers/bt_from_csv.py"],
+                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def run(case: dict[str, Any]) -> Any:
+        assert peer.stdin and peer.stdout
+        print(json.dumps(case), file=peer.stdin, flush=True)
+        return json.loads(peer.stdout.readline())
+    return run
+
+
 def vectorbt(python: Path, workload: str, folder: Path) -> Measure:
     peer = subprocess.Popen([python, "-W", "ignore", ROOT / "tools/bench/peers/vectorbt_from_csv.py", workload],
                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
@@ -138,6 +159,45 @@ def sweep(tally: Path, folder: Path) -> dict[str, Measure]:
     return {"S6 sweep": partial(run_tally, tally, folder, arguments, children_cpu_time)}
 
 
+def write_closes(file: Path, closes: dict[str, dict[str, str]]) -> None:
+    """One column for each product, on the first product's days."""
+    with file.open("w") as out:
+        print("date", *closes, sep=",", file=out)
+        for day in next(iter(closes.values())):
+            print(day, *(column[day] for column in closes.values()), sep=",", file=out)
+
+
+def plan_arguments(case: dict[str, Any]) -> list[str]:
+    """Writes the plan of a case of peers/bt_from_csv.py, and returns the options that test it."""
+    plan, payment = Path(case["closes"]).with_suffix(".yaml"), case["payment"]
+    plan.write_text(json.dumps({"parts": [{"product": name, "weight": weight} for name, weight in case["weights"].items()]}))
+    return [f"--plan={plan}", f"--bars={case['closes']}", f"--capital={case['capital']}",
+            *([f"--{'deposit' if payment > 0 else 'withdraw'}={abs(payment)}/month"] if payment else []),
+            *([f"--rebalance={case['rebalance']}"] if case["rebalance"] else [])]
+
+
+def savings_plan(folder: Path, products: int) -> dict[str, Any]:
+    closes, days = {}, weekdays(20)
+    for seed in range(products):
+        write_bars(folder / "bars.csv", days, 10_000, 0.005, seed)
+        with (folder / "bars.csv").open() as rows:
+            closes[f"S{seed:03}"] = {sys.intern(row["time"]): sys.intern(row["close"]) for row in csv.DictReader(rows)}
+    write_closes(folder / f"closes{products}.csv", closes)
+    return {"closes": str(folder / f"closes{products}.csv"), "weights": dict.fromkeys(closes, 1 / products),
+            "capital": 10_000 * products, "payment": 250 * products, "rebalance": "month", "whole_shares": True}
+
+
+def compare_plans(tally: Path, peers: Path, folder: Path, rounds: int) -> None:
+    peer, cases = bt_peer(peers), {products: savings_plan(folder, products) for products in (2, 50, 200)}
+    peer(cases[2])
+    ours = {products: partial(run_tally, tally, folder, plan_arguments(case), children_cpu_time)
+            for products, case in cases.items()}
+    for products in (2, 50):
+        compare("bt", {"bt": lambda: (peer(cases[products])["seconds"], 0), f"plan, {products} products": ours[products]}, rounds)
+    compare("plan, 50 products", {f"plan, {products} products": ours[products] for products in (50, 200)}, rounds)
+    print(f"{'peak memory of all commands so far':44} {resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss / 1024:6.0f} MiB")
+
+
 WORKLOADS: dict[str, Callable[[Path, Path], dict[str, Measure]]] = {
     "crossover": crossover, "investors": many_investors, "rotation": rotation, "sweep": sweep}
 
@@ -147,17 +207,19 @@ def main() -> None:
     parser.add_argument("--tally", type=Path, default=ROOT / "build/release/tally")
     parser.add_argument("--peers", type=Path, default=Path(os.environ.get("TALLY_PEERS", "/tmp/tally-peers")))
     parser.add_argument("--baseline", type=Path, help="another tally to time as well, such as that of a release")
-    parser.add_argument("--only", action="append", choices=WORKLOADS)
+    parser.add_argument("--only", action="append", choices=["plan", *WORKLOADS])
     parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
     require_optimized(*filter(None, (options.tally, options.baseline)))
-    tally, python = options.tally.resolve(), options.peers / "vectorbt/bin/python"
-    if not python.exists():
-        sys.exit(f"vectorbt is not installed in {python.parents[1]}. See --help.")
+    tally = options.tally.resolve()
     print(f"{'':44} {'median':>10} {'ratio':>7} {'fills':>9}")
-    for workload in options.only or WORKLOADS:
+    for workload in options.only or ["plan", *WORKLOADS]:
         with tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR")) as name:
             folder = Path(name)
+            if workload == "plan":
+                compare_plans(tally, options.peers, folder, options.rounds)
+                continue
+            python = python_of(options.peers, "vectorbt")
             measures = WORKLOADS[workload](tally, folder)
             if options.baseline:
                 earlier = WORKLOADS[workload](options.baseline.resolve(), folder)
