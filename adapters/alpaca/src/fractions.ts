@@ -12,13 +12,13 @@ export const fractionalTerms = { lot: "0.000000001", min_notional: "1" };
 
 export const hasFraction = (quantity: string): boolean => !isMultiple(quantity, "1");
 
-/** A held fraction keeps its lot if the asset ceases to be fractionable, because the node would otherwise send no exit. */
+/** A position keeps its lot if the asset ceases to be fractionable, because the node would otherwise send no exit. */
 export async function fractionalSymbols(client: Client, assets: trading.Assets[]): Promise<Set<string>> {
   if (!client.options.fractional) return new Set();
   const eligible = assets.filter((asset) => asset.fractionable);
   const needsPositions = client.options.sendsOrders && eligible.length < assets.length;
   const positions = needsPositions ? await client.query((trading) => trading.positions.getAllOpenPositions()) : [];
-  return new Set([...eligible, ...positions.filter(({ qty }) => hasFraction(qty))].map(({ symbol }) => symbol));
+  return new Set([...eligible, ...positions].map(({ symbol }) => symbol));
 }
 
 export async function fractionsCheck(client: Client, symbols: string[]): Promise<Check> {

@@ -510,13 +510,15 @@ test("fractions are optional, need a fractionable asset, and make the account lo
   assert.deepEqual([terms, adapter.capabilities.allows_short], [["0.000000001 1 1", "1 undefined 1"], false]);
 });
 
-test("a held fraction keeps its lot for trading if the asset is no longer fractionable", async () => {
+test("a position keeps its lot for trading if the asset is no longer fractionable", async () => {
   for (const purpose of ["trade", "check"] as const) {
     const { adapter, mock, trade } = await start({ ...fractional, purpose }, ["AAPL"]);
     await trade({ quantity: "10.4" });
     mock.not_fractionable({ symbol: "AAPL" });
     assert.deepEqual(await lotsOf(adapter), [purpose === "trade" ? "0.000000001" : "1"]);
-    await trade({ side: "sell", quantity: "10.4", reduce_only: true });
+    await trade({ side: "sell", quantity: "0.4", reduce_only: true });
+    assert.deepEqual(await lotsOf(adapter), [purpose === "trade" ? "0.000000001" : "1"]);
+    await trade({ side: "sell", quantity: "10", reduce_only: true });
     assert.deepEqual(await lotsOf(adapter), ["1"]);
   }
 });

@@ -290,7 +290,8 @@ class Steps:
     def reduce_only(self) -> str:
         if self.market.base or not self.broker.capabilities.get("protective_stops"):
             raise NotNeeded("the node needs this only for resting stops in a product that can be sold short")
-        order = self.broker.send("sell", "market", self.start.quantity)
+        size = round_down(self.start.quantity, self.market.stop_lot)  # a fractional short is rejected anyway
+        order = self.broker.send("sell", "market", size or self.start.quantity)
         if order.error and order.error.code == "rejected":
             return str(order.error)
         report = self.await_end(self.accepted(order))
