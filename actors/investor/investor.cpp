@@ -259,7 +259,8 @@ void Investor::decide(const State& state, const SetInvestorCeiling& ask, const M
   if (ceiling_needs_approval(state, ask)) return out(ApprovalRequested{ask.key, ask.by, {.ceiling = ask}, moment.now});
   out(InvestorCeilingSet{ask.key, ask.by, ask.investor, ask.leverage_max, ask.risk_fraction, moment.now});
   for (const auto& [subscription, held] : state.holdings) {
-    const SubscriptionTerms ceiling = with_ceiling(held.ceiling);
+    SubscriptionTerms ceiling = with_ceiling(held.ceiling);
+    if (held.source == holding_source() && holds_products(moment.rules)) ceiling.risk_fraction = held.ceiling.risk_fraction;
     if (ceiling == held.ceiling) continue;
     SubscriptionTerms terms = held.terms;
     terms.leverage_max = std::min(terms.leverage_max, ceiling.leverage_max);

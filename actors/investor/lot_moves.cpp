@@ -69,6 +69,8 @@ void PlanStep::propose_move(const Member& giver, const Receiver& receiver, Quant
       std::ranges::any_of(state_.progress->moves, is_same_pair))
     return;
   moving_.insert({&giver, &member});
+  if (part.group && state_.groups.contains(*part.group) && state_.groups.at(*part.group).slots < part.planned->slots)
+    change_pool(*part.group, part.planned, {});
   if (part.planned->slots > 0 && !part.group)
     create_members(part, {});
   else if (member.holding || member.subscription.empty())

@@ -8,6 +8,7 @@
 #include "actors/investor/weights.hpp"
 #include "actors/rules/lot_terms.hpp"
 #include "actors/rules/trading_costs.hpp"
+#include "market/lots/lots.hpp"
 
 namespace tally {
 namespace {
@@ -31,12 +32,25 @@ class AllocationBuilder {
       }
       const Ratio weight = Ratio::from_units(part.planned->weight.units() * slot_weight_scale);
       cash.weight -= weight;
-      part.planned->slots > 0 ? add_group(part, weight) : add_member(&part, part.members.front(), weight);
+      const std::vector<const Member*> joining = joining_lots(portfolio, part);
+      Money joining_equity;
+      for (const Member* other : joining) joining_equity += other->equity;
+      Ratio own_weight = weight;
+      for (const Member* other : joining) {  // a payout treats the part and these alike
+        Ratio& share = joining_weights_[other];
+        if (pays_out()) share = prorated(weight, other->equity, joining_equity + std::max(part.equity, Money{}));
+        share = std::min(share, own_weight);
+        own_weight -= share;
+      }
+      part.planned->slots > 0 ? add_group(part, own_weight) : add_member(&part, part.members.front(), own_weight);
+      if (joining.empty() || pays_out()) continue;
+      result_.parts.push_back({{}, joining_equity, joining_equity, true});  // a deposit counts them towards the part's weight
+      result_.places.push_back({&part});
     }
     for (const Member& other : portfolio.others) {
       if (!other.is_dropped() || other.equity <= Money{}) continue;
       if (inputs_.flow == Flow::rebalance) cash.equity += other.equity;  // it is closed
-      if (pays_out()) add_member(nullptr, other, {});
+      if (pays_out()) add_member(nullptr, other, joining_weights_[&other]);
     }
     if (inputs_.flow == Flow::rebalance || inputs_.flow == Flow::payout)
       for (const GroupId group : portfolio.dropped_groups) cash.equity += state_.groups.at(group).pool;
@@ -46,6 +60,21 @@ class AllocationBuilder {
 
  private:
   bool pays_out() const { return inputs_.flow == Flow::payout || inputs_.flow == Flow::restore; }
+
+  // The positions that the next rebalance will move into this part. A payout leaves imported holdings alone.
+  std::vector<const Member*> joining_lots(const PlanPortfolio& portfolio, const Part& part) const {
+    std::vector<const Member*> joining;
+    if (inputs_.flow >= Flow::rebalance) return joining;
+    for (const Member& other : portfolio.others) {
+      const bool may_move = other.is_dropped() || (other.is_delivered() && !pays_out());
+      if (!may_move || other.equity <= Money{} || joining_weights_.contains(&other)) continue;
+      const SourceDirection* source = open_source(part.planned->source, other.product);
+      if (source && source->direction.value == sign(other.holding->stake.position) &&
+          std::ranges::count(part.planned->products, other.product) > 0)
+        joining.push_back(&other);
+    }
+    return joining;
+  }
 
   void add_group(const Part& part, Ratio weight) {
     const auto uses_slot = [&](const Member& member) {  // a payout can wait for the proceeds of an exit
@@ -136,10 +165,18 @@ class AllocationBuilder {
           required_equity(holding->stake, position, mark_of(state_, member.product), terms.leverage_max).units() / held);
     else if (source && (held == 0 || sign(position) == source->direction.value))
       capital = capital_per_lot(terms, lot, *source, share.weight);
-    const Money equity_per_lot = Money::from_units(share.equity.units() / std::max<std::int64_t>(held, 1));
+    Money equity_per_lot = Money::from_units(share.equity.units() / std::max<std::int64_t>(held, 1));
     const bool borrows = position < Quantity{} || terms.leverage_max > Ratio::whole(1);
     if (inputs_.flow == Flow::payout && borrows)
-      capital = std::min(capital, equity_per_lot);            // a loss may have raised its leverage
+      capital = std::min(capital, equity_per_lot);  // a loss may have raised its leverage
+    if (inputs_.flow == Flow::restore && capital == Money{} && source && holding->group) {
+      // Its spare capital is in the pool. It must not seem below its weight, or it would offset the excess of another part.
+      const Money target =
+          scaled(std::max(virtual_capital(state_), Money{}), share.weight, Ratio::whole(slot_weight_scale), Rounding::down);
+      equity_per_lot =
+          std::max(equity_per_lot, std::min(Money::from_units(target.units() / held),
+                                            scaled(lot.value, source->stop_ratio_max, terms.risk_fraction, Rounding::up)));
+    }
     if (inputs_.flow == Flow::restore && capital == Money{})  // no signal of the source would allow a larger position
       capital = std::max(equity_per_lot,
                          source ? scaled(lot.value, source->stop_ratio_min, terms.risk_fraction, Rounding::up) : Money{});
@@ -162,6 +199,7 @@ class AllocationBuilder {
   const Investor::State& state_;
   const AllocationInputs& inputs_;
   PlanAllocation& result_;
+  boost::container::flat_map<const Member*, Ratio> joining_weights_;
 };
 
 }  // namespace

@@ -163,7 +163,8 @@ PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& p
 
 SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& part) {
   SubscriptionTerms ceiling = part.terms;
-  ceiling.risk_fraction = state.risk_ceiling.value_or(ceiling.risk_fraction);
+  // A held part has no stop, so a ceiling of 2 % on the loss at a stop would leave 98 % of it in cash.
+  if (!part.is_held()) ceiling.risk_fraction = state.risk_ceiling.value_or(ceiling.risk_fraction);
   ceiling.leverage_max = state.leverage_ceiling.value_or(ceiling.leverage_max);
   return ceiling;
 }

@@ -59,7 +59,6 @@ Money accept_lots(State& state, const LotMove& move) {
   merge_lots(state.lots, lots);
   state.position += move.quantity;
   state.pays_in_kind = state.pays_in_kind || in_whole_lots(state, move.quantity) != move.quantity;
-  state.missed.reset();
   note_position(state, side, move.signal->stop_loss_ratio);
   return cost_basis(lots, state.multiplier);
 }
@@ -88,6 +87,7 @@ void Subscription::evolve(State& state, const LotsMoved& moved, Row row) {
   (state.foreign ? state.foreign_income : state.income) +=
       basis - notional(move.mark, receives ? move.quantity : -move.quantity, state.multiplier);
   state.pending.reset();  // the rebalance now decides the size
+  state.missed.reset();
   state.entry_size = state.size_before_exit = {};
   state.price = move.mark;
   see_rate(state, move.rate);

@@ -34,6 +34,15 @@ TEST_CASE_METHOD(MovingAccount, "A part without a source holds its product, even
   check_settled();
 }
 
+TEST_CASE_METHOD(MovingAccount, "A ceiling on risk leaves a held part at its full weight") {
+  REQUIRE(change({holding("C", "1")}).empty());
+  REQUIRE(add("bob", 10'000).empty());
+  REQUIRE(submit(SetInvestorCeiling{key(), ada, bob, {}, Ratio::parse("0.02")}).empty());
+  REQUIRE(change({holding("C", "0.5"), holding("D", "0.5")}).empty());
+  REQUIRE(rebalance().empty());
+  CHECK(holds() == "50 C, 50 D, 0 free");
+}
+
 TEST_CASE_METHOD(MovingAccount, "A held part has one product, and neither leverage nor a stop") {
   std::vector<PlanPart> invalid(3, holding("A", "1"));
   invalid[0].terms.leverage_max = Ratio::whole(2);
@@ -89,6 +98,22 @@ TEST_CASE_METHOD(MovingAccount, "A change of weights moves lots between two part
   REQUIRE(rebalance().empty());
   CHECK(orders() == before + 1);
   CHECK(rig.all<LotsMoved>().size() == 1);
+  check_settled();
+}
+
+TEST_CASE_METHOD(MovingAccount, "Lots that the next rebalance will move count towards their new part") {
+  REQUIRE(change({part("A", "0.5")}).empty());
+  REQUIRE(add("bob", 10'000).empty());
+  SECTION("for a deposit") {
+    REQUIRE(change({holding("A", "0.25"), holding("B", "0.5")}).empty());
+    REQUIRE(deposit(5'000).empty());
+    CHECK(holds() == "50 B, 50 A, 5000 free");
+  }
+  SECTION("for a withdrawal") {
+    REQUIRE(change({holding("A", "0.5")}).empty());
+    REQUIRE(run(WithdrawFunds{key(), bob, Money::whole(4'000), true}).empty());
+    CHECK(holds() == "30 A, 3000 free");
+  }
   check_settled();
 }
 
