@@ -181,7 +181,7 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
       add_one("rebalance", run_rebalance,
               "Trade back to the plan's weights, and raise cash for unpaid fees. It also applies the plan's edits, and invests "
               "the free cash. It shows the trades and their cost first. It moves lots between an investor's subscriptions if "
-              "that saves a trade. It sells, then buys, and nets the trades of all investors. Without a plan, it sells only to "
+              "that saves a trade. It sells, then buys, and all investors share these orders. Without a plan, it sells only to "
               "pay fees or an overdraft, and buys with each subscription's idle cash.");
   rebalance.example("tally investor rebalance bob-lee").example("tally investor rebalance --plan main --dry-run");
   rebalance.add_option("INVESTOR", options->investor, "Investor's id or name");

@@ -234,6 +234,11 @@ class PlanDryRun {
   }
 
   void list_move(const LotMove& move) {
+    const auto& stop = state<Subscription>(move.from.symbol()).stop;
+    if (move.stop && move.stop->level)
+      note("The moved lots get the protective stop of their new position", move.to);
+    else if (stop && stop->terms && stop->terms->level)
+      note("The moved lots lose their protective stop", move.from);
     const Money value = notional(move.mark, move.quantity, initial_treasury_.markets.at(move.product).multiplier);
     preview_.moves.push_back({move.investor, move.from, move.to, move.product, move.quantity,
                               move.rate == Price{} ? value : in_account_currency(value, move.rate)});

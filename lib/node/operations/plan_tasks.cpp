@@ -16,6 +16,7 @@
 #include "node/operations/small_savings.hpp"
 #include "node/operations/task_list.hpp"
 #include "node/operations/task_text.hpp"
+#include "node/views/plan_notes.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -118,10 +119,24 @@ void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
   }
 }
 
-void add_changed_plan_tasks(const PlanRegister& plans, TaskList& tasks) {
+bool has_lots_to_adopt(ShardReading& reading, InvestorId investor, const InvestmentPlan& plan) {
+  const PlanPortfolio portfolio = portfolio_of(reading.state<Investor>(investor.symbol()), plan);
+  return std::ranges::any_of(portfolio.others, [&](const auto& other) { return can_join_plan(reading, portfolio, other); });
+}
+
+void add_changed_plan_tasks(ShardReading& reading, const PlanRegister& plans, TaskList& tasks) {
+  std::set<InvestorId> waiting;
+  for (const auto& [number, rebalance] : plans.rebalances)
+    if (rebalance.next == InvestmentStep::move) waiting.insert(rebalance.investors.begin(), rebalance.investors.end());
+  for (const InvestorId investor : waiting)
+    tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
+                         fmt::format("The rebalance of {} waits for an open order or a closed market.", investor.text()),
+                         std::string(investor.text()), "It continues by itself. Keep the node running when the market opens."));
   std::map<PlanId, std::vector<std::string>> differing;
   for (const auto& [investor, follower] : plans.followers)
-    if (follower.differs) differing[follower.plan].emplace_back(investor.text());
+    if (!waiting.contains(investor) &&
+        (follower.differs || has_lots_to_adopt(reading, investor, plans.offered.at(follower.plan))))
+      differing[follower.plan].emplace_back(investor.text());
   for (const auto& [plan, names] : differing)
     tasks.add(Code::PLAN_DIFFERS, plan.text(),
               fmt::format("The plan {} has changed for {} since their last rebalance.", plan.text(), first_names(names)),
@@ -154,9 +169,11 @@ void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury
     tasks.add(Code::HELD_PART_IDLE, investor.text(),
               fmt::format("{} is not invested in {}. A held part gets no signal, so it does not enter by itself.",
                           task_amount(treasury, parts.first), first_names(parts.second)),
-              fmt::format("To invest it, run `tally investor rebalance {}`. To buy only one part, run `tally subscription enter "
-                          "{}`. If it should stay cash, deactivate the subscription.",
-                          investor.text(), parts.second.front()));
+              fmt::format("{} one part, run `tally subscription enter {}`. If it should stay cash, deactivate the subscription.",
+                          plan_of(treasury, investor)
+                              ? fmt::format("To invest it, run `tally investor rebalance {}`. To buy only", investor.text())
+                              : "To buy",
+                          parts.second.front()));
 }
 
 // A bust or a late split can leave a position in a subscription that a rebalance has emptied.
@@ -272,7 +289,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_idle_holding_tasks(reading, treasury, tasks);
   add_unpaid_fee_tasks(treasury, tasks);
   add_leftover_tasks(reading, treasury, tasks);
-  add_changed_plan_tasks(treasury.plans, tasks);
+  add_changed_plan_tasks(reading, treasury.plans, tasks);
   add_payout_wait_tasks(treasury, tasks);
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/investor/investor.hpp"
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/risk_authority/rules.hpp"
@@ -164,6 +165,10 @@ std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool in
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     auto row = mismatch_of(SubscriptionId(name), state, sources);
     if (!row) return;
+    if (!state.terms.active && held(state) == Quantity{} && outstanding(state) == Quantity{})  // its investor may have left it
+      if (const auto& link = reading.state<Investor>(state.investor.symbol()).holdings.at(SubscriptionId(name)).plan;
+          link && link->retired)
+        return;
     rows.push_back(*std::move(row));
     if (include_broker_text && !state.rejection.empty() && outstanding(state) == Quantity{})
       rows.back().reason += ". The last order was rejected: " + state.rejection;

@@ -73,8 +73,9 @@ std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, 
       if (const auto stop = stops.find(subscription); stop != stops.end())
         add_stop_terms(row, stop->second, state, stake_of(treasury, treasury.subscriptions[holder.book]));
       else
-        row.note = treasury.instructions.in_force.stop_of(state.source) ? "no signal with a stop ratio has opened it"
-                                                                        : "its source has no stop instruction";
+        row.note = state.source == holding_source()                       ? "it is a held part"
+                   : treasury.instructions.in_force.stop_of(state.source) ? "no signal with a stop ratio has opened it"
+                                                                          : "its source has no stop instruction";
       row.set_price(is_newer ? mark->price : market.price.value_or(Price{}));
       rows.push_back(std::move(row));
     }

@@ -117,3 +117,20 @@ TEST_CASE("A deposit that waits for an open withdrawal is noted") {
   account.deposit(700);
   CHECK(account.status(0) == "info INVESTMENT_DELAYED");
 }
+
+TEST_CASE("A move that waits for its market is noted, and a position that a bust leaves behind it is a warning") {
+  WatchedPlan account;
+  const FillSplit fill = account.rig.all<FillSplit>().front();
+  REQUIRE(fill.batch.product == ProductId("A"));
+  account.set_market("A", false);
+  account.submit(SetInstructions{account.key(), account.ada, {{account.source, Ratio::whole(1)}}});
+  account.change({{{}, {ProductId("A")}, Ratio::parse("0.6"), {Ratio::whole(1), Ratio::whole(1), {}, {}, false}}});
+  account.rebalance();
+  CHECK(account.status(0) == "info INVESTMENT_DELAYED");
+  account.submit(SetInstructions{account.key(), account.ada, {{account.source, {}}}});
+  account.set_market("A", true);
+  account.pass(125);
+  CHECK(account.status(20).empty());
+  account.submit(CorrectFill{account.key(), account.ada, "bust", fill.order, fill.execution, {}, fill});
+  CHECK(account.status(0).find("warning PLAN_DIFFERS") != std::string::npos);
+}

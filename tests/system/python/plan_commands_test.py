@@ -315,6 +315,7 @@ class HeldParts(PlanAccount):
         self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,0,A,100,40,2020-01-02\n")
         self.do("investor import opening.csv --yes")
         self.do("investor plan ann main")
+        self.assertIn("PLAN_DIFFERS", self.status())
         self.assertRegex(self.do("investor rebalance ann --dry-run"), "(?s)Lots that move.*ann.A .*sell 40 A.*ann +2,400.00 USD")
         self.set_plan("change main", "A: 100%")
         self.assertRegex(self.do("investor rebalance ann --yes"), "(?s)Lots that move.*100 A.*No trades")
@@ -325,10 +326,10 @@ class HeldParts(PlanAccount):
         self.set_plan("change main", "A: 100%")
         for line in "investor import opening.csv --yes", "investor plan ann main", "investor rebalance ann --yes":
             self.do(line)
-        self.do("investor correct ann --product A --cost 50 --reason typo --yes")
+        self.do("investor correct ann --product A --cost 50 --reason typo")
         ann = self.read("statement")["investors"][0]
         self.assertEqual((self.held(), ann["realized"], ann["unrealized"]), ({"ann-hold-A": 100}, "0", "5000"))
-        self.assertNotIn("Realized P&L  ", self.do("statement ann --period all"))
+        self.assertRegex(self.do("statement ann --period all"), r"Realized P&L +0\.00")
         self.check_books()
 
     def test_a_part_that_can_never_trade_is_a_warning_and_then_a_task(self) -> None:

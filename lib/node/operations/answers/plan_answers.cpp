@@ -89,7 +89,7 @@ struct PlanSentence {
     std::vector<std::string> names;
     for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor.text());
     return "Rebalancing " + abridged_names(names) +
-           ". The purchases follow when all sales have ended. `tally status` shows any delay";
+           ". Any purchases follow when all sales have ended. `tally status` shows any delay";
   }
 
   std::string operator()(const InvestorLedgerUpdated& moved) const {
