@@ -11,6 +11,7 @@
 #include "files/tables/row_cells.hpp"
 #include "files/tables/row_texts.hpp"
 #include "files/yaml_load.hpp"
+#include "messages/nearest_name.hpp"
 
 namespace tally {
 namespace {
@@ -118,7 +119,11 @@ std::vector<PlanTableRow> weights_under_header(const WeightLine& header, WeightL
   if (std::ranges::count(header.cells, heading) > 1)
     throw InputError(InputProblem::repeated_column, file, header.number, "column '" + heading + "' appears twice. Remove one");
   const bool in_percent = heading.find('%') != std::string::npos || name_key(heading).find("percent") != std::string::npos;
-  const auto source = headed_column(header, "source");
+  const auto source = headed_column(header, "source signalsource strategy provider");
+  for (const std::string& cell : header.cells)  // otherwise a strategy's part would be held
+    if (!source && std::min(letters_between(cell, "source"), letters_between(cell, "strategy")) <= 2)
+      throw InputError(InputProblem::missing_column, file, header.number,
+                       "column '" + cell + "' is not known. Name it 'source' if it has the signal sources, or remove it");
   std::vector<PlanTableRow> rows;
   for (const WeightLine& line : lines) {
     if (line.cells == header.cells) continue;

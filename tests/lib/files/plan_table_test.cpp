@@ -72,6 +72,7 @@ TEST_CASE("A mistake in a table of weights is reported with its row and its caus
            {"A,0.5\nB,-0.1", "2: B: the weight '-0.1' is negative"},
            {"A,0.5\nA,0.1", "2: A: the product is also listed in line 1"},
            {"product,weight\nA,0,6", "2: the row has more cells"},
+           {"product,weight,sorce\nA,0.6,trend", "1: column 'sorce' is not known"},
            {"product,weight,weight\nA,0.6,0.5", "1: column 'weight' appears twice"},
            {"A,0.6\nTotal Bond,0.4", "2: Total Bond: the row names no product"},
            {"A,0.5\nB,0.5011", "0: the weights add up to 1.0011"},
