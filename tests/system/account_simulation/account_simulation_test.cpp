@@ -270,6 +270,15 @@ TEST_CASE("Plans keep their weights, in random weeks of facts, fees, transfers a
   });
 }
 
+TEST_CASE("Lots move between held parts, strategies and groups, in both kinds of random history", "[histories]") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 15);
+  range.scenario = moving_scenario_of;
+  run_with_coverage(range, "Lots move*", seeds_for_coverage / 15, [](const CheckReached& check_reached, std::uint64_t) {
+    check_reached({"lots of a dropped part moved", "surplus lots moved", "gains of moved lots checked", "crash"}, 3);
+    check_reached({"imported lots moved", "lots moved beside a stop"}, 1);
+  });
+}
+
 TEST_CASE("An exit at a spot venue ends although another subscription is short by a fraction of a lot") {
   for (const std::uint64_t seed : {165U, 657U, 814U, 950U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
@@ -291,6 +300,14 @@ TEST_CASE("Plans cope with a part in debt, a foreign short, and a fraction that 
 
 TEST_CASE("The yearly export keeps the shares that another subscription bought before a late split was booked") {
   run_without_failure({.first = 820561, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A payout is made although another part has bought its currency on credit") {
+  run_without_failure({.first = 841682, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A group whose stop ratios have varied does not keep another part above its weight after a payout") {
+  run_without_failure({.first = 860044, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
 TEST_CASE("A purchase ends if its subscription is deactivated during an exit") {

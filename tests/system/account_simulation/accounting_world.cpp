@@ -9,6 +9,7 @@
 #include "actors/programs.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/treasury/fees/price_doubt.hpp"
 #include "messages/formats.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/plan_generators.hpp"
@@ -83,6 +84,10 @@ void AccountingWorld::finish() {
   advance(6 * ns_per_day);  // every dividend is paid
   for (int round = 0; round == 0 || has_open_withdrawal(); ++round) {
     if (round == 20) violate("every withdrawal ends", "one is left");
+    for (const ProductDefined& defined : accounting_universe().products)  // a flat broker cannot rule out a split
+      if (const auto& jumps = node_.state<Treasury>(node_.shard()).jumps;
+          round == 10 && jumps.contains(defined.product) && jumps.at(defined.product).request == needs_operator_confirmation)
+        command(ConfirmPrice{next_key(), universe().operator_name, defined.product});
     advance(130 * ns_per_s);
     publish_all_prices();
     fill_and_deliver();
@@ -96,6 +101,7 @@ void AccountingWorld::finish() {
   views_.check_ledger_export();
   views_.check_period_statements();
   check_reports(node_.journal(), oracle_, fees_, broker_);
+  if (scenario_.plans) check_gains_by_fifo(node_.journal(), log_);
   if (scenario_.seed % 8 == 1) check_history_index(node_.journal(), oracle_);
   log_.coverage.count("exports checked");
 }

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "actors/rules/given_back.hpp"
+
 namespace tally::account_simulation {
 
 void CloseOutChecks::on_event(const Message& event) {
@@ -12,10 +14,20 @@ void CloseOutChecks::on_event(const Message& event) {
     holding.leverage_max = std::max(updated->terms.leverage_max, Ratio::whole(1));
     holding.is_being_closed = holding.is_being_closed && !updated->terms.active;
   }
+  if (const auto* moved = std::get_if<LotsMoved>(&event)) {
+    Holding& receiver = holdings_.at(moved->move->to);
+    receiver.moved_leverage =
+        std::max(holdings_.at(moved->move->from).entry_leverage, receiver.side != 0 ? receiver.entry_leverage : Ratio{});
+    return;
+  }
+  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
+    holdings_.at(released->intent.subscription).refused_as_dust = abs(released->quantity);
   for (auto& [subscription, holding] : holdings_) {
+    const Ratio moved_leverage = std::exchange(holding.moved_leverage, {});
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
     const int side = sign(book.balances.position(book.product));
     if (side != holding.side) holding = {holding.leverage_max, holding.leverage_max, side};
+    if (moved_leverage > holding.leverage_max) holding.entry_leverage = moved_leverage;
   }
   const auto* margin = std::get_if<MarginUpdated>(&event);
   if (!margin || oracle_.entity_has_stopped()) return;
@@ -63,7 +75,8 @@ void CloseOutChecks::check_between_inputs() const {
 bool CloseOutChecks::has_open_exit() const {
   return std::ranges::any_of(holdings_, [&](const auto& holding) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(holding.first);
-    return holding.second.is_being_closed && abs(book.balances.position(book.product)) >= universe().definition(book.product).lot;
+    const Quantity rest = multiple_of(abs(book.balances.position(book.product)), universe().definition(book.product).lot);
+    return holding.second.is_being_closed && rest > holding.second.refused_as_dust;
   });
 }
 

@@ -26,6 +26,8 @@ class CloseOutChecks {
     Ratio entry_leverage{};
     int side = 0;
     bool is_being_closed = false;
+    Quantity refused_as_dust{};  // an exit of this size was below the broker's minimum
+    Ratio moved_leverage{};      // of the lots that the next event brings
   };
   struct MarginCover {
     Money excess{};     // equity above the close-out level

@@ -18,6 +18,7 @@ void EntryChecks::on_event(const Message& event, Time at) {
     SubscriptionModel& model = models_.try_emplace(updated->subscription, SubscriptionModel{*updated}).first->second;
     if (model.terms.investor != updated->investor) return;  // another investor owns this subscription name
     model.terms = *updated;
+    if (updated->source == holding_source()) directions_[{updated->source, updated->product}] = Direction{1};
     if (!updated->terms.active) end_entry(updated->subscription);
   }
   if (const auto* signal = std::get_if<SignalReceived>(&event)) {
@@ -76,7 +77,7 @@ void EntryChecks::on_signal(const SignalReceived& signal, SubscriptionId subscri
   const bool repeats = std::exchange(model.direction, signal.direction) == signal.direction;
   if (!repeats || !model.purchases.contains(model.signal)) model.ended_signals.insert(model.signal);
   model.signal = signal.key;
-  if (signal.window) model.wait_deadlines[signal.key] = signal.window->until;
+  if (signal.window) model.wait_deadlines[signal.key] = model.window_end = signal.window->until;
   if (model.terms.group) model.wait_deadlines[signal.key] = signal.received_at + 4 * ns_per_day;
   for (const IdempotencyKey& key : model.purchases)  // a repeated signal does not end their wait
     model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.wait_deadlines[key]);
@@ -167,7 +168,8 @@ void EntryChecks::check_deferral(const EntryDeferred& deferred) {
   extend_wait(deferred);
   SubscriptionModel& model = models_.at(deferred.subscription);
   const auto allowed = model.wait_deadlines.find(deferred.signal);
-  if (allowed != model.wait_deadlines.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
+  if (allowed != model.wait_deadlines.end() && deferred.obstacle == Code::STOCK_SPLIT &&
+      (deferred.at >= allowed->second || (deferred.at >= model.window_end && deferred.expires_at > allowed->second))) {
     model.renewed_signals.insert(deferred.signal);
     log_.coverage.count("expired entry renewed by a split");
   }
@@ -223,7 +225,11 @@ void EntryChecks::check_mismatch_list(SimulatedNode& node) const {
   for (const auto& [subscription, model] : models_) {
     const auto direction = directions_.find({model.terms.source, model.terms.product});
     if (direction == directions_.end() || direction->second.value == 0) continue;
-    if (sign(node.state<Subscription>(subscription.symbol()).position) == direction->second.value) continue;
+    const Subscription::State& state = node.state<Subscription>(subscription.symbol());
+    const auto& link = node.state<Investor>(model.terms.investor.symbol()).holdings.at(subscription).plan;
+    if (link && link->retired && held(state) == Quantity{}) continue;                         // it no longer follows its source
+    const bool has_money = model.terms.terms.active && equity(state, state.price) > Money{};  // otherwise nothing is to be held
+    if (sign(state.position) == direction->second.value || (state.source == holding_source() && !has_money)) continue;
     const auto row = std::ranges::find(listed, subscription, &PositionMismatch::subscription);
     if (row == listed.end() || row->reason.empty())
       violate("a position follows its source or is listed with a reason", subscription);

@@ -28,6 +28,7 @@ class EntryChecks {
     std::set<IdempotencyKey> ended_signals{};         // signals whose entries must not be retried
     std::optional<EntryDeferred> deferred{};          // set until the next attempt
     std::map<std::uint64_t, Quantity> unfilled{};     // by intent
+    Time window_end{};                                // of the latest signal itself, without a wait that it may have inherited
     std::set<IdempotencyKey> renewed_signals{};       // signals whose expired entries a split has renewed
     BrokerQuote quote{};
     Time quoted_at{};

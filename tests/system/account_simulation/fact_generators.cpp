@@ -213,6 +213,9 @@ void spin_off_or_exchange(AccountingWorld& world, Random& random) {
   fact.new_shares = 1 + random.below(3);
   fact.old_shares = exchanges ? 2 : 11;
   fact.price = world.broker().price(exchanges ? acme : newco);
+  // The parent's price does not fall here. After a large spin-off, that would look like a reverse split.
+  if (!exchanges && fraction_of(*fact.price, 5 * fact.new_shares, fact.old_shares) > world.broker().price(acme))
+    fact.old_shares = 47;
   if (!exchanges) fact.rate = Ratio::parse("0.08");
   const Quantity net = world.broker().position(acme);
   fact.broker_amount = convert_at_broker(world.broker(), fact);

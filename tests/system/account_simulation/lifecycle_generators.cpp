@@ -89,7 +89,7 @@ Money fees_earned_since_closing(const AccountingWorld& world, InvestorId investo
   return earned;
 }
 
-void check_closed(AccountingWorld& world, InvestorId investor, Money earned) {
+void check_closed(AccountingWorld& world, InvestorId investor, Money earned, Money paid) {
   constexpr std::string_view invariant = "a closed investor keeps no position, currency debt or free cash";
   for (const auto& [id, holding] : world.oracle().subscriptions()) {
     if (holding.investor != investor) continue;
@@ -97,7 +97,8 @@ void check_closed(AccountingWorld& world, InvestorId investor, Money earned) {
       violate(invariant, id, "holds", holding.position);
     const bool can_buy_a_euro = world.oracle().equity(investor) >= world.oracle().in_dollars(Money::whole(1));  // the pair's lot
     const bool is_covered_dust = (holding.euros > -one_cent || !can_buy_a_euro) &&
-                                 world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros);
+                                 (paid == Money{} ||  // a correction after an earlier closing may have used up the cover
+                                  world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros));
     if (holding.euros < Money{} && !is_covered_dust) violate(invariant, id, "has euros of", holding.euros);
   }
   const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
@@ -116,17 +117,17 @@ void close_some_investor(AccountingWorld& world, Random& random) {
   const Offset from = world.journal().end(account) + 1;
   world.publish_all_prices();
   if (!world.command(CloseInvestor{world.next_key(), universe().operator_name, investor}) || random.chance(30)) return;
-  bool closed = false;
-  for (int round = 0; round < 4 && !closed; ++round) {
+  std::optional<Money> paid;
+  for (int round = 0; round < 4 && !paid; ++round) {
     world.fill_and_deliver();
     for (const EntryPtr& entry : world.journal().read(account, from, 100'000))
       for (const Event& event : entry->events)
-        if (const auto* done = std::get_if<InvestorClosed>(&event.body)) closed = closed || done->investor == investor;
+        if (const auto* done = std::get_if<InvestorClosed>(&event.body); done && done->investor == investor) paid = done->paid;
   }
-  if (!closed) return;
+  if (!paid) return;
   if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor}))
     for (int round = 0; round < 4; ++round) world.fill_and_deliver();
-  check_closed(world, investor, fees_earned_since_closing(world, investor, from));
+  check_closed(world, investor, fees_earned_since_closing(world, investor, from), *paid);
 }
 
 // Creates an investor, usually charges them more than they have, and checks the write-off of the debt.

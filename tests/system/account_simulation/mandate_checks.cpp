@@ -78,7 +78,8 @@ void MandateChecks::on_update(const SubscriptionUpdated& updated) {
   if (const auto* due = command ? std::get_if<InvestmentDue>(command) : nullptr) on_plan_terms(due->plan, updated, mandate);
   mandate.terms = updated.terms;
 
-  if (updated.terms.leverage_max > mandate.leverage_ceiling || updated.terms.risk_fraction > mandate.risk_ceiling)
+  if (updated.terms.leverage_max > mandate.leverage_ceiling ||
+      (updated.terms.risk_fraction > mandate.risk_ceiling && updated.source != holding_source()))
     violate("an investor stays below the operator's ceiling", updated.subscription, "has leverage", updated.terms.leverage_max,
             "and risk", updated.terms.risk_fraction, "with ceilings of", mandate.leverage_ceiling, "and", mandate.risk_ceiling);
   if (updated.terms.active && mandate.switched_off)

@@ -199,11 +199,12 @@ void Oracle::on_fill(const FillSplit& split) {
 void Oracle::on_internal_cross(const InternalNettingSettled& cross, Time at) {
   constexpr std::string_view invariant = "an internal cross nets to zero at the market's mid";
   const ProductId product = cross.batch.product;
-  if (cross.mid != mids_[product] && !entity_has_stopped_)
+  const bool moves = cross.batch.kind == BatchKind::move;  // it has no intents, and PlanChecks checks its price
+  if (!moves && cross.mid != mids_[product] && !entity_has_stopped_)
     violate(invariant, "crossed at", cross.mid, "instead of", mids_[product]);
   Quantity net;
   for (const SplitRow& row : cross.rows) {
-    fill_intent(row, cross.batch, product);
+    if (!moves) fill_intent(row, cross.batch, product);
     net += row.quantity;
     book(row.intent.subscription, product, row.quantity, cross.mid, {}, at);
     subscriptions_.at(row.intent.subscription).last_trade_price = cross.mid;

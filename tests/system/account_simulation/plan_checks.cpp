@@ -23,6 +23,7 @@ void PlanChecks::on_event(const Message& event) {
   track_stops(event);
   if (const auto* command = std::get_if<RebalanceInvestors>(&event)) rebalances_.try_emplace(command->key, *command);
   if (const auto* due = std::get_if<InvestmentDue>(&event)) on_investment(*due);
+  if (const auto* moved = std::get_if<LotsMoved>(&event)) check_move(*moved->move);
   if (const auto* deferred = std::get_if<ResizeDeferred>(&event))
     log_.coverage.count(sentence("resize waits:", deferred->obstacle));
   if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && !ended->refusal.empty())
@@ -85,6 +86,7 @@ void PlanChecks::track_deposits(const Message& event) {
     deposits_[key] = {booked->amount, !scenario_.reports_cash || transfer_of_deposit_key(booked->key) != 0,
                       followers_.contains(booked->investor) && !kept_as_cash_.contains(key)};
   }
+  if (const auto* opened = std::get_if<InvestorOpened>(&event)) deposits_.erase({opened->investor, opened->key});
   if (const auto* declared = std::get_if<PaymentDeclared>(&event); declared && declared->keep_cash)
     track_deposits(CashKept{{}, {}, declared->investor, declared->key, 0, {}});
   if (const auto* released = std::get_if<CapitalReleased>(&event); released && is_plan_step(released->key))
@@ -119,12 +121,16 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
   log_.coverage.count(sentence("investment:", boost::describe::enum_to_string(due.step, "")));
   for (const InvestmentRow& row : due.rows) {
     investments_.insert({row.investor, due.key});
+    for (auto& [subscription, holding] : holdings_)  // a rebalance makes a held part enter again
+      if (due.digest != 0 && holding.terms.investor == row.investor && holding.terms.source == holding_source())
+        holding.stays_flat = false;
     if (due.step != InvestmentStep::sale) continue;
     const RebalanceInvestors& command = rebalances_[due.key];
     const bool follows = followers_.contains(row.investor) && followers_.at(row.investor) == command.plan;
     if ((!follows && command.investor != row.investor) || !rebalanced_.insert({row.investor, due.key}).second)
       violate("a rebalance acts once, on the investors that it names", due.key, row.investor);
   }
+  if (due.step == InvestmentStep::move) marks_of_moves_[due.number] = due.marks;
   if (due.step == InvestmentStep::restore)
     for (const SourceDirection& open : due.sources) open_at_payout_.emplace(due.key, open.source, open.product);
   if (due.step == InvestmentStep::gather) deposits_[{due.rows.front().investor, due.key}].gather_step = plan_step_key(due.number);
@@ -203,6 +209,16 @@ void PlanChecks::record_starting_equities(DepositAllocation& allocation) const {
       allocation.cash.reset();
   for (PartAllocation& share : allocation.shares) {
     share.equity = equity_of(allocation.investor, share.part);
+    for (const auto& [subscription, holding] : holdings_) {  // such lots count for the part if they may move into it
+      const SubscriptionUpdated& other = holding.terms;
+      const auto is_its_part = [&](const PartAllocation& one) {
+        return one.part.source == other.source && (one.part.slots > 0) == other.group.has_value() &&
+               std::ranges::count(one.part.products, other.product) > 0;
+      };
+      if (other.investor == allocation.investor && ledger_.position(subscription) != Quantity{} &&
+          std::ranges::count(share.part.products, other.product) > 0 && std::ranges::none_of(allocation.shares, is_its_part))
+        share.equity.reset();
+    }
     if (!share.equity) allocation.cash.reset();
   }
 }
@@ -310,6 +326,7 @@ void PlanChecks::track_signals(const Message& event) {
     holding.terms = *updated;
   }
   if (const auto* signal = std::get_if<SignalReceived>(&event)) {
+    directions_[{signal->source, signal->product}] = signal->direction.value;
     stopped_out_.erase({signal->source, signal->product});
     for (const SubscriptionId subscription : signal->subscriptions) {
       on_signal(*signal, subscription);

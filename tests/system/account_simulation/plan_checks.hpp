@@ -87,6 +87,7 @@ class PlanChecks {
   void track_signals(const Message& event);
   void on_signal(const SignalReceived& signal, SubscriptionId subscription);
   void track_stops(const Message& event);
+  void check_move(const LotMove& move);
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
   Money smallest_orders(const InvestmentDue& due, const PlanPart& part) const;
@@ -115,6 +116,8 @@ class PlanChecks {
   std::set<DepositKey> investments_;  // deposits, recalls and rebalances
   std::set<std::tuple<IdempotencyKey, SignalSourceId, ProductId>> open_at_payout_;
   std::set<IdempotencyKey> flattens_;
+  std::map<std::pair<SignalSourceId, ProductId>, int> directions_;
+  std::map<std::uint64_t, std::vector<ProductMark>> marks_of_moves_;  // by step
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
   bool entity_has_stopped_ = false;
 };

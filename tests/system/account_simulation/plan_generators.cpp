@@ -145,7 +145,8 @@ void signal_parts(AnyWorld& world, Random& random) {
     for (const ProductId product : part.products) {
       const Direction direction{std::array<std::int8_t, 6>{1, 1, 1, 1, -1, 0}[static_cast<std::size_t>(random.below(6))]};
       const Ratio stop = fraction_of(Ratio::whole(1), 8 + random.below(5), 100);
-      if (random.chance(75)) world.command(SendSignal{world.next_key(), part.source, product, direction, stop});
+      if (random.chance(75) && !part.is_held())
+        world.command(SendSignal{world.next_key(), part.source, product, direction, stop});
     }
 }
 
@@ -157,6 +158,34 @@ void increase_position_manually(AnyWorld& world, Random& random) {
   publish_prices(world);
   world.command(AllotCapital{world.next_key(), book.investor, subscription, some_amount(random, 3'000)});
   world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 60'000, random.chance(15)});
+}
+
+// Gives a product of the plan another source, which may be the built-in one. Sometimes the old part keeps a share.
+template <class AnyWorld>
+void change_source(AnyWorld& world, Random& random) {
+  const PlanId name("main");
+  if (!world.plans().plans().contains(name)) return;
+  InvestmentPlan plan = world.plans().plans().at(name);
+  const auto old = plan.parts.begin() + random.below(std::ssize(plan.parts));
+  PlanPart part = some_part(world, random);
+  if (part.slots == 0) part.products = {random.one_of(old->products)};
+  if (!old->is_held() && random.chance(60))
+    part = {{}, {part.products[0]}, {}, {Ratio::whole(1), Ratio::whole(1), {}, {}, false}};
+  part.auto_convert = part.products.back() == euro_share && random.chance(60);
+  part.weight = random.chance(50) ? old->weight : fraction_of(old->weight, 1 + random.below(3), 4);
+  old->weight -= part.weight;
+  if (old->weight == Ratio{}) plan.parts.erase(old);
+  plan.parts.push_back(part);
+  publish_prices(world);
+  if (!part.is_held())
+    world.command(SendSignal{world.next_key(), part.source, part.products[0], Direction{1}, Ratio::parse("0.1")});
+  world.command(SetPlan{world.next_key(), universe().operator_name, plan, PlanAction::change});
+  for (const auto& [subscription, holding] : std::map(world.plans().holdings()))
+    if (holding.terms.source == delivery_source())
+      world.command(FollowPlan{world.next_key(), universe().operator_name, holding.terms.investor, name});
+  if constexpr (std::is_same_v<AnyWorld, World>)
+    if (random.chance(25)) world.node().crash_after(1 + random.below(20));
+  if (random.chance(70)) world.command(RebalanceInvestors{world.next_key(), OperatorId("rebalancer"), {}, name});
 }
 
 // ---- steps for only one kind of history
@@ -244,6 +273,7 @@ std::vector<Row> common_rows() {
           {.name = "top up", .weight = 0, .produces = {"KeepCash", "DeclarePayment"}, .generate = top_up<AnyWorld>},
           {.name = "rebalance", .weight = 0, .produces = {"RebalanceInvestors"}, .generate = rebalance<AnyWorld>},
           {.name = "signal the parts", .weight = 0, .produces = {}, .generate = signal_parts<AnyWorld>},
+          {.name = "change a source", .weight = 0, .produces = {}, .generate = change_source<AnyWorld>},
           {.name = "grow by hand", .weight = 0, .produces = {"EnterLate"}, .generate = increase_position_manually<AnyWorld>}};
 }
 
@@ -271,6 +301,13 @@ Scenario plan_scenario_of(std::uint64_t seed) {
 Scenario accounting_plan_scenario_of(std::uint64_t seed) {
   return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(),
                                      {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
+}
+
+Scenario moving_scenario_of(std::uint64_t seed) {
+  std::vector<std::string_view> names(5, "change a source");
+  if (seed % 2 == 0) return plan_steps::with_plan_steps(scenario_of(seed), generators(), names);
+  names.insert(names.end(), {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
+  return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(), names);
 }
 
 // Removes every obstacle to trading, and checks that all work of the plans ends. A retry waits for at most 15 minutes. Some halts
@@ -305,11 +342,11 @@ void finish_plans(World& world) {
 
 // A subscription that was created after its product's end waits for a price, so the operator accepts the missed purchase.
 void finish_plans(AccountingWorld& world) {
-  for (const auto& [subscription, holding] : std::map(world.plans().holdings()))
-    if (world.oracle().has_ended(holding.terms.product) && !world.node().state<Subscription>(subscription.symbol()).ended)
-      world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 0, true});
   for (int round = 0; !world.plans().first_unfinished_work(world.node()).empty(); ++round) {
     if (round == 12) violate(plan_steps::ending_invariant, world.plans().first_unfinished_work(world.node()), "is left");
+    for (const auto& [subscription, holding] : std::map(world.plans().holdings()))
+      if (world.oracle().has_ended(holding.terms.product) && !world.node().state<Subscription>(subscription.symbol()).ended)
+        world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 0, true});
     world.publish_all_prices();
     if (round == 2) {  // a reverse split that is reported late can look like a drawdown
       world.command(RequestRearm{world.next_key(), universe().operator_name, "drill", {}, true});

@@ -14,6 +14,8 @@ std::vector<AccountingGenerator> accounting_plan_generators();
 
 Scenario plan_scenario_of(std::uint64_t seed);
 Scenario accounting_plan_scenario_of(std::uint64_t seed);
+// One of the two by turns, with held parts and with changes of source.
+Scenario moving_scenario_of(std::uint64_t seed);
 
 // Removes every obstacle to trading, such as a halt, and checks that all deposits, resizes, rebalances and exits complete.
 void finish_plans(World& world);

@@ -3,6 +3,7 @@
 
 #include "persistence/journal.hpp"
 #include "tests/system/account_simulation/fee_checks.hpp"
+#include "tests/system/account_simulation/history_log.hpp"
 
 namespace tally::account_simulation {
 
@@ -10,5 +11,7 @@ namespace tally::account_simulation {
 void check_reports(const Journal& journal, const AccountingOracle& oracle, const FeeChecks& fees, const AccountingBroker& broker);
 
 void check_history_index(const Journal& journal, const AccountingOracle& oracle);
+
+void check_gains_by_fifo(const Journal& journal, HistoryLog& log);  // fifo_checks.cpp
 
 }  // namespace tally::account_simulation

@@ -9,6 +9,7 @@
 #include "actors/host/deterministic/deterministic_host.hpp"
 #include "node/account/admission/subscription_names.hpp"
 #include "node/core/market_view.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/system/account_simulation/scenario.hpp"
 
@@ -79,6 +80,8 @@ class SimulatedNode {
   bool has_lost_input_ = false;  // an operator has quarantined one
   std::optional<Violation> state_violation_;
   std::unique_ptr<DeterministicHost> host_;
+  std::optional<ShardReading> admission_states_;  // follows the journal, so that no command has to replay it
+  Offset admission_end_ = 0;
 };
 
 }  // namespace tally::account_simulation

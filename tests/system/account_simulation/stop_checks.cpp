@@ -42,17 +42,21 @@ void StopChecks::track_restatements(const Message& event) {
   if (const auto* drift = std::get_if<DriftDetected>(&event)) drift_sizes_[drift->drift] = abs(drift->difference);
   if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->subscription)
     restated_[*resolved->subscription] += drift_sizes_.at(resolved->drift);
+  if (const auto* moved = std::get_if<LotsMoved>(&event))
+    for (const auto& [batch, stop] : orders_) moved_since_[{batch, moved->subscription}] += abs(moved->move->quantity);
   if (const auto* corrected = std::get_if<FillCorrected>(&event); corrected && !corrected->price)
     for (const CorrectedRow& row : corrected->rows) restated_[row.intent.subscription] += abs(row.quantity);
 }
 
-// A bust or an assignment can reduce a position whose exit is already at the broker. Only that quantity may pass through zero.
+// A bust, an assignment or a move can reduce a position whose exit is already at the broker. Only that quantity may pass through
+// zero.
 void StopChecks::check_trades(const BatchId& batch, const std::vector<SplitRow>& rows) const {
   for (const SplitRow& row : rows) {
     if (batch.kind != BatchKind::stop && !exits_.contains(row.intent)) continue;
     const SubscriptionId subscription = row.intent.subscription;
     const Quantity left = oracle_.subscriptions().at(subscription).balances.position(batch.product);
-    const Quantity restated = restated_.contains(subscription) ? restated_.at(subscription) : Quantity{};
+    Quantity restated = restated_.contains(subscription) ? restated_.at(subscription) : Quantity{};
+    if (const auto moved = moved_since_.find({batch, subscription}); moved != moved_since_.end()) restated += moved->second;
     if (sign(left) == sign(row.quantity) && abs(left) > restated)
       violate("a stop closes no position twice", subscription, "trades", row.quantity, "and is left with", left);
   }

@@ -41,7 +41,8 @@ class StopChecks {
   std::set<IdempotencyKey> trigger_keys_;
   std::set<IntentId> exits_;  // the intents that follow from a trigger
   std::map<std::uint64_t, Quantity> drift_sizes_;
-  std::map<SubscriptionId, Quantity> restated_;  // the unsigned total of busted and assigned quantities
+  std::map<SubscriptionId, Quantity> restated_;                         // the unsigned total of busted and assigned quantities
+  std::map<std::pair<BatchId, SubscriptionId>, Quantity> moved_since_;  // by stop order
 };
 
 }  // namespace tally::account_simulation

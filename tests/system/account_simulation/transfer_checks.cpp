@@ -30,8 +30,12 @@ void TransferChecks::on_event(const Message& event) {
 void TransferChecks::on_posting(const PendingTransfer& posted) {
   const BookingKey booking{posted.investor, posted.key};
   pending_.erase(booking);
-  if (broker_.in_transit().contains(booking) && !broker_.has_unreported_change_of_same_amount(booking) &&
-      !exempt_from_transit_check_.contains(booking))
+  // If an operator has confirmed the opposite amount too early, the balance equals the books.
+  const auto cancels_out = [&](const auto& other) {
+    return !pending_.contains(other.first) && other.second == -broker_.in_transit().at(booking);
+  };
+  if (broker_.in_transit().contains(booking) && std::ranges::none_of(broker_.in_transit(), cancels_out) &&
+      !broker_.has_unreported_change_of_same_amount(booking) && !exempt_from_transit_check_.contains(booking))
     violate("the balance posts only transfers that have moved", posted.key, "is still in transit");
 }
 

@@ -139,10 +139,13 @@ std::map<std::string, Money> investor_figures(AccountCopy& account) {
       mark += fee.high_water_mark;
       figures[sentence("the hurdle of", investor)] += fee.accrued_hurdle();
       if (fee.kind != FactKind::provider_share) continue;
-      // A booking and its undo may move a cent from a subscription to the buffer. The provider's mark must fall by as much.
+      // A booking and its undo may move a cent from a subscription to the buffer, or pay a fee from the free cash. The
+      // provider's mark must change by as much as the subscriptions' equity before unpaid fees.
+      for (const auto& [place, payable] : fees.payables)
+        if (!place.second.empty() && treasury.book_of(place.second).source == fee.source) mark -= payable;
       for (const SubscriptionId subscription : treasury.accounts[treasury.account_index.at(investor)].subscriptions)
-        if (treasury.book_of(subscription).source == fee.source)
-          mark += account.states().state<Subscription>(subscription.symbol()).buffer;
+        if (const SubscriptionBook& book = treasury.book_of(subscription); book.source == fee.source)
+          mark -= tally::equity(stake_of(treasury, book), mark_of(treasury, book));
     }
   return figures;
 }
@@ -170,6 +173,7 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   if (const auto denied = mistaken.submit(undo)) {
     // The fees of a closed recipient are paid out by themselves.
     if (denied->rule == Code::PAID_OUT && mistaken.treasury().leavers.contains(FeeChecks::recipient())) return;
+    if (denied->rule == Code::TOO_MANY_TRANSFERS && mistaken.treasury().bookings.held.size() == bookings_held_max) return;
     if (mistaken.treasury().bookings.count == serial) violate("the newest booking can be undone", name, denied->reason);
     return;
   }

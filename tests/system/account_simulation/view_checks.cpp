@@ -13,6 +13,11 @@
 namespace tally::account_simulation {
 namespace {
 
+Money moved_gain_of(const SubscriptionStatement& line) {
+  const auto found = std::ranges::find(line.income, "moved_gains", &KindAmount::key);
+  return found == line.income.end() ? Money{} : found->amount;
+}
+
 const TopicFilter& pnl_topic() {
   static const TopicFilter filter({"pnl.update"});
   return filter;
@@ -59,6 +64,8 @@ ViewChecks::ViewChecks(const Journal& journal, const Oracle& oracle)
     : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()), computed_(pnl_topic(), {}) {}
 
 bool ViewChecks::apply_entry(const Entry& entry) {
+  for (const Event& event : entry.events)
+    if (const auto* moved = std::get_if<LotsMoved>(&event.body)) receivers_.insert(moved->move->to);
   bool changed = false;
   for (const tables::Change& change : tables_.fold(entry)) {
     if (const auto* row = std::get_if<tables::OpenPositionsRollup>(&change.row))
@@ -105,7 +112,8 @@ void ViewChecks::check_statement(const AccountStatement& statement) const {
       if (line.cash + line.buffer != own.balances.cash || line.fees != own.fees)
         violate(invariant, line.subscription, "has cash", line.cash + line.buffer, "and fees", line.fees, "instead of",
                 own.balances.cash, "and", own.fees);
-      if (const Money profit = line.realized + line.unrealized - line.fees; profit != oracle_.equity(own) - own.capital)
+      if (const Money profit = line.realized + line.unrealized - line.fees + moved_gain_of(line);
+          profit != oracle_.equity(own) - own.capital)
         violate(invariant, line.subscription, "has a P&L of", profit, "instead of", oracle_.equity(own) - own.capital);
       ++subscriptions;
     }
@@ -128,12 +136,15 @@ void ViewChecks::check_tables_and_topics(const AccountStatement& statement) cons
   constexpr std::string_view topics = "the topics agree with the oracle";
   std::map<SourceAndProduct, Quantity> position_errors = table_positions_;
   std::map<SignalSourceId, Money> realized_errors;
+  std::set<SignalSourceId> with_moved_lots;
   for (const auto& [key, realized] : table_realized_) realized_errors[key.first] += realized;
 
   for (const InvestorStatement& investor : statement.investors)
     for (const SubscriptionStatement& line : investor.subscriptions) {
       position_errors[{line.source, line.product}] -= line.position;
-      realized_errors[line.source] -= line.realized;
+      realized_errors[line.source] -= line.realized + moved_gain_of(line);
+      // The tables date and price moved lots at the move, so the two agree again when the position is closed.
+      if (line.position != Quantity{} && receivers_.contains(line.subscription)) with_moved_lots.insert(line.source);
       const auto found = topic_pnl_.find(line.subscription);
       const PnlUpdated pnl = found == topic_pnl_.end() ? PnlUpdated{} : found->second;
       if (pnl.position != line.position || pnl.realized != line.realized || pnl.fees != line.fees)
@@ -145,7 +156,7 @@ void ViewChecks::check_tables_and_topics(const AccountStatement& statement) cons
   for (const auto& [key, error] : position_errors)
     if (error != Quantity{}) violate(tables, "the position of", key.first, "in", key.second, "is off by", error);
   for (const auto& [source, error] : realized_errors)
-    if (error != Money{}) violate(tables, "the realized P&L of", source, "is off by", error);
+    if (error != Money{} && !with_moved_lots.contains(source)) violate(tables, "the realized P&L of", source, "is off by", error);
   check_positions(topics, topic_positions_);
 }
 

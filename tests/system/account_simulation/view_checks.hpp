@@ -40,6 +40,7 @@ class ViewChecks {
   tables::AccountTables tables_;
   std::map<SourceAndProduct, Quantity> table_positions_;
   std::map<SourceAndProduct, Money> table_realized_;
+  std::set<SubscriptionId> receivers_;  // of moved lots
   ComputedRows computed_;
   Positions topic_positions_;
   std::map<SubscriptionId, PnlUpdated> topic_pnl_;

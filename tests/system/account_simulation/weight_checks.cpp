@@ -125,13 +125,18 @@ Money equity_behind_sales(const AccountingOracle& before, const AccountingOracle
 void check_rebalance_orders(const AccountingWorld& world, Offset from) {
   std::set<std::pair<ProductId, bool>> ordered;
   bool buys = false;
+  int repairs = 0;  // a commission in the coin took a part of what was being sold, so the subscription covers the difference
   for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
     for (const Event& event : entry->events) {
       if (const auto* due = std::get_if<InvestmentDue>(&event.body)) buys = due->step == InvestmentStep::purchase;
       if (const auto* ended = std::get_if<IntentsReturned>(&event.body); ended && ended->batch.product == euro_pair)
         ordered.erase({euro_share, true});  // the purchases that have waited for their currency share another order
+      if (const auto* exit = std::get_if<IntentCreated>(&event.body);
+          exit && exit->product == fee_coin && exit->reason != IntentReason::rebalance && exit->open == Quantity{})
+        ++repairs;
       const auto* order = std::get_if<OrderCommanded>(&event.body);
-      if (order && order->batch.product != euro_pair && !ordered.emplace(order->batch.product, buys).second)
+      if (order && order->batch.product != euro_pair && !ordered.emplace(order->batch.product, buys).second &&
+          (order->batch.product != fee_coin || repairs-- == 0))
         violate("a rebalance sends at most one sale and one purchase for each product", order->batch.product);
     }
 }

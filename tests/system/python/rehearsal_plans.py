@@ -1,7 +1,7 @@
 """Five investors on one plan, on the whole stack and real prices. Each day is compared with plan_calculation.py.
 
 Three providers signal a long, a short and a rotation. Investors top up, save 100 at a time, withdraw and leave. The run ends
-with a rebalance.
+with a rebalance, which moves the long position into a held part.
 """
 
 from __future__ import annotations
@@ -75,6 +75,7 @@ class PlanRun:
         self.directions: dict[str, int] = {}  # only for positions that no stop has closed
         self.levels: Prices = {}
         self.chosen: list[str] = []
+        self.held = ""  # the product whose part has no source, and so no stop
         self.opens: Prices = {}
         self.closes: Prices = {}
         self.crash, self.crash_after_ticks = "", 0
@@ -243,7 +244,15 @@ class PlanRun:
         self.type("transfer confirm " + " ".join(str(row["number"]) for row in payouts))
         self.await_rest()
 
+    def hold(self, product: str) -> None:
+        file = self.stack.directory / "plan.json"
+        file.write_text(file.read_text().replace(f'"source": "{SOURCES[product]}", ', ""))
+        self.type("plan change main --file plan.json")
+        self.held = product
+
     def rebalance(self) -> None:
+        if "SPY" in self.directions:
+            self.hold("SPY")
         for books in filter(lambda books: books.is_invested, self.books.values()):
             books.rebalance(self.directions, self.opens)
         self.arm_crash()
@@ -276,7 +285,8 @@ class PlanRun:
     def await_rest(self, *expected_tasks: str) -> None:
         """Lets time pass until the broker holds the calculated positions and stops, and the status needs no operator action."""
         wanted = {product: sum(books.pockets[product].position for books in self.books.values()) for product in SOURCES}
-        stops = {product: (-position, self.levels[product]) for product, position in wanted.items() if position}
+        stops = {product: (-position, self.levels[product]) for product, position in wanted.items()
+                 if position and product != self.held}
         self.stack.settle()
         for tick in TICKS:
             if self.is_crash_due():
@@ -337,7 +347,8 @@ def run_plan(seed: int, span: str = "weeks", has_crashes: bool = False) -> tuple
         require(sum(body["step"] == "deposit" for _, body in live.events("InvestmentDue")), run.counts["deposits"],
                 "the investments")
         run.counts["payers above the hurdle"] = sum(books.charged["performance"] > 0 for books in run.books.values())
-        cases = ["stops", "rotations", "payers above the hurdle"] + ["crashes"] * has_crashes
+        run.counts["moves"] = len(list(live.events("LotsMoved")))
+        cases = ["moves", "stops", "rotations", "payers above the hurdle"] + ["crashes"] * has_crashes
         require([case for case in cases if not run.counts[case]], [], "the cases that the run did not reach")
     except RehearsalError as error:
         return False, (f"seed {seed}: FAILED at {to_iso(broker.clock.now())}: {error}\n  Journals and logs: {directory}\n"
