@@ -67,6 +67,12 @@ class AccountRecord:
         for batch, stop in self.stop_orders.items():
             terms = {"signal": "", "product": batch.rpartition("#")[0], "at": stop["at"]}
             self.intents.update({intent_of(row, batch): {**row, **terms} for row in stop["rows"]})
+        for at, cross in self.events("InternalNettingSettled"):
+            product, _, number = cross["batch"].rpartition("#")
+            if number.startswith("m"):  # moved lots have no intent either
+                terms = {"signal": "", "product": product, "at": at, "open": "0"}
+                self.intents.update({intent_of(row, cross["batch"]): {**row, **terms, "close": row["quantity"]}
+                                     for row in cross["rows"]})
 
     def events(self, *messages: str) -> Iterator[tuple[int, Json]]:
         return ((event["at"], event["body"]) for event in self._events if event["body"]["message"] in messages)

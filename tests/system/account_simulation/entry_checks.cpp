@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/investor/investor.hpp"
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
