@@ -93,7 +93,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - BooksAmended, DepositsChecked, ShortfallWrittenOff: follow once from one command.
   //  - PlanFollowed, InvestmentDue: follow once from one command or deadline.
   //  - ResizeDeferred, ResizeEnded: lead only to a deadline.
-  //  - LotMoveAccepted: follows twice from one proposal of the investor.
+  //  - LotMoveAccepted, LotsMoved: follow at most twice from one proposal of the investor.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
@@ -104,7 +104,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
       "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded",
-      "DepositsChecked", "LotMoveAccepted"};
+      "DepositsChecked", "LotMoveAccepted", "LotsMoved"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);
