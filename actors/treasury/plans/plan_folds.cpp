@@ -208,7 +208,14 @@ void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled
   if (!allocates_lots(state.rules) || !settled.immediate || payout == state.payouts.end() ||
       !state.plans.followers.contains(settled.investor))
     return;
-  if (const Money from_cash = settled.paid - payout->second.sold; from_cash > Money{})
+  Money from_cash = settled.paid - payout->second.sold;
+  for (const auto& [number, open] : state.plans.rebalances) {  // it may have replaced the waiting sales of an earlier payout
+    if (!open.restores() || open.investors.front() != settled.investor) continue;
+    for (const auto& [serial, booking] : state.bookings.kept)
+      if (const auto row = booking.rows.find({settled.investor, {}}); booking.key == open.key && row != booking.rows.end())
+        from_cash += abs(row->second.amount);
+  }
+  if (from_cash > Money{})
     state.plans.waiting.push_back({settled.investor, settled.key, InvestmentStep::restore, from_cash, settled.at});
 }
 

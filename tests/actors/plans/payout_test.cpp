@@ -17,6 +17,16 @@ struct PayoutAccount : account::PlanAccount {
 
 }  // namespace
 
+TEST_CASE_METHOD(PayoutAccount, "A payout that replaces the waiting sales of an earlier one makes up for them") {
+  REQUIRE(change({part("A", "0.5")}).empty());
+  REQUIRE(add("bob", 20'000).empty());
+  set_market("A", false);
+  for (const std::int64_t amount : {9'000, 2'000}) run(WithdrawFunds{key(), bob, Money::whole(amount), true});
+  set_market("A", true);
+  pass(120);
+  CHECK(holds() == "45 A, 4500 free");
+}
+
 TEST_CASE_METHOD(PayoutAccount, "A withdrawal sells what it pays, even if the broker's fee was not known") {
   rig.venue = scenario::HandVenue(GENERATE(1'000, 4'000, 12'000));
   price("C", "1");
