@@ -10,6 +10,7 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/plan_generators.hpp"

@@ -116,7 +116,7 @@ class PlanChecks {
   std::set<DepositKey> investments_;  // deposits, recalls and rebalances
   std::set<std::tuple<IdempotencyKey, SignalSourceId, ProductId>> open_at_payout_;
   std::set<IdempotencyKey> flattens_;
-  std::map<std::pair<SignalSourceId, ProductId>, int> directions_;
+  std::map<std::pair<SignalSourceId, ProductId>, std::int8_t> directions_;
   std::map<std::uint64_t, std::vector<ProductMark>> marks_of_moves_;  // by step
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
   bool entity_has_stopped_ = false;
