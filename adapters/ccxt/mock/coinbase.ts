@@ -55,6 +55,10 @@ export class MockCoinbase extends MockExchange {
   isNewOrder({ method, path }: MockRequest) {
     return method === "POST" && path.endsWith("/orders");
   }
+  protected override readonly limitOnlyRefusal = {
+    status: 403,
+    body: { error: "PERMISSION_DENIED", message: "Orderbook is in limit only mode" },
+  };
 
   refusal(fault: Objection) {
     if (fault === "halt") return orderFailure("ORDER_ENTRY_DISABLED", "Trading is halted");
@@ -142,6 +146,7 @@ export class MockCoinbase extends MockExchange {
       quote_min_size: "5",
       quote_max_size: orderLimits.valueMax,
       status: "online",
+      limit_only: this.conditions.limitOnly === "listed",
       trading_disabled: this.conditions.halted,
     };
   }

@@ -29,6 +29,8 @@ export interface Conditions {
   hedged: boolean;
   withdrawals: boolean;
   halted: boolean;
+  /** Coinbase and Kraken take only limit orders. Their list of markets may not show that yet. */
+  limitOnly?: "listed" | "unlisted";
   clockOffsetMs: number;
   rateLimits: boolean;
   /** Binance takes its fees in BNB. */
@@ -135,6 +137,7 @@ export abstract class MockExchange implements MockBroker {
   }
 
   abstract isNewOrder(request: MockRequest): boolean;
+  protected readonly limitOnlyRefusal?: MockResponse;
   abstract refusal(fault: Objection): MockResponse;
   /** Returns the body of a successful response, or throws a Refusal. */
   protected abstract route(request: MockRequest): unknown;
@@ -220,6 +223,7 @@ export abstract class MockExchange implements MockBroker {
 
   /** Places the order, or throws the exchange's refusal. */
   protected admit(order: MockOrderTerms) {
+    if (this.conditions.limitOnly && this.limitOnlyRefusal && order.type !== "limit") throw new Refusal(this.limitOnlyRefusal);
     const objection = this.objection(order);
     if (objection) throw new Refusal(this.refusal(objection));
     return this.account.place(order);

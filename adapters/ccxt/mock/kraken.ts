@@ -54,6 +54,7 @@ export class MockKraken extends MockExchange {
   isNewOrder({ path }: MockRequest) {
     return path === "/0/private/AddOrder";
   }
+  protected override readonly limitOnlyRefusal = { status: 200, body: { error: ["EService:Market in limit_only mode"] } };
 
   refusal(fault: Objection) {
     return { body: { error: [refusals[fault]] } };
@@ -160,7 +161,7 @@ export class MockKraken extends MockExchange {
       ordermin: "0.00005",
       costmin: "5",
       tick_size: "0.1",
-      status: this.conditions.halted ? "cancel_only" : "online",
+      status: this.conditions.halted ? "cancel_only" : this.conditions.limitOnly === "listed" ? "limit_only" : "online",
     };
   }
 

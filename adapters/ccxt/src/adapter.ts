@@ -26,7 +26,7 @@ import { type Dialect, eachSymbol } from "./dialect.js";
 import { listPage } from "./paging.js";
 import { fetchQuote } from "./quote.js";
 import { optional, required, toOrder } from "./translate.js";
-import type { Transport } from "./transport.js";
+import { LimitOnlyRefusal, type Transport } from "./transport.js";
 
 const marketsAgeMsMax = 60_000;
 /** The limit price of an order that emulates a market order, as a multiple of the ask or the bid. */
@@ -96,18 +96,15 @@ export class CcxtAdapter implements Adapter {
     });
   }
 
-  place(order: NewOrder): Promise<string> {
-    const send = async () => {
-      this.validate(order);
-      if (this.dialect.separateStops?.owns(order)) return this.dialect.separateStops.place(order);
-      const { buysAtLimit, sellsAtLimit } = this.dialect.form;
-      const atLimit = order.type === "market" && (order.side === "buy" ? buysAtLimit : sellsAtLimit);
-      return required(await this.dialect.createOrder(atLimit ? await this.marketableLimit(order) : order), "order id");
-    };
-    return this.transport.run(send, { urgent: true, order }).catch((error) => {
+  async place(order: NewOrder): Promise<string> {
+    try {
+      return await this.send(order, false);
+    } catch (error) {
       this.rulesInDoubt = true;
+      // The list of markets shows the mode up to a minute late, and may not show a mode of the whole exchange.
+      if (error instanceof LimitOnlyRefusal && order.type === "market") return this.send(order, true);
       throw error;
-    });
+    }
   }
 
   /** Never cancel a regular order by client id. Binance overwrites that id on a cancel, so a later lookup would fail. */
@@ -280,7 +277,7 @@ export class CcxtAdapter implements Adapter {
 
   private instrument(symbol: string, leverage?: string): Instrument {
     const market = this.requireMarket(symbol);
-    const tradable = market.active !== false;
+    const tradable = market.active !== false || this.dialect.isLimitOnly(market);
     return {
       symbol,
       ...this.dialect.rules(market),
@@ -295,6 +292,19 @@ export class CcxtAdapter implements Adapter {
       shortable: market.swap === true,
       margin_rate: leverage && truncate(divide("1", leverage), 9),
     };
+  }
+
+  private send(order: NewOrder, needsLimit: boolean): Promise<string> {
+    const { dialect } = this;
+    const create = async () => {
+      this.validate(order);
+      if (dialect.separateStops?.owns(order)) return dialect.separateStops.place(order);
+      const alwaysAtLimit = order.side === "buy" ? dialect.form.buysAtLimit : dialect.form.sellsAtLimit;
+      const atLimit = needsLimit || alwaysAtLimit || dialect.isLimitOnly(this.requireMarket(order.symbol));
+      const sent = order.type === "market" && atLimit ? await this.marketableLimit(order) : order;
+      return required(await dialect.createOrder(sent), "order id");
+    };
+    return this.transport.run(create, { urgent: true, order });
   }
 
   /** ccxt would round a quantity or a price silently, and the order would then differ from the host's record. */

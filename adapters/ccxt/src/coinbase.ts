@@ -45,12 +45,17 @@ export class CoinbaseDialect extends Dialect {
   override readonly certainErrors = /"(PREVIEW_)?(INSUFFICIENT_|INVALID_|UNSUPPORTED_|INELIGIBLE_|UNTRADABLE_|PERMISSION_DENIED)/;
   override readonly tooLargeErrors = /_SIZE_TOO_LARGE/;
   override readonly haltErrors = /ORDER_ENTRY_DISABLED|TRADING_DISABLED/;
+  override readonly limitOnlyErrors = /limit[ _-]only/i;
   override readonly feeSymbolsMax = Infinity;
   private readonly coinbase = this.exchange as ccxt.coinbase;
 
   override configure(): void {
     this.exchange.has.fetchCurrencies = false;
     this.exchange.options.fetchTime = "v3PublicGetBrokerageTime";
+  }
+
+  override isLimitOnly(market: ccxt.MarketInterface): boolean {
+    return market.active !== false && market.info.limit_only === true;
   }
 
   /** One tier applies to all pairs. Some countries add a sales tax to the fee. */

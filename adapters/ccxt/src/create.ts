@@ -26,7 +26,9 @@ const spotDialects = new Map<string, typeof Dialect>([
   ...perpetualDialects,
   ["coinbase", CoinbaseDialect],
   ["kraken", KrakenDialect],
+  ["myokx", OkxDialect],
   ["okx", OkxDialect],
+  ["okxus", OkxDialect],
 ]);
 
 // ccxt signs with this global, which Node.js 18 lacks.
@@ -60,8 +62,7 @@ function selectHost(dialect: Dialect, settings: Settings, setup: Setup): boolean
   if (environment !== "live" && !dialect.selectEnvironment(environment))
     settings.refuse("environment", `cannot be ${environment}: ccxt knows no separate ${environment} host for ${exchange.id}`);
   const domain = dialect.regions[settings.choice("region", ["global", ...Object.keys(dialect.regions)])];
-  // Only the live environment has regional hosts.
-  if (domain && environment === "live") exchange.hostname = domain;
+  if (domain && (environment === "live" || dialect.hasRegionalDemo)) exchange.hostname = domain;
   if (mock) exchange.urls.api = redirect(exchange.urls.api, mock) as typeof exchange.urls.api;
   if (setup.simulated && environment === "live" && !mock && setup.purpose !== "history")
     settings.refuse(

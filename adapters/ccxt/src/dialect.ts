@@ -87,10 +87,16 @@ export class Dialect {
   readonly priceBandErrors?: RegExp;
   /** Refusals during a trading halt. */
   readonly haltErrors?: RegExp;
+  /** Refusals of an order's type while the market takes only limit orders. */
+  readonly limitOnlyErrors?: RegExp;
   /** After HTTP status 403, the exchange requires that no request be sent for this long. */
   readonly ban?: { durationMs: number; text: string };
   /** The API domain for each value of the `region` setting. */
   readonly regions: Record<string, string> = {};
+  /** The simulated environments have regional hosts too. */
+  readonly hasRegionalDemo: boolean = false;
+  /** Refusals of a key that may belong to another region's host. */
+  readonly regionErrors?: RegExp;
   /** The number of symbols that one call of `feeRates` can serve within the rate limit. */
   readonly feeSymbolsMax: number = 4;
   readonly clientIds: ClientIds;
@@ -142,6 +148,11 @@ export class Dialect {
    */
   marketBuyTakesCost(): boolean {
     return !this.perpetual && this.features("createOrder").marketBuyRequiresPrice === true;
+  }
+
+  /** Whether the market is open, but refuses market orders. */
+  isLimitOnly(_market: ccxt.MarketInterface): boolean {
+    return false;
   }
 
   /** Returns the exchange's order id. */

@@ -22,6 +22,7 @@ export class KrakenDialect extends Dialect {
   override readonly uncertainErrors = /EService:(Unavailable|Busy)|Internal error/;
   override readonly certainErrors = /"(EOrder:|EGeneral:Invalid arguments)/;
   override readonly lateErrors = /EService:Deadline elapsed|Invalid arguments:deadline/;
+  override readonly limitOnlyErrors = /Market in limit_only mode/;
   override readonly feeSymbolsMax = Infinity;
   private readonly kraken = this.exchange as ccxt.kraken;
 
@@ -36,6 +37,11 @@ export class KrakenDialect extends Dialect {
 
   override timeInForce(): TimeInForce[] {
     return ["gtc", "ioc"];
+  }
+
+  /** ccxt reports such a market as inactive. */
+  override isLimitOnly(market: ccxt.MarketInterface): boolean {
+    return market.info.status === "limit_only";
   }
 
   /** A trade reports its fee in the quote currency, even if paid in the base asset. `fciq` makes Kraken charge it as reported. */

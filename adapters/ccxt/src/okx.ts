@@ -22,6 +22,9 @@ export class OkxDialect extends Dialect {
   override readonly lateErrors = /"(code|sCode)":\s*"(50036|50102|50112)"/;
   override readonly tooLargeErrors = /"sCode":\s*"(51185|5120[123])"/;
   override readonly haltErrors = /"sCode":\s*"51022"/;
+  override readonly regions = { eu: "eea.okx.com", us: "us.okx.com" };
+  override readonly hasRegionalDemo = true;
+  override readonly regionErrors = /"code":\s*"50119"/;
   private readonly okx = this.exchange as ccxt.okx;
 
   override configure(): void {

@@ -48,6 +48,9 @@ async function retryNonce(query: () => Promise<unknown>): Promise<unknown> {
   }
 }
 
+/** The exchange has certainly refused the order, because the market takes only limit orders. */
+export class LimitOnlyRefusal extends AdapterError {}
+
 export class Transport {
   private readonly calls = new AsyncLocalStorage<Call>();
   private readonly budget: RequestBudget;
@@ -167,8 +170,14 @@ export class Transport {
     }
   }
 
+  private regionAdvice(body = ""): string {
+    const { regionErrors, regions } = this.dialect;
+    const choices = ["global", ...Object.keys(regions)].join(", ");
+    return regionErrors?.test(body) ? `. A key works only in its own region. Check the setting \`region\` (${choices})` : "";
+  }
+
   private classify(error: unknown, { order, sent, sideQuery, response }: Call): AdapterError {
-    const text = errorText(error);
+    const text = errorText(error) + this.regionAdvice(response?.body);
     if (isError(error, "NotSupported")) return new AdapterError(sent ? "unknown" : "unsupported", text);
     if (!sent) return new AdapterError(sideQuery && !isError(error, ...refusals) ? "unavailable" : "rejected", text);
     // Some of ccxt's classes query an order after they have placed it. That query's failure says nothing about the order.
@@ -180,6 +189,7 @@ export class Transport {
     if (ban && response.status === 403) return new AdapterError("rate_limited", `${ban.text}. ${text}`, ban.durationMs);
     if (response.status === 429 || isError(error, "RateLimitExceeded", "DDoSProtection"))
       return new AdapterError("rate_limited", text, response.retryAfterMs ?? this.dialect.retryAfterMs ?? retryAfterMsDefault);
+    if (order && this.dialect.limitOnlyErrors?.test(response.body)) return new LimitOnlyRefusal("unavailable", text);
     if (isError(error, "MarketClosed") || marketClosed.test(response.body)) return new OrderRefused("market_closed", text);
     if (order && this.dialect.lateErrors?.test(response.body)) return new AdapterError("unavailable", text);
     if (order && haltErrors?.test(response.body)) return new AdapterError("unavailable", text);

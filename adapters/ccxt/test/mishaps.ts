@@ -5,7 +5,7 @@ import { allFills } from "../../kit/pages.js";
 import { isoTime } from "../../kit/protocol.js";
 import { stopClock } from "../../kit/test_clock.js";
 import { createAdapter } from "../src/create.js";
-import { ago, connect, fails, has, hourMs, markets, perpetual, setupOf, spot } from "./rig.js";
+import { ago, connect, fails, has, hourMs, markets, perpetual, setupOf, spot, start } from "./rig.js";
 
 for (const [exchange, symbol] of markets) {
   test(`${exchange} ${symbol}: requests adapt to a clock jump, and no deadline is extended`, async () => {
@@ -148,14 +148,44 @@ test("bybit: the key's expiry is reported, even if it is set after the login", a
   has((await adapter.check()).at(-1), { name: "key expiry", result: "warning" });
 });
 
-test("bybit: the region selects the live host", async (context) => {
-  const type = (await import(new URL("src/bybit.js", import.meta.resolve("ccxt")).href)).default.prototype;
-  context.mock.method(type, "fetch", (url: string) => Promise.reject(new Error(new URL(url).host)));
-  for (const [environment, message] of [
-    ["live", "api.bybit.kz"],
-    ["demo", "api-demo.bybit.com"],
-  ]) {
-    const adapter = await createAdapter(setupOf({ settings: { exchange: "bybit", region: "kz", environment } }), () => {});
+for (const [exchange, region, environment, message] of [
+  ["bybit", "kz", "live", "api.bybit.kz"],
+  ["bybit", "kz", "demo", "api-demo.bybit.com"],
+  ["okx", "eu", "live", "eea.okx.com"],
+  ["okx", "eu", "demo", "eea.okx.com simulated"],
+  ["okx", "us", "demo", "us.okx.com simulated"],
+  ["okx", undefined, "demo", "www.okx.com simulated"],
+  ["myokx", undefined, "demo", "eea.okx.com simulated"],
+  ["okxus", undefined, "live", "us.okx.com"],
+])
+  test(`${exchange} ${environment}: the region ${region} selects ${message}`, async (context) => {
+    const type = (await import(new URL(`src/${exchange}.js`, import.meta.resolve("ccxt")).href)).default.prototype;
+    context.mock.method(type, "fetch", function (this: { headers: object }, url: string) {
+      return Promise.reject(new Error(new URL(url).host + ("x-simulated-trading" in this.headers ? " simulated" : "")));
+    });
+    const adapter = await createAdapter(setupOf({ settings: { exchange, region, environment } }), () => {});
     await assert.rejects(adapter.time(), { message });
-  }
+  });
+
+test("okx: the error for an unknown key mentions the region", async () => {
+  const { mock, adapter } = await connect("okx", spot);
+  mock.configure({ nextResponse: { path: "/balance", status: 401, body: { code: "50119", msg: "API key doesn't exist" } } });
+  await assert.rejects(adapter.account(), /setting `region` \(global, eu, us\)/);
 });
+
+for (const exchange of ["coinbase", "kraken"])
+  for (const limitOnly of ["listed", "unlisted"] as const)
+    test(`${exchange}: a market order crosses the spread if only limit orders are taken (${limitOnly})`, async () => {
+      const { mock, adapter, place, trade } = await start(exchange, spot);
+      mock.configure({ limitOnly });
+      await adapter.connect({});
+      has((await adapter.instruments())[0], { tradable: true, status: undefined });
+      await trade();
+      await trade({ side: "sell", reduce_only: true });
+      const terms = mock.books().orders.map((row) => `${row.time_in_force} ${Math.round(Number(row.limit_price) / 400)} %`);
+      assert.deepEqual(terms, ["ioc 101 %", "ioc 99 %"]);
+      if (exchange === "kraken") await assert.rejects(place({ type: "stop", stop_price: "41000" }), { code: "unavailable" });
+      mock.fault({ kind: "lose_response" });
+      await fails(place(), "unknown");
+      assert.equal(mock.books().orders.length, limitOnly === "listed" ? 3 : 2);
+    });

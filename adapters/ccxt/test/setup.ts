@@ -28,7 +28,7 @@ const refusedSetups: [Partial<Setup>, RegExp][] = [
   [{ settings: { exchange: "okx" }, symbols: [perpetual] }, /okx has not been tested with perpetuals.*allowUntested/],
   [{ settings: { exchange: "okx" }, credentials: { ...credentials, password: "" } }, /okx needs password in the key file/],
   [{ settings: { ...bybit, region: "mars" } }, /region must be one of global, ae, eu/],
-  [{ settings: { exchange: "okx", region: "eu" } }, /region must be one of global$/],
+  [{ settings: { exchange: "kraken", region: "eu" } }, /region must be one of global$/],
   [{ settings: bybit, simulated: true }, /is live, but the configuration has simulated: true/],
   [{ settings: bybit, symbols: ["BTCUSDT"] }, /not a ccxt symbol/],
   [{ settings: bybit, symbols: ["BTC/USDT:USDT-260327"] }, /not a ccxt symbol/],
