@@ -14,7 +14,7 @@ export function createMock() {
   function post(activity: Omit<MockActivity, "id" | "date">, day = today()): void {
     const date = new Date(day);
     const id = activityId(date, ++serial);
-    server.broker.postings.push({ id, date, createdAt: new Date(), status: "executed", currency: "USD", ...activity });
+    server.broker.postings.push({ id, date, createdAt: new Date(Date.now()), status: "executed", currency: "USD", ...activity });
     server.broker.account.credit("USD", activity.netAmount ?? "0");
   }
 

@@ -131,7 +131,10 @@ export class Facts {
     if (!base) return [fact];
     const day = newYorkTime(/ on (\d{4}-\d\d-\d\d)/.exec(description)?.[1] ?? utcDate(dateOf(activity)));
     const fills = await allPages((cursor) => fillPage(this.client, { from: day, to: day + dayMs }, cursor));
-    const shares = allocateFee(fact.amount, fills, base);
+    // Later fills must not count, or the same fee would get other shares after a restart.
+    const posted = activity.createdAt?.getTime() ?? Number.POSITIVE_INFINITY;
+    const charged = fills.filter((fill) => Date.parse(fill.time) <= posted);
+    const shares = allocateFee(fact.amount, charged, base);
     if (shares.length === 0) return [fact];
     return shares.map(({ fill, amount }, index): Fact => {
       const share = { id: `${fact.id}:${index + 1}`, time: fill.time, amount };

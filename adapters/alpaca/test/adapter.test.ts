@@ -232,6 +232,18 @@ test("a day's regulatory fees go to that day's orders, and add up exactly", asyn
   assert.deepEqual(await allFacts(adapter, { since: isoTime(Date.now() + minuteMs) }), []);
 });
 
+test("a regulatory fee is not shared with an order that followed its posting", async () => {
+  const { adapter, mock, broker, trade } = await start();
+  const date = newYorkDate(Date.now() - 2 * dayMs);
+  for (const clock of ["10:00", "12:00"]) await trade({ side: "sell" }, "100", isoTime(newYorkTime(date, clock)));
+  mock.fee({ kind: "REG", amount: "0.1", date });
+  for (const posting of broker.postings) posting.createdAt = new Date(newYorkTime(date, "11:00"));
+  assert.deepEqual(
+    (await allFacts(adapter, { since: isoTime(newYorkTime(date)) })).map((fact) => [fact.time, fact.amount]),
+    [[isoTime(newYorkTime(date, "10:00")), "-0.1"]],
+  );
+});
+
 test("a dividend takes effect on its ex-date, and precedes its tax", async () => {
   const { adapter, mock } = await start();
   const ex_date = newYorkDate(Date.now() - 20 * dayMs);
