@@ -52,6 +52,13 @@ bool json_is_whole(const json::value& value, const Bytes& stored) {
   }
 }
 
+std::string entry_line(const Entry& entry, const json::value& whole) {
+  const Bytes stored = stored_bytes(entry);
+  json::object line{{"crc32c", crc32c(stored)}, {"entry", whole}};
+  if (!json_is_whole(whole, stored)) line.emplace("stored", to_hex(stored));
+  return json::serialize(line);
+}
+
 Bytes bytes_of_hex(std::string_view text) {
   auto bytes = from_hex(text);
   if (!bytes) throw JournalError("'stored' is not hexadecimal");
@@ -70,7 +77,7 @@ class ShardExport {
 
   void entry(const Entry& entry, Symbol shard) {
     const json::value whole = to_json(entry, shard);
-    write_entry(entry, whole);
+    entries_->line(entry_line(entry, whole));
     turn_to(utc_date(entry.at));
     for (std::size_t i = 0; i < entry.events.size(); ++i) write_event(entry, i, whole);
     ++report_.entries;
@@ -83,13 +90,6 @@ class ShardExport {
   }
 
  private:
-  void write_entry(const Entry& entry, const json::value& whole) {
-    const Bytes stored = stored_bytes(entry);
-    json::object line{{"crc32c", crc32c(stored)}, {"entry", whole}};
-    if (!json_is_whole(whole, stored)) line.emplace("stored", to_hex(stored));
-    entries_->line(json::serialize(line));
-  }
-
   // The entry's envelope with this one event in place of all.
   void write_event(const Entry& entry, std::size_t index, const json::value& whole) {
     const json::object line = event_line(whole, index);
@@ -253,6 +253,28 @@ ExportReport export_journal(const Journal& journal, const fs::path& out, Compres
   ++report.files;
   staged.commit();
   return report;
+}
+
+EntryPtr entry_of_export_line(std::string_view line) { return parse_line(line).entry; }
+
+Offset export_entries(const Journal& journal, Symbol shard, Offset from, Offset to, const fs::path& file) {
+  constexpr std::size_t text_bytes_max = std::size_t{16} << 20;
+  LineWriter lines(file);
+  Offset last = from - 1;
+  for (std::size_t bytes = 0; last < to && bytes < text_bytes_max;) {
+    const Offset first = last + 1;
+    last = std::min<Offset>(to, last + import_piece);
+    for_each_entry(journal, shard, first, last, [&](const Entry& entry) {
+      const std::string line = entry_line(entry, to_json(entry, shard));
+      bytes += line.size();
+      lines.line(line);
+    });
+  }
+  lines.close();
+  Offset next = from;
+  read_lines(file, [&](std::string_view line) { next += entry_of_export_line(line)->offset == next ? 1 : 0; });
+  if (next != last + 1) throw JournalError(file.string() + " lacks entry " + std::to_string(next) + ". Run `tally journal verify`");
+  return last;
 }
 
 ExportReport import_journal(const fs::path& from, Journal& into) {
