@@ -82,6 +82,9 @@ template <class E>
 void of_position(const E& drift, Keys& out) {
   if (drift.kind == DriftKind::position) out(drift.product);
 }
+inline void if_lost_trade(const DriftResolved& drift, Keys& out) {
+  if (drift.is_lost_trade() && drift.reverses == 0) of_position(drift, out);
+}
 inline void to_flattened(const FlattenPositions& command, Keys& out) {
   for (std::uint32_t i = 0; i < command.subscriptions.size(); ++i) out(command.subscriptions[i], i);
 }
@@ -333,6 +336,20 @@ using AccountTopology = Topology<
         folds<FillCorrected, BrokerSession, keys::of_account>,
         decides<FillCorrected, Reconciliation, keys::of_account>,
         decides<ReconciliationCompleted, RiskAuthority, keys::of_account>,
+        // restored backups
+        folds<RestoreBegan, RiskAuthority, keys::of_account>,
+        folds<RestoreBegan, BrokerSession, keys::of_account>,
+        folds<RestoreBegan, Treasury, keys::of_account>,
+        folds<VenueStateReported, Reconciliation, keys::of_account>,
+        folds<LostTradesCounted, NettingBook, keys::of_product>,
+        decides<LostFillAssigned, NettingBook, keys::of_product>,
+        decides<DriftResolved, Signal, keys::if_lost_trade>,
+        decides<LostEntryMatched, Subscription, keys::of_subscription>,
+        folds<LostExitCompleted, Signal, keys::of_product>,
+        folds<LostEntriesChecked, Reconciliation, keys::of_account>,
+        folds<RestoreEnded, RiskAuthority, keys::of_account>,
+        folds<RestoreEnded, BrokerSession, keys::of_account>,
+        decides<RestoreEnded, Treasury, keys::of_account>,
         // solvency
         decides<SetInvestorCeiling, Investor, keys::of_investor>,
         decides<CancelWithdrawal, Investor, keys::of_investor>,
@@ -386,6 +403,7 @@ using AccountTopology = Topology<
         decides<BookFact, Treasury, keys::of_account>,
         decides<ReverseFact, Treasury, keys::of_account>,
         decides<FactMismatched, Reconciliation, keys::of_account>,
+        decides<SelftestSettled, Treasury, keys::of_account>,
         decides<CashAttributed, Subscription, keys::rows_to_holders>,
         folds<CashAttributed, Investor, keys::rows_to_investors>,
         folds<CashAttributed, RiskAuthority, keys::of_account>,
@@ -447,6 +465,7 @@ using AccountTopology = Topology<
         decides<ShortfallWrittenOff, Investor, keys::of_investor>,
         decides<ReleaseReserve, Treasury, keys::of_account>,
         folds<VenueConnected, Treasury, keys::of_account>,
+        folds<VenueConnected, Transfers, keys::of_account>,
         // fees and periods
         decides<SetFeeTerms, Treasury, keys::of_account>,
         decides<ChargeFees, Treasury, keys::of_account>,

@@ -51,6 +51,7 @@ constexpr ProblemAlert after_settling(Code recovery, std::string_view text, std:
 constexpr CodeRow problem_row(std::string_view text, Severity severity, Entries entries, Exits exits, std::string_view label,
                               std::string_view screen, CauseCheck cause, std::string_view meaning, RemedyRow remedy,
                               std::string_view public_text, ProblemAlert alert, RefusalRow refusal = no_refusal) {
+  if (cause.match == Match::unchecked) cause = any_subject;  // the row itself shows the cause of an alert with its code
   return {
       text, cause, refusal, {false, severity, entries.blocks, exits.blocks, label, screen, meaning, remedy, public_text, alert}};
 }
@@ -73,6 +74,8 @@ constexpr CodeRow alert_row(std::string_view text, CauseCheck cause, InvestorRea
                             std::string_view explanation = {}) {
   return refusal_row(text, other, reads, explanation, cause);
 }
+
+constexpr CodeRow sent_after(int seconds, const CodeRow& row) { return {row.text, row.cause, row.refusal, row.problem, seconds}; }
 
 constexpr CodeRow rows[] = {
 #define TALLY_CODE(name, is_problem, row) row,

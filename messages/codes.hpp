@@ -124,6 +124,7 @@ struct CodeRow {
                      {"", "", RemedyNode::any},
                      "",
                      {ProblemAlert::Kind::none}};
+  std::optional<int> sent_after_seconds{};  // set if the operator must hear of it although its severity is info
 };
 
 // In the order of the enumerators.

@@ -6,6 +6,17 @@
 #include "messages/fixed_divisor.hpp"
 
 namespace tally::decimal_text {
+namespace {
+
+// Adds an example if the text is a number as people write it.
+const char* why_no_decimal(std::string_view text) {
+  if (text.ends_with('%')) return "is not a decimal number. Omit the percent sign. A rate is a fraction, such as 0.02 for 2%";
+  if (text.find_first_of(",'_ $") != std::string_view::npos && text.find_first_of("0123456789") != std::string_view::npos)
+    return "is not a decimal number. Write only digits and a decimal point, such as 1000.50";
+  return "is not a decimal number";
+}
+
+}  // namespace
 
 void overflow(const char* operation) { throw DecimalError(std::string("number out of range in ") + operation); }
 
@@ -24,11 +35,11 @@ Int128 parse(std::string_view text, int scale) {
   int decimals = -1;  // digits seen after the point; -1 before it
   for (char c : text) {
     if (c == '.') {
-      if (decimals >= 0 || digits == 0) refuse("is not a decimal number");
+      if (decimals >= 0 || digits == 0) refuse(why_no_decimal(text));
       decimals = 0;
       continue;
     }
-    if (c < '0' || c > '9') refuse("is not a decimal number");
+    if (c < '0' || c > '9') refuse(why_no_decimal(text));
     ++digits;
     if (decimals >= 0 && ++decimals > scale) {
       if (c != '0') refuse("has too many decimal places");

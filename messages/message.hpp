@@ -29,6 +29,7 @@
 #include "messages/placements.hpp"
 #include "messages/plans.hpp"
 #include "messages/queued_inputs.hpp"
+#include "messages/restores.hpp"
 #include "messages/reversals.hpp"
 #include "messages/solvency.hpp"
 #include "messages/stops.hpp"
@@ -88,7 +89,7 @@ using AnyMessage = std::variant<
     LossLimitClosed, ClosedMarketsNoted,
     // accounting
     BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled, FactAllocated,
-    FactMismatched, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived,
+    FactMismatched, SelftestSettled, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived,
     // fees and periods
     SetFeeTerms, ChargeFees, FeeTermsSet, FeesAssessed, ClosePeriod, NameInvestor, PeriodClosed, InvestorNamed,
     // transfers and approvals
@@ -114,6 +115,8 @@ using AnyMessage = std::variant<
     ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved,
     // payments
     DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
+    // restored backups
+    RestoreBegan, RestoreEnded, LostTradesCounted, LostFillAssigned, LostEntryMatched, LostExitCompleted, LostEntriesChecked,
     // the clock
     ClockChecked, ClockSetBack,
     // configuration

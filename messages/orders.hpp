@@ -429,6 +429,18 @@ struct FactMismatched {
 };
 BOOST_DESCRIBE_STRUCT(FactMismatched, (), (key, product, quantity, amount, currency, cause, at))
 
+// The result of the broker self-test's fills in one product. The treasury books `amount` to the first investor.
+struct SelftestSettled {
+  static constexpr About about{670, 1, Layer::execution, "system.reconciliation", "product at", all_fields, Speaker::shard, 10};
+  ProductId product;
+  Money amount;  // a cost is negative
+  std::string currency;  // empty: the account's
+  Quantity dust;  // cannot be sold, and stays outside the books. `amount` includes its cost
+  Quantity unclosed;  // becomes a position drift. `amount` excludes its value
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(SelftestSettled, (), (product, amount, currency, dust, unclosed, at))
+
 // position: ours against the venue's. target_residual: wanted against confirmed, after an order closed short of it. cash: money that
 // the provider moved and nobody here owns.
 enum class DriftKind : std::uint8_t { position, target_residual, cash };
@@ -501,8 +513,8 @@ enum class DriftResolution : std::uint8_t { explained_by_fills, assigned, acknow
 BOOST_DESCRIBE_ENUM(DriftResolution, explained_by_fills, assigned, acknowledged, superseded)
 
 struct DriftResolved {
-  static constexpr About about{136, 5, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 7,
-                               {{{1, 10}, {1, 11}, {3, 14}, {6, 17}}}};
+  static constexpr About about{136, 6, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 10,
+                               {{{1, 10}, {1, 11}, {3, 14}, {6, 17}, {7, 18}}}};
   std::uint64_t drift = 0;
   DriftKind kind = DriftKind::position;
   DriftResolution resolution = DriftResolution::acknowledged;
@@ -521,10 +533,14 @@ struct DriftResolved {
   std::string cash_currency{};  // in which the taker's cash changes, by `amount` or by the notional; empty: the account's
   std::string base_currency{};  // of a currency pair: `quantity` is cash in this currency
   std::uint64_t reverses = 0;   // the drift whose assignment this one takes back; 0: none
+  Time traded_at{};             // of a trade or a fee that a restored journal had lost; otherwise ns 0
+
+  bool is_lost_trade() const { return traded_at != Time{}; }
+  Time trade_time() const { return is_lost_trade() ? traded_at : at; }
 };
 BOOST_DESCRIBE_STRUCT(DriftResolved, (),
                       (drift, kind, resolution, product, quantity, price, subscription, reason, multiplier, at, key, amount,
-                       currency, investor, contract_size, cash_currency, base_currency, reverses))
+                       currency, investor, contract_size, cash_currency, base_currency, reverses, traded_at))
 
 struct DepositInTransit {
   InvestorId investor;

@@ -1,6 +1,7 @@
 // A payment as one typed record. The transfers entity checks it against the payments that are booked already.
 //
-// - One payment: DeclarePayment --> PaymentDeclared. DepositFunds, AmendBooks or AdvanceTransfer then books it under its key.
+// - One payment: DeclarePayment --> PaymentDeclared. DepositFunds, FollowPlan, AmendBooks or AdvanceTransfer then books it
+//   under its key.
 // - A table: RecordDeposits --> DepositsChecked. The treasury then books all rows or none.
 //
 // A payment that is booked without a declaration counts as a script's, without flags.
@@ -64,13 +65,14 @@ BOOST_DESCRIBE_STRUCT(RecordDeposits, (), (key, by, rows))
 
 struct PaymentDeclared {
   static constexpr About about{
-      642, 1, Layer::ledger, "pnl.transfer", "investor key another keep_cash", all_fields, Speaker::shard, 10};
+      642, 1, Layer::ledger, "pnl.transfer", "investor key another keep_cash date", all_fields, Speaker::shard, 10};
   IdempotencyKey key;  // under which the ledger books it
   InvestorId investor;
   bool another = false;
   bool keep_cash = false;
+  std::string date{};  // of a deposit. FollowPlan has no field for it
 };
-BOOST_DESCRIBE_STRUCT(PaymentDeclared, (), (key, investor, another, keep_cash))
+BOOST_DESCRIBE_STRUCT(PaymentDeclared, (), (key, investor, another, keep_cash, date))
 
 // The rows of RecordDeposits that are new.
 struct DepositsChecked {

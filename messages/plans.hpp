@@ -105,9 +105,11 @@ enum class InvestmentStep : std::uint8_t {
   refill,    // gives the proceeds of that to the flat parts
   pause,     // before a rebalance moves lots, waits for the open orders of the subscriptions concerned
   move,      // one round of those moves (messages/lot_moves.hpp)
-  cancel     // ends a rebalance before its sales
+  cancel,    // ends a rebalance before its sales
+  enrol,     // in a restored account, creates the plan's subscriptions without capital, so that they can take lost fills
+  settle     // when the restore ends, moves the capital that those fills have spent or freed
 };
-BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill, pause, move, cancel)
+BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill, pause, move, cancel, enrol, settle)
 
 // Whether the treasury waits for the step's requests to end, and then takes a second step.
 constexpr bool is_sale_step(InvestmentStep step) {

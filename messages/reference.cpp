@@ -25,13 +25,25 @@ constexpr std::array<std::string_view, 17> signal_trader_events{
 
 constexpr std::string_view opening =
     "# Messages\n\n"
-    "This page lists every command and event. It is generated from the structs in `messages/` by\n"
-    "`tally schema --reference > docs/reference/messages.md`, and a test checks that it is current. The comment above each\n"
-    "struct explains the message. [Stored bytes](../internals/formats/stored-bytes.md) describes the binary encoding, and\n"
-    "`tally schema NAME` prints the JSON Schema.\n\n"
+    "`tally schema --reference` generates this list of all commands and events, and `tally schema NAME` prints a JSON Schema.\n"
+    "The comments in `messages/` explain each message. [Stored bytes](../internals/formats/stored-bytes.md) describes the encoding.\n\n"
     "In JSON, a message is one object with `message` (its name), `schema_version` and its fields. Decimals, ids and\n"
-    "enumerators are strings. Times are integers (UTC nanoseconds). You may omit a field that has a default.\n"
+    "enumerators are strings. Times are integers (UTC nanoseconds). You may omit a field that is optional or has a default.\n"
     "★ marks the core events on the path from signal to ledger.\n";
+
+// Fields that many messages share. The page states their types once.
+struct CommonField {
+  std::string_view name;
+  std::string_view type;
+  bool operator==(const CommonField&) const = default;
+};
+constexpr CommonField common_fields[] = {
+    {"account", "AccountId"}, {"amount", "Money"}, {"at", "Time"}, {"batch", "BatchId"}, {"by", "OperatorId"},
+    {"currency", "text"}, {"execution", "ExecutionId"}, {"fee", "Money"}, {"investor", "InvestorId"},
+    {"key", "IdempotencyKey"}, {"mark", "Price"}, {"minimum_unit", "Money"}, {"number", "uint64"},
+    {"order", "ClientOrderId"}, {"price", "Price"}, {"product", "ProductId"}, {"quantity", "Quantity"}, {"reason", "text"},
+    {"rule", "RuleId"}, {"source", "SignalSourceId"}, {"subscription", "SubscriptionId"}, {"venue", "VenueId"},
+};
 
 struct LayerText {
   Layer layer;
@@ -58,10 +70,10 @@ std::string tagged(const Type& type) {
   return name + (name == "Idempotency" ? "Key" : "Id");
 }
 
-// Tables of the structs and enumerations that fields are made of, by name; filled as they are met.
+// Descriptions of the structs and enumerations that fields are made of, by name; filled as they are met.
 using Parts = std::map<std::string, std::string, std::less<>>;
 
-std::string fields_table(const Type& type, const boost::json::object& defaults, Parts& parts);
+std::string field_list(const Type& type, const boost::json::object& defaults, Parts& parts);
 
 std::string anchor(std::string_view name) {
   std::string lower(name);
@@ -80,7 +92,7 @@ std::string enumerators(const Type& type) {
 std::string type_text(const Type& type, Parts& parts) {
   const std::string name(type.name);
   switch (type.kind) {
-    case Kind::boolean: return "true or false";
+    case Kind::boolean: return "boolean";
     case Kind::text: return "text";
     case Kind::direction: return "-1, 0 or 1";
     case Kind::intent_id:
@@ -91,27 +103,30 @@ std::string type_text(const Type& type, Parts& parts) {
     case Kind::decimal:
     case Kind::id:
     case Kind::token: return tagged(type);
-    case Kind::signed_integer: return "integer, " + std::to_string(type.size) + " bits";
-    case Kind::unsigned_integer: return "integer ≥ 0, " + std::to_string(type.size) + " bits";
+    case Kind::signed_integer: return "int" + std::to_string(type.size);
+    case Kind::unsigned_integer: return "uint" + std::to_string(type.size);
     case Kind::optional: return type_text(*type.element, parts) + ", optional";
     case Kind::list: return "list of " + type_text(*type.element, parts);
     case Kind::message: break;
     case Kind::enumeration:
     case Kind::structure:
       if (!parts.contains(name))
-        parts[name] = type.kind == Kind::enumeration ? enumerators(type) : fields_table(type, type.defaults(), parts);
+        parts[name] = type.kind == Kind::enumeration ? enumerators(type) : field_list(type, type.defaults(), parts);
   }
   return anchor(name);
 }
 
-std::string fields_table(const Type& type, const boost::json::object& defaults, Parts& parts) {
-  std::string table = "| Field | Type | Default |\n|---|---|---|\n";
+std::string field_list(const Type& type, const boost::json::object& defaults, Parts& parts) {
+  std::string text;
   for (std::size_t i = 0; i < type.fields.size(); ++i) {
-    const boost::json::value* value = defaults.if_contains(type.names[i]);
-    const std::string fallback = type.is_required(i) ? "" : value ? "`" + boost::json::serialize(*value) + "`" : "absent";
-    table += "| `" + std::string(type.names[i]) + "` | " + type_text(*type.fields[i], parts) + " | " + fallback + " |\n";
+    std::string notes = type_text(*type.fields[i], parts);
+    if (std::ranges::count(common_fields, CommonField{type.names[i], notes}) > 0) notes.clear();
+    if (const boost::json::value* value = defaults.if_contains(type.names[i]); value && !type.is_required(i))
+      notes += (notes.empty() ? "default `" : ", default `") + boost::json::serialize(*value) + "`";
+    text += (i == 0 ? "`" : ",\n`") + std::string(type.names[i]) + "`";
+    if (!notes.empty()) text += " (" + notes + ")";
   }
-  return table;
+  return text + "\n";
 }
 
 std::string key_text(std::string_view key) {
@@ -127,10 +142,10 @@ std::string section(std::string_view name, const About& about, const std::string
          (marked ? ". ★\n\n" : ".\n\n") + fields;
 }
 
-std::string message_table(const CatalogRow& row, Parts& parts) {
+std::string message_fields(const CatalogRow& row, Parts& parts) {
   Message defaults;
   defaults.reset(row.alternative);
-  return fields_table(type_table::type_of(row), to_json(defaults).as_object(), parts);
+  return field_list(type_table::type_of(row), to_json(defaults).as_object(), parts);
 }
 
 }  // namespace
@@ -138,10 +153,14 @@ std::string message_table(const CatalogRow& row, Parts& parts) {
 std::string message_reference() {
   Parts parts;
   std::string page(opening);
+  page += "\n## Common fields\n\nThese fields have the following types, unless a message states another.\n\n";
+  page += "| Field | Type |\n|---|---|\n";
+  for (const CommonField& field : common_fields)
+    page += "| `" + std::string(field.name) + "` | " + std::string(field.type) + " |\n";
   for (const LayerText& layer : layers) {
     page += "\n## " + std::string(layer.title) + "\n\n" + std::string(layer.text) + "\n";
     for (const CatalogRow& row : catalog())
-      if (row.about.layer == layer.layer) page += section(row.name, row.about, message_table(row, parts));
+      if (row.about.layer == layer.layer) page += section(row.name, row.about, message_fields(row, parts));
   }
   page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](api-clients.md#topics).\n\n| Topic | Messages |\n|---|---|\n";
   for (const TopicRow& row : topics()) {

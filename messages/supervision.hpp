@@ -67,7 +67,7 @@ BOOST_DESCRIBE_STRUCT(PriceReached, (), (target, product, price, source, at, rat
 // A host began to run the shard, or set its time back. What was in flight before is in doubt; openings are disarmed.
 struct ShardStarted {
   static constexpr About about{
-      152, 5, Layer::system, "system.shard", "node at", 3, Speaker::shard, 8, {{{1, 3}, {2, 4}, {3, 5}, {8, 6}}}};
+      152, 6, Layer::system, "system.shard", "node at", 3, Speaker::shard, 10, {{{1, 3}, {2, 4}, {3, 5}, {8, 6}, {8, 7}}}};
   std::string node;
   std::string build;
   Time at;
@@ -75,6 +75,7 @@ struct ShardStarted {
   std::uint16_t rules = 1;        // by which entities decide from here on (messages/formats.hpp)
   bool live_clock = false;        // an account that trades in real time; recorded from rules 8 on
   std::int64_t set_back_ns = 0;   // the journal's time was this far ahead of `at`, and continues from `at`
+  bool from_copy = false;         // `generation` began with a restore, an import or a forced recovery
 
   // The new time of a timer or a timestamp. A timer keeps its remaining time, and a timestamp is not left in the future.
   constexpr Time corrected(Time time) const {
@@ -82,7 +83,7 @@ struct ShardStarted {
     return time - at > set_back_ns ? time + -set_back_ns : at;
   }
 };
-BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules, live_clock, set_back_ns))
+BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules, live_clock, set_back_ns, from_copy))
 
 // unchecked: there is nobody to ask. unanswered: nobody responded in time. corrected: the machine's clock is wrong, and not used.
 enum class ClockVerdict : std::uint8_t { unchecked, checking, unanswered, confirmed, corrected };
@@ -121,7 +122,7 @@ struct EntityRestarted {
   static constexpr About about{153, 1, Layer::system, "system.supervision", "entity input attempt"};
   EntityRef entity;
   Offset input = 0;      // the entry it failed on
-  std::uint32_t attempt = 0;
+  std::uint32_t attempt = 0;  // 0: an operator's crash test, after entry `input`
   std::string cause;
   std::uint64_t replayed = 0;     // entries
   std::int64_t duration_us = 0;

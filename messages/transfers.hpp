@@ -45,7 +45,7 @@ struct SetTransferPolicy {
 };
 BOOST_DESCRIBE_STRUCT(SetTransferPolicy, (), (key, by, policy))
 
-// The node's request to approve a configuration version with new payment instructions.
+// The node's request to approve a configuration version with new payment instructions, or with a new destination for alerts.
 struct PaymentInstructionsProposed {
   static constexpr About about{630, 1, Layer::system, "system.bundle", "key", all_fields, Speaker::shard, 9};
   IdempotencyKey key;  // of the version's BundleRecorded

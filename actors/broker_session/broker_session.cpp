@@ -133,6 +133,8 @@ void BrokerSession::decide(const State& state, const PlacementRequested& request
 void BrokerSession::decide(const State& state, const CancelRequested& request, const Moment& moment, Out<Events>& out) {
   for (const auto& [id, order] : state.open)
     if (order.batch == request.batch && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
+  if (state.restored_since && request.batch.kind == BatchKind::stop)
+    resting_stops::cancel_orphans(state, request.batch.product, moment, out);
 }
 
 // What the venue does not know yet is changed once it does (judgement.cpp).
@@ -220,7 +222,10 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
   };
   for (const ExecutionReported& execution : report.executions) take(execution);
   for (const ExecutionReported& open : report.open_orders) {
-    if (resting_stops::cancel_if_orphan(state, open, report.request, moment, out)) continue;
+    if (resting_stops::is_orphan(state, moment.self, open, report)) {
+      resting_stops::cancel_unless_kept(state, open, report, moment, out);
+      continue;
+    }
     at_venue.insert(open.order);
     take(open);
     judge_presence(state.find(open.order), open, report.request, draft);

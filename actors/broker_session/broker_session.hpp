@@ -101,6 +101,7 @@ struct BrokerSessionState {
   boost::container::flat_map<ProductId, Time> last_splits{};  // as in Placement
   boost::container::flat_map<ClientOrderId, ProductId> orphan_stops{};  // that are being cancelled
   bool may_have_orphans = false;  // from the start of a restored journal until the broker's first complete state
+  std::optional<Time> restored_since{};  // as in RestoreBegan, until RestoreEnded
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
@@ -108,11 +109,11 @@ struct BrokerSessionState {
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
                        generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms, last_splits,
-                       orphan_stops, may_have_orphans))
+                       orphan_stops, may_have_orphans, restored_since))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;
@@ -123,7 +124,7 @@ struct BrokerSession {
   using Inputs = inputs<AccountConfigured, ProductDefined, RiskApproved, NetOrderRequested, CancelRequested, OrderChangeRequested,
                         OrderSendReported, ExecutionReported, TradeReported, OrderChangeReported, VenueStateRequested,
                         VenueStateReported, ShardStarted, DeadlineReached, HaltTrading, FillCorrected, BrokerTermsReported,
-                        PlacementRequested, BookFact>;
+                        PlacementRequested, BookFact, RestoreBegan, RestoreEnded>;
   using Events =
       events<OrderCommanded, OrderCancelCommanded, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled,
              OrderCancelRejected, OrderInDoubt, ReportMismatched, VenueStateFolded, AlertTriggered, DeadlineSet, OrderChangeCommanded,
@@ -160,6 +161,8 @@ struct BrokerSession {
   static void evolve(State&, const DeadlineReached&);
   static void evolve(State&, const BrokerTermsReported&);
   static void evolve(State&, const BookFact&);  // only splits from the broker
+  static void evolve(State& state, const RestoreBegan& began) { state.restored_since = began.since; }
+  static void evolve(State& state, const RestoreEnded&) { state.restored_since.reset(); }
 
   // Its own events.
   static void evolve(State&, const OrderCommanded&);

@@ -29,6 +29,8 @@ class Draft {
   const Moment& moment() const { return moment_; }
   std::uint16_t rules() const { return state_.rules; }
 
+  bool is_restoring() const { return state_.restored_since.has_value(); }
+
   Multiplier multiplier_of(ProductId product) const {
     const auto size = state_.lots.find(product);
     return size == state_.lots.end() ? Multiplier{} : size->second.multiplier;
@@ -52,6 +54,7 @@ class Draft {
     const Dispute dispute{order, execution, why};
     if (state_.disputes.contains(dispute) || (keeps_ && !disputed_.insert(dispute).second)) return;
     unbooked(order, execution, why, reason, fact);
+    if (is_restoring() && !find(order)) severity = Severity::info;  // the restore has one alert, and lists these
     out_(AlertTriggered{why, severity, std::string(order.text()), std::move(reason), moment_.now});
   }
 
@@ -81,7 +84,8 @@ class Draft {
 
   // Whether a trade of then may be one of an order of ours that is forgotten here.
   bool may_be_forgotten(Time at) const {
-    return at < moment_.now + -state_.closed_kept_ns || (tracks_forgotten_orders(state_.rules) && at <= state_.forgotten_to);
+    const Time known_to = state_.restored_since.value_or(moment_.now);  // a backup forgets nothing while it is not in use
+    return at < known_to + -state_.closed_kept_ns || (tracks_forgotten_orders(state_.rules) && at <= state_.forgotten_to);
   }
 
  private:

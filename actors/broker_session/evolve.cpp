@@ -6,6 +6,7 @@
 #include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
+#include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "messages/assert.hpp"
 
@@ -157,6 +158,9 @@ void BrokerSession::evolve(State& state, const VenueStateReported& report) {
     const bool is_listed = std::ranges::count(report.open_orders, orphan->first, &ExecutionReported::order) > 0;
     orphan = is_listed ? orphan + 1 : state.orphan_stops.erase(orphan);
   }
+  for (const ExecutionReported& listed : report.open_orders)
+    if (state.restored_since && resting_stops::is_orphan(state, report.account.symbol(), listed, report))
+      state.orphan_stops.emplace(listed.order, listed.product);
   for (const ExecutionReported& execution : report.executions | std::views::reverse)  // of two with one id the first is judged
     note_trade(state, execution);
   for (const ExecutionReported& listed : report.open_orders)

@@ -344,6 +344,7 @@ std::string text_of(const ExecutionReported& trade) {
 void judge_orphan(const ExecutionReported& report, Draft& draft) {
   const bool trade = report.type == ExecutionType::trade;
   if (trade && (draft.may_be_forgotten(report.at) || draft.disputed(report.order, report.execution))) return;
+  if (trade && draft.is_restoring()) return judge_stranger(report, draft);  // it was reported only to the lost node
   Unbooked fact = unbooked_of(report);
   fact.quantity = {};  // the positions of the same records have it
   draft.mismatch(report.order, report.execution, rule::orphan, Severity::critical,

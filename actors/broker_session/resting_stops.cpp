@@ -19,9 +19,23 @@ bool has_had_stop(const BrokerSessionState& state, ProductId product) {
   return std::ranges::any_of(state.open, is_stop_for_product) || std::ranges::any_of(state.closed, is_stop_for_product);
 }
 
+bool has_orphan(const BrokerSessionState& state, ProductId product) {
+  return std::ranges::any_of(state.orphan_stops, [&](const auto& orphan) { return orphan.second == product; });
+}
+
+// Someone may have traded at the broker since the node was lost.
+bool exceeds_position(const ExecutionReported& stop, const VenueStateReported& report) {
+  if (report.unverified) return false;
+  Quantity rest;
+  for (const VenuePosition& position : report.positions)
+    if (position.product == stop.product) rest += stop.side == Side::sell ? position.quantity : -position.quantity;
+  for (const ExecutionReported& open : report.open_orders)
+    if (open.product == stop.product && open.side == stop.side) rest -= open.leaves_quantity;
+  return rest < Quantity{};
+}
+
 }  // namespace
 
-// Checks an order request against the rules for stops. If it fails, emits OrderRejected and returns false.
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out) {
   const auto reject = [&](OrderCause cause, const char* reason) {
@@ -33,27 +47,45 @@ bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOr
     return reject(OrderCause::other, "a protective stop must be a stop order with a positive quantity");
   if (state.may_have_orphans && (is_stop || has_had_stop(state, request.batch.product)))
     return reject(OrderCause::broker_unavailable, "the restored account has not been reconciled with the broker's stops yet");
-  for (const auto& [orphan, product] : state.orphan_stops) {
-    if (product != request.batch.product) continue;
-    out(OrderCancelCommanded{orphan, product, AccountId(moment.self), moment.now});  // the last cancel may have been lost
-    return reject(OrderCause::broker_unavailable, "an earlier stop has to be cancelled at the broker first");
+  if (state.may_have_orphans && state.restored_since)  // the lost node may have made this exit already
+    return reject(OrderCause::broker_unavailable, "the restored account has not read the broker's trades yet");
+  if (!has_orphan(state, request.batch.product)) return true;
+  if (is_stop && state.restored_since) {  // the netting book knows whether its stops can replace them yet
+    out(OrderRejected{id, request.batch, request.quantity, broker_session::rule::orphan_stop,
+                      "the lost node's stop still rests at the broker", OrderCause::broker_unavailable});
+    return false;
   }
-  return true;
+  cancel_orphans(state, request.batch.product, moment, out);  // the last cancel may have been lost
+  return reject(OrderCause::broker_unavailable, "an earlier stop has to be cancelled at the broker first");
 }
 
-bool cancel_if_orphan(const BrokerSessionState& state, const ExecutionReported& listed, std::uint64_t request,
-                      const Moment& moment, Out<BrokerSession::Events>& out) {
-  if (!cancels_orphan_stops(state.rules) || !is_stop_of(moment.self, listed.order)) return false;
-  if (const Order* known = state.find(listed.order); known && (!known->closed() || known->asked >= request)) return false;
-  if (!state.orphan_stops.contains(listed.order))
-    out(AlertTriggered{broker_session::rule::orphan_stop, Severity::warning, std::string(listed.order.text()),
-                       "The broker has a protective stop for " + listed.leaves_quantity.text() + " " +
-                           std::string(listed.product.text()) +
+bool is_orphan(const BrokerSessionState& state, Symbol account, const ExecutionReported& listed,
+               const VenueStateReported& report) {
+  if (!cancels_orphan_stops(state.rules) || !is_stop_of(account, listed.order)) return false;
+  const Order* known = state.find(listed.order);
+  return !known || (known->closed() && known->asked < report.request);
+}
+
+void cancel_unless_kept(const BrokerSessionState& state, const ExecutionReported& orphan, const VenueStateReported& report,
+                        const Moment& moment, Out<BrokerSession::Events>& out) {
+  if (state.restored_since && !exceeds_position(orphan, report)) return;
+  if (!state.orphan_stops.contains(orphan.order))
+    out(AlertTriggered{broker_session::rule::orphan_stop, Severity::warning, std::string(orphan.order.text()),
+                       "The broker has a protective stop for " + orphan.leaves_quantity.text() + " " +
+                           std::string(orphan.product.text()) +
                            " that is not open in the journal, as after a restored backup. It is being cancelled. Check with "
                            "`tally status` that the position is protected again.",
                        moment.now});
-  out(OrderCancelCommanded{listed.order, listed.product, AccountId(moment.self), moment.now});
-  return true;
+  out(OrderCancelCommanded{orphan.order, orphan.product, AccountId(moment.self), moment.now});
+}
+
+bool keeps_lost_stop(const BrokerSessionState& state, ProductId product) {
+  return state.restored_since && has_orphan(state, product);
+}
+
+void cancel_orphans(const BrokerSessionState& state, ProductId product, const Moment& moment, Out<BrokerSession::Events>& out) {
+  for (const auto& [orphan, its_product] : state.orphan_stops)
+    if (its_product == product) out(OrderCancelCommanded{orphan, product, AccountId(moment.self), moment.now});
 }
 
 void renew_if_old(const ClientOrderId& id, const VenueStateReported& report, Draft& draft) {

@@ -3,6 +3,8 @@
 // Invariants
 //  - A stop that a broker has accepted ends only by the broker's report. If it is merely absent, it is in doubt.
 //  - An orphan is a stop of this account that the broker lists, but that is not open here. Each reconciliation cancels it.
+//  - During a restore's hold, orphans are the only protection of the lost purchases. They then rest until an exit is due, the
+//    netting book cancels a stop in their product, or they exceed the broker's position.
 //  - No order is sent while its product may have an orphan, because both could sell the same position.
 #pragma once
 
@@ -14,10 +16,16 @@ namespace tally::resting_stops {
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out);
 
-// Cancels `listed` if it is an orphan, and returns whether it is. `listed` is an open order from the broker's response to the
-// state query with the number `request`.
-bool cancel_if_orphan(const BrokerSessionState& state, const ExecutionReported& listed, std::uint64_t request,
-                      const Moment& moment, Out<BrokerSession::Events>& out);
+// `listed` is one of the report's open orders.
+bool is_orphan(const BrokerSessionState& state, Symbol account, const ExecutionReported& listed,
+               const VenueStateReported& report);
+
+// Cancels an orphan of the report, unless it is kept during a restore.
+void cancel_unless_kept(const BrokerSessionState& state, const ExecutionReported& orphan, const VenueStateReported& report,
+                        const Moment& moment, Out<BrokerSession::Events>& out);
+
+bool keeps_lost_stop(const BrokerSessionState& state, ProductId product);
+void cancel_orphans(const BrokerSessionState& state, ProductId product, const Moment& moment, Out<BrokerSession::Events>& out);
 
 // Cancels a stop that the broker lists and that is over 60 days old, so that the netting book places a new one. An exchange may
 // not find an order that is older than 90 days, even if it has just filled. This applies only to coins, whose markets never

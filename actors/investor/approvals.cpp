@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/rules/denial.hpp"
 
 namespace tally {
@@ -50,6 +51,7 @@ void Investor::decide(const State& state, const CommandApproved& approved, const
   if (!command.withdrawal) return;
   WithdrawFunds withdrawal = *command.withdrawal;
   withdrawal.by = {};  // an investor's own request would start another transfer
+  if (is_paper_funding(withdrawal, moment.rules)) withdrawal.payee.clear();  // so would this payee
   if (const auto denied = withdrawal_denial(unguarded, withdrawal, moment))
     out(ApprovedWithdrawalDenied{approved.transfer, denied->reason});
   decide(unguarded, withdrawal, moment, out);

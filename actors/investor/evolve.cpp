@@ -158,6 +158,7 @@ void Investor::evolve(State& state, const DriftResolved& drift) {
   }
   add_cash(holding.stake, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
   add_traded(holding, drift, drift.quantity);
+  if (drift.is_lost_trade()) state.lost_traders.insert(*drift.subscription);
   if (drift.base_currency.empty()) state.marks[holding.product] = drift.price;
 }
 

@@ -3,6 +3,7 @@
 //   deposit     gather --> deposit
 //   rebalance   pause --> move (lot_moves.cpp) --> sale --> purchase
 //   payout      the withdrawal (plan_payout.hpp) --> restore --> refill
+//   lost days   enrol --> settle (lost_capital.cpp)
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
@@ -42,6 +43,12 @@ void PlanStep::run() {
       break;
     case InvestmentStep::move:
       move_lots();
+      break;
+    case InvestmentStep::enrol:
+      enrol();
+      break;
+    case InvestmentStep::settle:
+      settle_lost_trades();
       break;
     case InvestmentStep::cancel:
       break;
@@ -119,10 +126,10 @@ void PlanStep::sell_for_rebalance() {
     for (Member& member : part.members) {
       if (member.is_dropped()) {
         deactivate_and_close(member);
-      } else if (member.holding && !member.holding->terms.active) {
+      } else if (!member.is_active()) {
         unweighted.push_back(&member);
       } else if (member.holding && member.holding->source != delivery_source()) {
-        if (member.is_listed) apply_terms(part, member);
+        if (member.is_listed && !member.is_retired()) apply_terms(part, member);  // a retired one rejoins with the purchases
         // A member without a slot needs no capital. It may have kept foreign cash.
         if (part.group && member.holding->slot == SlotStatus::free) request_reduction(member, ResizeKind::shrink, {});
       }
@@ -131,7 +138,7 @@ void PlanStep::sell_for_rebalance() {
   const bool buys = std::ranges::any_of(allocation.parts, [](const AllocationPart& share) { return share.lots > share.held; });
   for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
     const Member* member = allocation.places[i].member;
-    if (!member || !member->holding || !member->holding->terms.active) continue;
+    if (!member || !member->holding || !member->is_active()) continue;
     const AllocationPart& share = allocation.parts[i];
     const bool gives_remainder = buys && share.is_counted() && !member->holding->loss_limit;
     const Money capital =
@@ -251,7 +258,8 @@ void Investor::decide(const State&, const PlanFollowed& followed, const Moment& 
 
 // A sale step is skipped if it was delayed by a stopped entity, because its marks are stale.
 void Investor::decide(const State& state, const InvestmentDue& due, Row row, const Moment& moment, Out<Events>& out) {
-  const bool withdraws = state.withdrawal && !(due.step == InvestmentStep::recall && state.withdrawal->clearing);
+  const bool only_books = due.step == InvestmentStep::enrol || due.step == InvestmentStep::settle;
+  const bool withdraws = state.withdrawal && !only_books && !(due.step == InvestmentStep::recall && state.withdrawal->clearing);
   if (withdraws || state.closing || ((is_sale_step(due.step) || due.step == InvestmentStep::move) && moment.since < moment.now))
     return;
   PlanStep(state, due, due.rows.at(row.index), moment, out).run();

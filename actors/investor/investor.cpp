@@ -6,6 +6,7 @@
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
 #include "actors/investor/first_deposit.hpp"
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
@@ -121,6 +122,9 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {Code::WITHDRAWAL_IN_PROGRESS, "another withdrawal is under way"}, out);
+  const bool funds_deposit = is_paper_funding(ask, moment.rules);
+  if (funds_deposit && ask.amount > virtual_capital(state))
+    return deny(ask.key, {Code::INSUFFICIENT_CASH, "the deposit exceeds this investor's equity. Take it from another one"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit, virtual_capital(state), ask.immediate);
   if (const Money unfunded = unfunded_deliveries(state); ask.amount > payable && !ask.immediate && unfunded > Money{})
     return deny(ask.key,
@@ -152,7 +156,8 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {Code::INSUFFICIENT_CASH, "nothing is left to withdraw"}, out);
 
-  if (state.transfer_control != TransferControl::off || (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
+  if (funds_deposit || state.transfer_control != TransferControl::off ||
+      (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
   const bool partial = resizes_waiting_entries(moment.rules) && ask.immediate &&
                        virtual_capital(state) - ask.amount >= small_balance_limit(ask.minimum_unit);

@@ -24,6 +24,7 @@
 
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
+#include <set>
 
 #include "actors/rules/keys/permanent_dedupe_index.hpp"
 #include "actors/rules/capital.hpp"
@@ -41,7 +42,7 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
@@ -192,6 +193,7 @@ struct Investor {
     std::optional<Closing> closing{};
     RecentDeposits confirmed{};  // those that were announced; not used since rules 10
     Boxed<PlanProgress> progress{};
+    std::set<SubscriptionId> lost_traders{};  // the owners of trades that a restored journal had lost
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -292,7 +294,8 @@ BOOST_DESCRIBE_STRUCT(Investor::PlanProgress, (),
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed, progress))
+                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed, progress,
+                       lost_traders))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);

@@ -123,9 +123,12 @@ void alert_untracked_withdrawal(const Investor::State& state, const Investor::Wi
       state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(pending.key);
   if (!tracks_delayed_withdrawals(moment.rules) || !pending.waited || is_tracked || paid == Money{}) return;
   const std::string name(moment.self.text());
+  // A withdrawal that has funded a paper deposit must not be sent, and only its transfer shows that.
+  const char* advice = lists_delayed_payouts(moment.rules) ? "Send the money only if `tally status` lists it as not sent."
+                                                           : "Send the money, unless you already have.";
   out(AlertTriggered{Code::WITHDRAWAL_BOOKED, Severity::info, name,
                      "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
-                         std::string(pending.key.text()) + "). Send the money, unless you already have.",
+                         std::string(pending.key.text()) + "). " + advice,
                      moment.now});
 }
 

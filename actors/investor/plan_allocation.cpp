@@ -24,6 +24,11 @@ class AllocationBuilder {
       : state_(state), inputs_(inputs), result_(result) {}
 
   void build(const PlanPortfolio& portfolio) {
+    planned_equity_ = inputs_.cash;
+    for (const Part& part : portfolio.parts) planned_equity_ += std::max(part.equity, Money{});
+    for (const Member& other : portfolio.others)
+      planned_equity_ += other.is_dropped() ? std::max(other.equity, Money{}) : Money{};
+
     AllocationPart cash{Ratio::whole(slot_weight_scale), inputs_.cash};
     for (const Part& part : portfolio.parts) {
       if (!part.is_active) {
@@ -88,7 +93,7 @@ class AllocationBuilder {
       if (uses_slot(member)) {
         add_member(&part, member, Ratio::from_units(weight.units() / slots));
       } else if (member.equity > Money{}) {
-        const bool is_emptied = member.is_dropped() || (member.holding->terms.active && member.holding->slot == SlotStatus::free);
+        const bool is_emptied = member.is_dropped() || (member.is_active() && member.holding->slot == SlotStatus::free);
         free_slots.equity += member.equity;
         free_slots.locked += inputs_.flow == Flow::rebalance && is_emptied ? Money{} : member.equity;
       }
@@ -172,7 +177,7 @@ class AllocationBuilder {
     if (inputs_.flow == Flow::restore && capital == Money{} && source && holding->group) {
       // Its spare capital is in the pool. It must not seem below its weight, or it would offset the excess of another part.
       const Money target =
-          scaled(std::max(virtual_capital(state_), Money{}), share.weight, Ratio::whole(slot_weight_scale), Rounding::down);
+          scaled(std::max(planned_equity_, Money{}), share.weight, Ratio::whole(slot_weight_scale), Rounding::down);
       equity_per_lot =
           std::max(equity_per_lot, std::min(Money::from_units(target.units() / held),
                                             scaled(lot.value, source->stop_ratio_max, terms.risk_fraction, Rounding::up)));
@@ -199,6 +204,7 @@ class AllocationBuilder {
   const Investor::State& state_;
   const AllocationInputs& inputs_;
   PlanAllocation& result_;
+  Money planned_equity_;  // without the subscriptions outside the plan
   boost::container::flat_map<const Member*, Ratio> joining_weights_;
 };
 

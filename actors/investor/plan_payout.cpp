@@ -25,6 +25,7 @@ AllocationParts without_sales(const Investor::State& state, const PlanAllocation
     const Stake& stake = member->holding->stake;
     Money tied =
         member->equity - free_cash(stake, stake.position, mark_of(state, member->product), member->holding->terms.leverage_max);
+    if (parts[i].held == 0 && stake.foreign) tied = std::min(tied, parts[i].capital);  // it converts its share now
     if (parts[i].held == 0 ? divided.places[i].has_open_source : !divided.places[i].can_be_restored)
       tied = std::max(tied, parts[i].capital);
     parts[i] = {parts[i].weight, parts[i].equity, std::clamp(tied, parts[i].locked, parts[i].equity)};

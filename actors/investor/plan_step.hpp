@@ -47,6 +47,10 @@ class PlanStep {
   void propose_surplus(const PlanAllocation& allocation, std::size_t from, const Receiver& receiver);
   void propose_move(const Member& giver, const Receiver& receiver, Quantity size, Money capital);
 
+  // ---- in a restored account (lost_capital.cpp)
+  void enrol();
+  void settle_lost_trades();
+
   // ---- the steps before rules version 10 (legacy_investing.cpp)
   void legacy_sell();
   void legacy_invest();

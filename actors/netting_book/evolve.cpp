@@ -244,6 +244,7 @@ void NettingBook::evolve(State& state, const DeadlineReached& reached) {
 }
 
 void NettingBook::evolve(State& state, const RiskApproved& approved) {
+  state.rules = approved.rules;
   Batch* batch = find_open(state, approved.batch);
   if (!batch || batch->phase != BatchPhase::judging) return;
   batch->judged = true;
@@ -319,6 +320,7 @@ void NettingBook::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.resolution == DriftResolution::assigned) state.position += resolved.quantity;
   if (state.protection && resolved.resolution == DriftResolution::assigned && resolved.subscription) {
     netting::move_holder(state, *resolved.subscription, resolved.quantity);
+    if (resolved.is_lost_trade() && resolved.reverses == 0) netting::forget_ended_level(state, *resolved.subscription);
     netting::refresh_stops(state);
   }
   if (resolved.resolution == DriftResolution::superseded) return;
@@ -399,7 +401,8 @@ void NettingBook::evolve(State& state, const NetOrderRequested& requested) {
 }
 
 void NettingBook::evolve(State& state, const CancelRequested& requested) {
-  find_open(state, requested.batch)->cancel_requested = true;
+  Batch& batch = *find_open(state, requested.batch);
+  if (batch.id.kind != BatchKind::stop || batch.phase != BatchPhase::ended) batch.cancel_requested = true;
 }
 
 void NettingBook::evolve(State& state, const OrderChangeRequested& requested) { find_open(state, requested.batch)->patient.reset(); }
@@ -438,7 +441,7 @@ void NettingBook::evolve(State& state, const FillCorrected& corrected) {
 void NettingBook::evolve(State& state, const IntentsReturned& returned) {
   Lane& lane = lane_of(state, returned.batch.kind);
   lane.returns = returned.number;
-  if (returned.rule == given_back::signals_stopped) return;
+  if (returned.rule == given_back::signals_stopped || returned.rule == Code::RESTORE_INCOMPLETE) return;
   if (state.protection) netting::record_stop_returns(state, returned);
   if (returned.batch.number == 0) {
     take_back_waiting(state, lane, returned);

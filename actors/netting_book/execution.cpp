@@ -47,7 +47,7 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
   Quantity missing = -closable(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
   if (holds_back_exits(rules))
-    for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing -= abs(exit.quantity);
+    for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing += std::min(closable(exit.quantity), Quantity{});
   const Quantity remaining = closable(state.position) - quantity_of(lots, batch.lot) - quantity_on_order(state, side);
   const Quantity uncovered = missing - std::max(remaining, Quantity{});
   if (uncovered <= Quantity{}) return 0;

@@ -24,6 +24,9 @@ struct MatchedExit {
   Quantity size{};                 // > 0
   const Member* member = nullptr;  // null while the exit waits for a retry
   const Batch* batch = nullptr;    // null if it is in no batch
+  Side side = Side::sell;
+
+  Quantity quantity() const { return side == Side::sell ? -size : size; }
 };
 
 // The exit part of an intent's unfilled quantity `rest`. An intent's exit is filled before its entry, and returned after it.
@@ -39,9 +42,10 @@ bool is_still_retried(const NettingBook::State& state, const NettingBook::Return
 // Matches the drift with the exits in its direction, oldest first, and returns the matched quantity of each exit.
 std::vector<MatchedExit> matched_exits(const NettingBook::State& state, Time now) {
   std::vector<MatchedExit> parts;
-  if (state.drift == Quantity{} || state.lot == Quantity{} || !state.base_currency.empty()) return parts;
+  if (!has_unassigned_trades(state) || state.lot == Quantity{} || !state.base_currency.empty()) return parts;
   const auto add = [&](MatchedExit part) {
-    if (sign(part.size) != sign(state.drift)) return;
+    part.side = part.size < Quantity{} ? Side::sell : Side::buy;
+    if (part.size == Quantity{} || unassigned_quantity(state, part.side) == Quantity{}) return;
     part.size = abs(part.size);
     parts.push_back(part);
   };
@@ -57,8 +61,9 @@ std::vector<MatchedExit> matched_exits(const NettingBook::State& state, Time now
   for (const auto& [subscription, exit] : state.returned_exits)
     if (exiting.contains(subscription) || is_still_retried(state, exit, now)) add({exit.age, subscription, exit.quantity});
   std::ranges::stable_sort(parts, {}, [](const MatchedExit& part) { return std::pair(part.age, part.member != nullptr); });
-  Quantity unmatched = abs(state.drift);
+  Quantity bought = unassigned_quantity(state, Side::buy), sold = unassigned_quantity(state, Side::sell);
   for (MatchedExit& part : parts) {
+    Quantity& unmatched = part.side == Side::buy ? bought : sold;
     if (part.size > unmatched) part.size = Quantity::from_units(unmatched.units() - unmatched.units() % state.lot.units());
     if (part.size < state.lot) part.size = {};
     unmatched -= part.size;
@@ -67,20 +72,28 @@ std::vector<MatchedExit> matched_exits(const NettingBook::State& state, Time now
   return parts;
 }
 
-Quantity with_sign_of_drift(const NettingBook::State& state, Quantity size) { return state.drift < Quantity{} ? -size : size; }
+// During a restore, the risk check lets the other holders' entries wait. The entry of a held reversal waits with them.
+bool keeps_entry_pending(const NettingBook::State& state, const Member& member) {
+  return state.lost != LostTrades{} && member.wish.open != Quantity{};
+}
 
 std::string held_exit_reason(const NettingBook::State& state) {
+  if (state.lost != LostTrades{}) return "a trade that the restored backup lacks may be this exit";
   if (!state.drift_cash) return "the broker's position differs by " + state.drift.text() + ", and it has reported no such trade";
   return "an unassigned trade of " + state.drift.text() + " at the broker may be this exit, made by hand";
 }
 
 }  // namespace
 
+Quantity unassigned_quantity(const NettingBook::State& state, Side side) {
+  return side == Side::buy ? std::max(state.drift, state.lost.bought) : std::max(-state.drift, state.lost.sold);
+}
+
 std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now) {
   std::vector<HeldExit> held;
   for (const MatchedExit& part : matched_exits(state, now)) {
     if (held.empty() || held.back().subscription != part.subscription) held.push_back({part.subscription, {}});
-    held.back().quantity += with_sign_of_drift(state, part.size);
+    held.back().quantity += part.quantity();
   }
   return held;
 }
@@ -108,7 +121,7 @@ std::string assignment_command(const NettingBook::State& state, Time now) {
 }
 
 bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment) {
-  if (state.drift == Quantity{} || !holds_back_exits(moment.rules)) return false;
+  if (!has_unassigned_trades(state) || !holds_back_exits(moment.rules)) return false;
   return std::ranges::count(matched_exits(state, moment.now), &batch, &MatchedExit::batch) > 0;
 }
 
@@ -118,28 +131,33 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
   if (parts.empty()) return std::nullopt;
   Quantity excess = abs(state.drift);
   for (const MatchedExit& part : parts) excess -= part.size;
-  const std::string remedy = state.drift_cash && excess < state.lot
+  const std::string remedy = state.drift_cash && excess < state.lot && !omits_owner_from_alerts(moment.rules)
                                  ? "If it is, assign the trade with `" + assignment_command(state, moment.now) + "`."
                                  : "`tally status` shows how to book it.";
-  if (state.alerted_drift != state.drift_number)
+  // A restore has its own alert, and renumbers the drift with each fill that is assigned.
+  if (state.alerted_drift != state.drift_number && state.lost == LostTrades{})
     out(AlertTriggered{exit_held, Severity::critical, std::string(moment.self.text()),
                        "An exit of " + std::string(parts.front().subscription.text()) + " is held back, because " +
                            held_exit_reason(state) + ". " + remedy,
                        moment.now});
   std::map<const Member*, Quantity> sizes;
-  for (const MatchedExit& part : parts) sizes[part.member] = part.size;
+  for (const MatchedExit& part : parts) sizes[part.member] = part.quantity();
   std::optional<NettingBook::State> updated_state;
   const auto hold = [&](BatchKind kind, const NettingBook::Lane& lane, const RuleId& why, const std::string& reason) {
-    IntentsReturned returned{{ProductId(moment.self), kind, 0}, why, reason, {}, lane.returns + 1, OrderCause::unassigned_trade};
+    const NettingBook::State& latest = updated_state ? *updated_state : state;
+    const std::uint64_t number = (kind == BatchKind::shared ? latest.shared : latest.withdrawals).returns + 1;
+    IntentsReturned returned{{ProductId(moment.self), kind, 0}, why, reason, {}, number, OrderCause::unassigned_trade};
     for (const Member& member : lane.waiting)
-      if (const auto size = sizes.find(&member); size != sizes.end())
-        returned.rows.push_back({member.wish.intent, member.wish.open + with_sign_of_drift(state, size->second)});
+      if (const auto size = sizes.find(&member);
+          size != sizes.end() && keeps_entry_pending(state, member) == (why == Code::NOT_RECONCILED))
+        returned.rows.push_back({member.wish.intent, member.wish.open + size->second});
     if (returned.rows.empty()) return;
     std::ranges::sort(returned.rows, {}, &ReturnedRow::intent);
     if (!updated_state) updated_state = state;
     NettingBook::evolve(*updated_state, returned);
     out(std::move(returned));
   };
+  hold(BatchKind::shared, state.shared, Code::NOT_RECONCILED, held_exit_reason(state));
   hold(BatchKind::shared, state.shared, drift_open, held_exit_reason(state));
   hold(BatchKind::withdrawal, state.withdrawals, given_back::order_unfilled, "DRIFT_OPEN: " + held_exit_reason(state));
   if (!updated_state) return updated_state;

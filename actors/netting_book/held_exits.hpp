@@ -11,6 +11,13 @@
 
 namespace tally::netting {
 
+inline bool has_unassigned_trades(const NettingBook::State& state) {
+  return state.drift != Quantity{} || state.lost != LostTrades{};
+}
+
+// The quantity that the broker has bought or sold without an owner, >= 0.
+Quantity unassigned_quantity(const NettingBook::State& state, Side side);
+
 using tally::holds_back_exits;
 
 inline const RuleId exit_held{Code::EXIT_HELD};

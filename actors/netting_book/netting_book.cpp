@@ -260,6 +260,16 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
        worded(moment.rules, legacy::entries_stopped, "entry orders were halted"), std::move(stopped));
 }
 
+// An exit is reduced by a guess at the owners of the lost trades. Its subscription must know that when they are assigned.
+void announce_exits_in_restore(const State& state, const Batch& batch, const Moment& moment, Returns& back) {
+  if (state.lost == LostTrades{}) return;
+  std::vector<ReturnedRow> exits;
+  for (const Member& member : batch.members)
+    if (member.wish.close != Quantity{}) exits.push_back({member.wish.intent, {}});
+  back(no_batch(moment, BatchKind::shared), Code::RESTORE_INCOMPLETE,
+       "the exit precedes the assignment of trades that the restored backup lacks", std::move(exits));
+}
+
 // A fill is not allocated if a departed subscription shares it, or if its shares were converted since. The rest of its order is
 // cancelled, and the batch ends. Returns whether the fill became drift.
 bool leave_as_drift(const State& state, const Batch& batch, const OrderFilled& fill, const FillSplit& split, const Moment& moment,
@@ -285,6 +295,8 @@ void allocate_stop_fill(const State& state, const OrderFilled& fill, const Momen
     out(unallocated(state, fill, state.correction_count + 1, moment));
   } else if (FillSplit split = with_currencies(state, split_fill(order->batch, fill));
              !leave_as_drift(state, order->batch, fill, split, moment, out)) {
+    Returns back(state, moment, out);
+    announce_exits_in_restore(state, order->batch, moment, back);
     out(std::move(split));
   }
   if (order) trigger_by_fill(state, *order, fill, moment, out);
@@ -348,6 +360,7 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
   if (judged_late(*batch, moment) && std::ranges::any_of(batch->members, opens))
     return give_back(*batch, given_back::stale,
                      worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"), opens, back);
+  announce_exits_in_restore(state, *batch, moment, back);
   if (sides.two_sided() && !mid_usable(state, moment.now)) return ask_for_mid(*batch, moment.now, moment, out);
   cross_and_order(state, *batch, moment, back, out);
 }
@@ -543,7 +556,7 @@ void advance_book(const State& state, const Moment& moment, Output& out) {
 }  // namespace
 
 void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {
-  if (state.drift != Quantity{})
+  if (has_unassigned_trades(state))
     if (const std::optional<State> rest = hold_back_exits(state, moment, out)) return advance_book(*rest, moment, out);
   advance_book(state, moment, out);
 }

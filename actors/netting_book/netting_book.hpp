@@ -64,7 +64,7 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
@@ -73,10 +73,10 @@ struct NettingBook {
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
                         PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled,
  PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed, ClockSetBack,
-                        LotMoveAccepted>;
+                        LotMoveAccepted, LostTradesCounted, LostFillAssigned>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched,
- StopOrderPlanned, StopLevelCrossed, StopTriggered, LotsMoved>;
+ StopOrderPlanned, StopLevelCrossed, StopTriggered, LotsMoved, LostExitCompleted>;
 
   // Batches whose order was cancelled or has expired are kept for a fill that the venue reports late: the newest of each kind.
   static constexpr std::size_t ended_max = 16;
@@ -147,10 +147,12 @@ struct NettingBook {
     std::uint64_t drift_number = 0;
     std::optional<Money> drift_cash{};         // as in DriftOrigin
     std::uint64_t alerted_drift = 0;           // the last one for which EXIT_HELD was raised
+    LostTrades lost{};
     Quantity order_cap{};                      // half of an order that the broker rejected as too large; 0: none
     Time order_cap_until{};
     bool may_be_halted = false;                // nothing was filled since a stalled entry was cancelled
     Boxed<StopBook> protection{};
+    std::uint16_t rules = 1;                   // of the newest RiskApproved
   };
 
   static void watches(const State&, PriceWatch& out);  // stop_orders.cpp
@@ -167,6 +169,7 @@ struct NettingBook {
   static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);  // conversion.cpp
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const StopCrossingConfirmed&, const Moment&, Out<Events>&);  // stop_orders.cpp
+  static void decide(const State&, const LostFillAssigned&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotMoveAccepted&, const Moment&, Out<Events>&);        // lot_moves.cpp
   static void conclude(const State&, const Moment&, Out<Events>&);
 
@@ -187,6 +190,7 @@ struct NettingBook {
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const OpeningsCancelRequested&);
   static void evolve(State&, const DriftResolved&);
+  static void evolve(State& state, const LostTradesCounted& counted) { state.lost = counted.trades; }
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const OrderChanged&);
   static void evolve(State&, const SubscriptionUpdated&, Row);
@@ -217,6 +221,7 @@ struct NettingBook {
   static void evolve(State&, const StopOrderPlanned&);
   static void evolve(State&, const StopLevelCrossed&);
   static void evolve(State&, const StopTriggered&);
+  static void evolve(State&, const LostExitCompleted&) {}
 };
 BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
@@ -227,7 +232,7 @@ BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
                        product_ended, cash_rounding, expiry_check_at, stall_check_at, exits, returned_exits, drift_number,
-                       drift_cash, alerted_drift, order_cap, order_cap_until, may_be_halted, protection))
+                       drift_cash, alerted_drift, lost, order_cap, order_cap_until, may_be_halted, protection, rules))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);

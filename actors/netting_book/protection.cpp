@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/stop_gate.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
 
 namespace tally {
@@ -14,7 +16,7 @@ namespace {
 Quantity in_direction(Quantity quantity, Direction direction) { return direction.value > 0 ? quantity : -quantity; }
 
 Quantity unassigned_reduction(const NettingBook::State& state, Direction direction) {
-  return std::max(-in_direction(state.drift, direction), Quantity{});
+  return unassigned_quantity(state, direction.value > 0 ? Side::sell : Side::buy);
 }
 
 bool is_protected_by(const NettingBook::State& state, const StopHolder& holder, const SourceStop& stop) {
@@ -65,6 +67,12 @@ void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, 
   wanted.size = quantity_of(lots, state.lot);
 }
 
+// Whether the stop's growth is too small for an order of its own. Only such an order shows that the broker still takes the level.
+bool grows_too_little(const NettingBook::State& state, const TargetStopOrder& wanted) {
+  const Quantity growth = wanted.size - stop_leaves(*state.protection, wanted.stop->source);
+  return supplements_stops(state.rules) && growth > Quantity{} && is_below_venue_minimum(state, growth, wanted.level);
+}
+
 // Explains why the node watches a stop level itself. Investors see the text, so it omits broker messages and account totals.
 const char* why_not_at_broker(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
@@ -72,13 +80,17 @@ const char* why_not_at_broker(const NettingBook::State& state, const SourceStop&
   const Direction direction = stop.terms.direction;
   if (stop.triggered) return "the stop was triggered, and the rest exits at market";
   if (book.unsupported) return "the broker takes no stop order, so the node watches the level";
-  if (stop.deferred) return "the level is too far from the price to rest at the broker, so only a running node watches it";
+  if (stop.deferred && state.lost == LostTrades{})
+    return "the level is too far from the price to rest at the broker, so only a running node watches it";
   if (order && order->batch.in_doubt) return "the state of the stop order is unknown";
-  if (stop.refused && !(order && order->rests())) return "the broker refused the stop order";
+  if (stop.refused && (stop.retry_at || !(order && order->rests()))) return "the broker refused the stop order";
   if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
   if (stop.unrested_since) return "the broker has not accepted the stop order yet";
-  if (state.drift != Quantity{}) return "a reconciliation break is open in the product";
-  const Quantity others = resting_stop_quantity(book, direction) - (order ? order->leaves() : Quantity{});
+  if (state.lost != LostTrades{} && unassigned_reduction(state, direction) != Quantity{})
+    return "a trade that the restored backup lacks may have closed it, so the node cannot protect it until that trade is "
+           "assigned";
+  if (has_unassigned_trades(state)) return "a reconciliation break is open in the product";
+  const Quantity others = resting_stop_quantity(book, direction) - stop_leaves(book, stop.source);
   if (net_position(state, direction) - others < quantity_protected_by(state, stop))
     return "an opposite position offsets it at the broker, so the node watches the level";
   return "the broker takes no stop order for this quantity, so the node watches the level";
@@ -88,9 +100,9 @@ const char* why_not_at_broker(const NettingBook::State& state, const SourceStop&
 bool is_missing_at_broker(const NettingBook::State& state, const SourceStop& stop) {
   const StopBook& book = *state.protection;
   if (!stop.was_placed || stop.triggered) return false;
+  if (stop.deferred && state.lost != LostTrades{}) return false;  // the lost node's stop rests instead
   if (!book.unsupported && !stop.deferred) return stop.unrested_since.has_value();
-  const StopOrder* order = open_stop_order(book, stop.source);
-  Quantity unprotected = quantity_protected_by(state, stop) - (order ? order->leaves() : Quantity{});
+  Quantity unprotected = quantity_protected_by(state, stop) - stop_leaves(book, stop.source);
   for_each_open_intent(state, false, [&](SubscriptionId subscription, Quantity wanted) {
     if (const auto holder = book.holders.find(subscription);
         holder != book.holders.end() && is_protected_by(state, holder->second, stop))
@@ -135,6 +147,20 @@ Quantity covered_by(const StopOrder& order, SubscriptionId owner) {
   const std::size_t member_index = place_of(batch, {owner, 0});
   if (member_index == batch.members.size()) return {};
   return quantity_of(batch.shares[member_index].weight - batch.shares[member_index].allotted, batch.lot);
+}
+
+Quantity covered_by(const StopBook& book, Direction direction, SubscriptionId owner) {
+  Quantity sum;
+  for (const StopOrder& order : book.orders)
+    if (order.direction() == direction) sum += covered_by(order, owner);
+  return sum;
+}
+
+Quantity stop_leaves(const StopBook& book, SignalSourceId source) {
+  Quantity sum;
+  for (const StopOrder& order : book.orders)
+    if (order.source == source) sum += order.leaves();
+  return sum;
 }
 
 Quantity resting_stop_quantity(const StopBook& book, Direction direction) {
@@ -186,18 +212,36 @@ std::vector<TargetStopOrder> target_stop_orders(const NettingBook::State& state)
   Quantity capacity =
       std::min(stop_capacity(state, direction), net_position(state, direction) - open_intents(state, true).against(direction));
   for (TargetStopOrder& wanted : all) {
-    if (wanted.stop->terms.direction != direction || capacity < state.lot || wanted.stop->deferred) continue;
-    allot_stop(state, intents, capacity, wanted);
+    if (wanted.stop->terms.direction != direction || capacity < state.lot) continue;
+    if (!wanted.stop->deferred) allot_stop(state, intents, capacity, wanted);
+    const StopOrder* order = open_stop_order(*state.protection, wanted.stop->source);
+    if (order && order->direction() == direction && (wanted.stop->deferred || grows_too_little(state, wanted))) {
+      wanted = {wanted.stop, wanted.level};  // the open orders stay, and the growth is watched
+      allot_stop(state, intents, std::min(capacity, stop_leaves(*state.protection, order->source)), wanted);
+    }
     capacity -= wanted.size;
   }
   return all;
 }
 
-// Whether less than the target quantity of an untriggered stop rests at the broker.
+TargetStopOrder uncovered_part(const NettingBook::State& state, const TargetStopOrder& wanted, Quantity size) {
+  const Direction direction = wanted.stop->terms.direction;
+  std::map<SubscriptionId, Quantity> exits;
+  for_each_open_intent(state, true, [&](SubscriptionId subscription, Quantity unfilled) {
+    if (sign(unfilled) != direction.value) exits[subscription] += unfilled;
+  });
+  for (const auto& [subscription, holder] : state.protection->holders)
+    exits[subscription] -= in_direction(covered_by(*state.protection, direction, subscription), direction);
+  TargetStopOrder part{wanted.stop, wanted.level};
+  allot_stop(state, exits, size, part);
+  return part;
+}
+
 bool lacks_resting_quantity(const StopBook& book, const TargetStopOrder& wanted) {
-  const StopOrder* order = open_stop_order(book, wanted.stop->source);
-  const bool rests = order && order->rests() && order->level == wanted.level;
-  return !wanted.stop->triggered && wanted.size > (rests ? order->leaves() : Quantity{});
+  Quantity resting;
+  for (const StopOrder& order : book.orders)
+    if (order.source == wanted.stop->source && order.rests() && order.level == wanted.level) resting += order.leaves();
+  return !wanted.stop->triggered && wanted.size > resting;
 }
 
 }  // namespace netting
@@ -217,8 +261,8 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
       row.note = stop->terms.ratio ? "the stop distance is 100 % or more" : "the entry signal had no stop ratio";
       continue;
     }
-    if (const StopOrder* order = netting::open_stop_order(book, holder.source); order && order->rests())
-      row.resting = std::min(netting::covered_by(*order, subscription), abs(holder.position));
+    for (const StopOrder& order : book.orders)
+      if (order.rests()) row.resting = std::min(row.resting + netting::covered_by(order, subscription), abs(holder.position));
     row.watched = abs(holder.position) - row.resting;
     row.triggered = stop->triggered;
     row.unrested_since = stop->unrested_since;

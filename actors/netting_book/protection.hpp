@@ -49,6 +49,10 @@ const StopOrder* find_stop_order(const StopBook& book, const BatchId& batch);
 
 // The quantities below are unsigned.
 Quantity covered_by(const StopOrder& order, SubscriptionId owner);
+// The owner's part of all open stop orders of positions in `direction`.
+Quantity covered_by(const StopBook& book, Direction direction, SubscriptionId owner);
+// The unfilled quantity of the source's open stop orders.
+Quantity stop_leaves(const StopBook& book, SignalSourceId source);
 Quantity resting_stop_quantity(const StopBook& book, Direction direction);
 // The whole lots that the stop's subscriptions hold.
 Quantity quantity_protected_by(const NettingBook::State& state, const SourceStop& stop);
@@ -79,6 +83,8 @@ struct TargetStopOrder {
 };
 // Returns the target order for each stop that has a level, nearest level first. A size may be zero.
 std::vector<TargetStopOrder> target_stop_orders(const NettingBook::State& state);
+// Returns an order for at most `size` of the holdings that the stop's open orders do not cover.
+TargetStopOrder uncovered_part(const NettingBook::State& state, const TargetStopOrder& wanted, Quantity size);
 // Whether less than the target quantity of an untriggered stop rests at the broker.
 bool lacks_resting_quantity(const StopBook& book, const TargetStopOrder& wanted);
 

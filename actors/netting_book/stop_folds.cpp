@@ -62,7 +62,7 @@ void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cau
   // Failures are reset when an order ends without a rejection. An acknowledgement is not enough, as a rejection may follow it.
   if (SourceStop* stop = stop_to_change(book, order->source, order->direction()); stop && cause == OrderCause::unstated) {
     stop->failures = 0;
-    stop->refused = false;
+    if (std::ranges::count(book.orders, order->source, &StopOrder::source) == 1) stop->refused = false;
   }
   order->batch.phase = BatchPhase::ended;
   book.ended.push_back(std::move(*order));
@@ -76,6 +76,15 @@ void move_holder(NettingBook::State& state, SubscriptionId subscription, Quantit
   if (holder == state.protection->holders.end() || change == Quantity{}) return;
   holder->second.position += change;
   holder->second.is_dust = false;
+}
+
+void forget_ended_level(NettingBook::State& state, SubscriptionId owner) {
+  StopBook& book = *state.protection;
+  if (!book.holders.contains(owner)) return;
+  const auto offered = book.offered.find(book.holders.at(owner).source);
+  // Without a position in that direction, the level is still that of a pending entry.
+  if (offered == book.offered.end() || direction_held(state, book.holders.at(owner)) != offered->second.direction) return;
+  if (!find_stop(book, offered->first, offered->second.direction)) offered->second.level.reset();
 }
 
 void refresh_stops(NettingBook::State& state) {
@@ -117,6 +126,7 @@ void record_stop_returns(NettingBook::State& state, const IntentsReturned& retur
 // Records which stops the mark has crossed. A price from before a stock split or other conversion is ignored.
 void record_stop_crossings(NettingBook::State& state) {
   if (state.mark == Price{} || (state.converted_at != Time{} && state.mark_at <= state.converted_at)) return;
+  if (is_after_hours_stamp(state.mark_at)) return;
   StopBook& book = *state.protection;
   for (SourceStop& stop : book.stops) {
     const auto level = level_of(state, stop.terms);
@@ -216,7 +226,7 @@ void NettingBook::evolve(State& state, const QuoteCaptured& captured) {
 }
 
 void NettingBook::evolve(State& state, const PriceReached& reached) {
-  if (reached.at > state.mark_at && reached.at != Time{})
+  if ((reached.at > state.mark_at || is_after_hours_stamp(state.mark_at)) && reached.at != Time{})
     evolve(state, MarkCaptured{reached.product, reached.price, {}, reached.at, {}});
 }
 

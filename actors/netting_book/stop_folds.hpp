@@ -29,4 +29,7 @@ void record_stop_check(NettingBook::State& state, const DeadlineReached& reached
 void record_refused_exit(NettingBook::State& state, const Batch& rejected, OrderCause cause);
 void convert_stops(NettingBook::State& state, const PositionsConverted& converted);
 
+// A lost entry must not get the level of its source's previous position. Its owner reports the right one.
+void forget_ended_level(NettingBook::State& state, SubscriptionId owner);
+
 }  // namespace tally::netting

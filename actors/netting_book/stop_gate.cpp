@@ -91,7 +91,7 @@ Quantity StopGate::quantity_not_covered(const Member& member, const StopOrder& o
   if (order.direction() != direction_reduced(member) || place_of(order.batch, {owner, 0}) == order.batch.members.size())
     return all;
   if (order.batch.voided) return {};
-  return std::clamp(abs(book_.holders.at(owner).position) - covered_by(order, owner), Quantity{}, all);
+  return std::clamp(abs(book_.holders.at(owner).position) - covered_by(book_, order.direction(), owner), Quantity{}, all);
 }
 
 // The part of the intent that conflicts with no stop. An exit on the opposite side of a stop cannot sell anything twice, so it is
@@ -181,7 +181,7 @@ std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const 
   const OpenIntents intents = open_intents(state_, false);
   for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
     const StopOrder* order = open_stop_order(book_, wanted.stop->source);
-    if (!order || wanted.size >= order->leaves()) continue;
+    if (!order || wanted.size >= stop_leaves(book_, order->source)) continue;
     const bool is_blocked = state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{};
     if ((is_blocked && wanted.size != Quantity{}) || was_restored_too_often(*order)) return {};
   }

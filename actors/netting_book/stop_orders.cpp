@@ -17,8 +17,10 @@ namespace {
 
 constexpr std::int64_t fill_batching_delay_ns = 5 * ns_per_s;  // so that an entry with many fills needs only one stop order
 constexpr std::int64_t stop_renewal_ns = 15 * ns_per_s;        // a broker may cancel for a split just before it reports the split
+constexpr std::int64_t stop_merge_delay_max_ns = 60 * ns_per_s;
 constexpr std::int64_t brief_retry_s_max = 30;
 constexpr std::int64_t refused_retry_s_max = 300;
+constexpr std::size_t separate_stop_orders_max = 4;  // of one stop, after a refusal. Binance takes five in a symbol
 constexpr int split_like_drift_divisor = 50;
 
 std::int64_t stop_back_off_ns(std::uint32_t failures, std::int64_t delay_max_s) {
@@ -72,7 +74,7 @@ std::optional<Time> local_trigger_time(const NettingBook::State& state, const So
   if (is_crossed_only_by_split(state, stop)) return std::nullopt;
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
-  if (!order || order->leaves() < quantity_protected_by(state, stop)) return now;
+  if (!order || stop_leaves(*state.protection, stop.source) < quantity_protected_by(state, stop)) return now;
   if (queues_exits(state, moment) && was_crossed_in_session(state, stop))
     return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
   const bool clock_set_back = now < order->batch.formed_at;
@@ -90,7 +92,7 @@ class StopUpkeep {
     bool any_crossed = false;
     for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
       const StopOrder* order = open_stop_order(book_, wanted.stop->source);
-      if (!order && place(wanted)) {
+      if (!order && place(first_order(wanted))) {
         if (wanted.stop->crossed_at) schedule_check(moment_.now);
         continue;
       }
@@ -141,12 +143,41 @@ class StopUpkeep {
     return true;
   }
 
-  void resize(const StopOrder& order, const TargetStopOrder& wanted) {
-    if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
-    if (!order.rests() || wanted.stop->triggered || book_.unsupported || has_queued_intents() || !may_send(*wanted.stop)) return;
+  // After a refusal, the largest size that has rested goes first, because the broker may have refused only the growth.
+  TargetStopOrder first_order(const TargetStopOrder& wanted) const {
+    if (!supplements_stops(moment_.rules) || !wanted.stop->refused) return wanted;
+    Quantity rested;
+    for (const StopOrder& order : book_.ended)
+      if (order.accepted && order.source == wanted.stop->source && order.level == wanted.level)
+        rested = std::max(rested, order.leaves());
+    if (rested >= wanted.size) return wanted;
+    TargetStopOrder part = uncovered_part(state_, wanted, rested);
+    return part.size == Quantity{} ? wanted : part;
+  }
+
+  // The broker may refuse today a stop that it accepted earlier. So a stop grows by a second order, and both are replaced by one
+  // only right after the broker has accepted that order.
+  void resize(const StopOrder& first, const TargetStopOrder& wanted) {
+    const SourceStop& stop = *wanted.stop;
+    std::vector<const StopOrder*> orders;
+    for (const StopOrder& order : book_.orders)
+      if (order.source == stop.source) orders.push_back(&order);
+    const Quantity growth = wanted.size - stop_leaves(book_, stop.source);
+    const bool is_level_accepted = !stop.deferred && moment_.now - orders.back()->batch.formed_at < stop_merge_delay_max_ns;
+    const bool merges = is_level_accepted && orders.size() > (stop.refused ? separate_stop_orders_max : 1);
+    if (first.direction() != stop.terms.direction || (growth == Quantity{} && !merges)) return;
+    if (!std::ranges::all_of(orders, &StopOrder::rests)) return;
+    if (stop.triggered || book_.unsupported || has_queued_intents() || !may_send(stop)) return;
     if (is_closed(state_.closure, moment_.now)) schedule_check(state_.closure.opens_at);
-    const bool grows = wanted.size > order.leaves();  // for example after a queued exit has ended unfilled
-    if (is_market_trading(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
+    // In a closed market, it grows after a queued exit has ended unfilled.
+    if (!is_market_trading(state_, moment_.now) && (growth < Quantity{} || !takes_orders_while_closed(state_, moment_))) return;
+    const bool is_ending = std::ranges::any_of(orders, [&](const StopOrder* order) { return gate_.is_cancelled(*order); });
+    if (supplements_stops(moment_.rules) && growth > Quantity{} && !merges && !is_ending)
+      if (const TargetStopOrder added = uncovered_part(state_, wanted, growth); added.size != Quantity{}) {
+        place(added);
+        return;
+      }
+    for (const StopOrder* order : orders) gate_.cancel(*order);
   }
 
   void report_crossing() {
@@ -184,7 +215,8 @@ void cancel_unsafe_stops(const NettingBook::State& state, StopGate& gate) {
     const SourceStop* stop = find_stop(book, order.source, order.direction());
     const auto is_overcovered = [&](const Member& member) {
       const Quantity position = book.holders.at(member.wish.intent.subscription).position;
-      return covered_by(order, member.wish.intent.subscription) > (order.direction().value > 0 ? position : -position);
+      return covered_by(book, order.direction(), member.wish.intent.subscription) >
+             (order.direction().value > 0 ? position : -position);
     };
     if (order.batch.voided || !stop || level_of(state, stop->terms) != order.level ||
         std::ranges::any_of(order.batch.members, is_overcovered))
@@ -213,6 +245,10 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
   if (!stop) return;
   if (defers_distant_stops(moment.rules) && order_obstacle::is_stop_too_far(rejected.reason))
     return defer_stop(state, *stop, moment, out);
+  if (rejected.rule == RuleId(Code::ORPHAN_STOP)) {
+    if (defer_to_lost_stop(state, *stop, moment, out)) return;
+    out(CancelRequested{rejected.batch});  // the broker session cancels the lost node's stops instead
+  }
   if (rejected.cause == OrderCause::stops_unsupported) {
     // This is normal at a broker without stop orders. Warn only if a stop has rested before, because the operator then relies on
     // it.
@@ -281,6 +317,32 @@ void NettingBook::watches(const State& state, PriceWatch& out) {
       out.worth_most = std::min(out.worth_most.value_or(bound), bound - step);
   }
   if (out.worth_least || out.worth_most) out.held.push_back({state.protection->product, Quantity::whole(1), 1, state.mark});
+}
+
+// A stop that filled after the backup has the same effect as any other. Its level is lost, so the fill's price is used.
+void NettingBook::decide(const State& state, const LostFillAssigned& fill, const Moment& moment, Out<Events>& out) {
+  // Exits that were held back for it are retried at once, so that they are netted with those of its oversold owners.
+  std::vector<ReturnedRow> waiting;
+  for (const auto& [subscription, exit] : state.returned_exits)
+    if (sign(exit.quantity) == sign(fill.quantity) && std::ranges::count(fill.owners, subscription) == 0)
+      waiting.push_back({{subscription, 0}, {}});
+  netting::Returns(state, out)({fill.product, BatchKind::shared, 0}, Code::DRIFT_ASSIGNED, "a lost trade has other owners",
+                               std::move(waiting));
+  if (!state.protection) return;
+  const StopBook& book = *state.protection;
+  netting::retry_deferred_stops(state, moment, out);
+  std::set<SignalSourceId> sources;
+  for (const SubscriptionId owner : fill.owners)
+    sources.insert(book.holders.contains(owner) ? book.holders.at(owner).source : SignalSourceId{});
+  const Direction direction{static_cast<std::int8_t>(-sign(fill.quantity))};
+  for (const auto& [source, terms] : book.offered) {
+    if (!sources.contains(source)) continue;
+    if (fill.ends_stop && sources.size() == 1)
+      netting::emit_trigger(state, {{}, {}, source, direction, fill.price, fill.price, terms.by, {}, fill.traded_at},
+                            book.triggers + 1, moment, out);
+    else if (terms.direction == direction && !netting::find_stop(book, source, direction))
+      out(LostExitCompleted{fill.drift, fill.product, source, fill.traded_at});
+  }
 }
 
 }  // namespace tally

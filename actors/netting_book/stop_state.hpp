@@ -55,7 +55,7 @@ struct StopBook {
   std::map<SubscriptionId, StopHolder> holders{};
   std::map<SignalSourceId, StopTerms> offered{};  // the stop terms for each source's next position
   std::vector<SourceStop> stops{};
-  std::vector<StopOrder> orders{};  // open orders, at most one per source
+  std::vector<StopOrder> orders{};  // open orders. A source has several only if its position has grown
   std::vector<StopOrder> ended{};   // kept for late fills, oldest first
   std::uint64_t planned = 0;        // batch number of the last stop order
   std::uint64_t triggers = 0;       // number of StopTriggered events

@@ -6,6 +6,8 @@
 #include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/reconciliation/restore.hpp"
+#include "actors/reconciliation/selftest_fills.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/transfer_match.hpp"
 #include "market/boundary/possible.hpp"
@@ -21,9 +23,14 @@ bool has_new_difference(const ReconciliationState& state, ProductId product, con
   return position.reported - position.ours != (open ? open->second.difference : Quantity{});
 }
 
+// A broker may show a trade in the position before it lists the fill. If that fill continues a product's lost fills, their drift
+// must take it with its price, so the comparison waits for it.
 bool has_inconclusive_position(const ReconciliationState& state) {
-  return std::ranges::any_of(
-      state.positions, [&](const auto& line) { return line.second.moved && has_new_difference(state, line.first, line.second); });
+  return std::ranges::any_of(state.positions, [&](const auto& line) {
+    const auto& [product, position] = line;
+    const bool has_lost_fills = state.is_restoring() && !product.empty() && oldest_open_fill(state, product);
+    return (position.moved || has_lost_fills) && has_new_difference(state, product, position);
+  });
 }
 
 // The cause of a follow-up request. Comparing this text is safe, because a request never survives a restart and so always has the
@@ -43,7 +50,7 @@ bool may_predate_partial_report(const ReconciliationState& state) {
 // Whether the balance needs one follow-up request, because the last reconciliation deferred it and new trades make it unusable
 // now.
 bool needs_balance_recheck(const ReconciliationState& state) {
-  return defers_balance_check(state.rules) && state.balance && !state.clean && has_moved(state) &&
+  return defers_balance_check(state.rules) && state.balance && (!state.clean || state.is_restoring()) && has_moved(state) &&
          state.request->cause != follow_up_cause(state);
 }
 
@@ -221,6 +228,13 @@ bool has_moved(const ReconciliationState& state) {
   return std::ranges::any_of(state.positions, [](const auto& line) { return line.second.moved; });
 }
 
+std::optional<Money> unrecorded_cash(const ReconciliationState& state) {
+  const auto lacks_price = [](const auto& drift) {
+    return drift.second.kind == DriftKind::position && (!drift.second.origin || !drift.second.origin->cash);
+  };
+  return std::ranges::any_of(state.drifts, lacks_price) ? std::nullopt : excess_during_position_drifts(state);
+}
+
 std::optional<CashDifference> cash_difference(const ReconciliationState& state) {
   const auto expected = state.balance ? expected_balance(state, {}, state.cash + state.remainder.total()) : std::nullopt;
   if (!expected) return std::nullopt;
@@ -248,11 +262,12 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   using namespace reconciling;
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // not for the current request
   if (!report.complete) return ask_later(state, moment, out);
+  if (!state.selftest.empty()) return settle_selftest(state, moment, out);
   if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules))
     return request_with_booked_positions(state, moment, out);
   if (has_inconclusive_position(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = reconcile_with_report(state, report, moment, out);
-  if (may_predate_partial_report(state) || (clean && needs_balance_recheck(state)))
+  if (may_predate_partial_report(state) || ((clean || state.is_restoring()) && needs_balance_recheck(state)))
     ask(state, follow_up_cause(state), moment, out);
 }
 

@@ -1,6 +1,7 @@
 // The reversal of the assignment of a drift (reconciliation break). Each assignee is assigned the opposite of their share, and
 // the drift reopens under a new number.
 #include "actors/reconciliation/requests.hpp"
+#include "actors/reconciliation/restore.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -10,21 +11,33 @@ namespace {
 void reverse_assigned_shares(const ReconciliationState& state, const BookingReversed& reversed, Time now, Output& out) {
   const DriftAssignment& drift = *reversed.drift;
   const ComparedPosition position = drift.kind == DriftKind::position ? state.positions.at(drift.product) : ComparedPosition{};
+  const LostFill* fill = fill_assigned_as(state, reversed.booking.number);
   Quantity ours = position.ours;
   for (std::size_t i = 0; i < drift.shares.size(); ++i) {
     const AssignedShare& share = drift.shares[i];
     const std::uint64_t number = state.drift_count + i + 1;
     const DriftOrigin origin{0, drift.origin.first_at, drift.origin.last_at, {}, {}, {}};
-    out(DriftDetected{number, drift.kind, drift.product, ours, ours - share.quantity, -share.quantity,
-                      playbook_of(state, drift.kind), now, -share.amount, drift.cash_currency,
-                      "the reversal of drift " + std::to_string(drift.first_share + i), origin});
+    const bool is_fee = fill && fill->alone && share.quantity == Quantity{};
+    const DriftKind kind = is_fee ? DriftKind::cash : drift.kind;
+    out(DriftDetected{number, kind, drift.product, ours, ours - share.quantity, -share.quantity, playbook_of(state, kind), now,
+                      -share.amount, drift.cash_currency, "the reversal of drift " + std::to_string(drift.first_share + i),
+                      origin});
     ours -= share.quantity;
-    DriftResolved resolved{
-        number, drift.kind, DriftResolution::assigned, drift.product, -share.quantity, drift.price, {}, reversed.reason, 1, now};
+    DriftResolved resolved{number,
+                           kind,
+                           DriftResolution::assigned,
+                           drift.product,
+                           -share.quantity,
+                           is_fee ? Price{} : drift.price,
+                           {},
+                           reversed.reason,
+                           1,
+                           now};
     if (!share.subscription.empty()) resolved.subscription = share.subscription;
     resolved.investor = share.investor;
     resolved.amount = -share.amount;
-    resolved.currency = drift.currency;
+    resolved.currency = is_fee ? drift.cash_currency : drift.currency;
+    if (fill) resolved.traded_at = std::min(drift.origin.last_at, now);
     resolved.cash_currency = drift.cash_currency;
     resolved.base_currency = position.base_currency;
     resolved.reverses = drift.first_share + i;
@@ -61,8 +74,12 @@ void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift
 void Reconciliation::decide(const State& state, const BookingReversed& reversed, const Moment& moment, Out<Events>& out) {
   if (reversed.drift) {
     reconciling::reverse_assigned_shares(state, reversed, moment.now, out);
-    reconciling::reopen_drift(state, *reversed.drift, moment.now, out);
-    if (reversed.drift->kind == DriftKind::position)
+    const LostFill* fill = reconciling::fill_assigned_as(state, reversed.booking.number);
+    if (fill && fill->alone)
+      reconciling::move_lost_fill(state, *fill, reconciling::FillMove::to_drifts, reversed.drift->shares.size(), moment.now, out);
+    else
+      reconciling::reopen_drift(state, *reversed.drift, moment.now, out);
+    if (!fill && reversed.drift->kind == DriftKind::position)
       out(AlertTriggered{Code::POSITION_DRIFT, Severity::critical, std::string(reversed.drift->product.text()),
                          "The assignment of a position was reversed. Assign it again (see `tally drift list`).", moment.now});
   }

@@ -1,6 +1,7 @@
 // What reconciliation records of what happened. Nothing here judges.
 #include <algorithm>
 
+#include "actors/reconciliation/restore.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
@@ -8,6 +9,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/reconciliation/selftest_fills.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -113,6 +115,7 @@ void Reconciliation::evolve(State& state, const AccountConfigured& account) {
 void Reconciliation::evolve(State& state, const ProductDefined& defined) {
   ComparedPosition& position = state.positions[defined.product];
   position.multiplier = multiplier_of(defined);
+  position.lot = defined.lot;
   position.currency = defined.currency;
   position.base_currency = defined.base_currency;
   position.margined = defined.margin.has_value();
@@ -149,6 +152,7 @@ void Reconciliation::evolve(State& state, const InvestorOpened& opened) { state.
 void Reconciliation::evolve(State& state, const ShardStarted& started) {
   state.request.reset();
   state.rules = started.rules;
+  reconciling::note_in_restore(state, started);
   if (started.set_back_ns > 0) {
     state.schedule_at = started.corrected(state.schedule_at);
     state.asked_at = std::min(state.asked_at, started.at);
@@ -167,7 +171,7 @@ void Reconciliation::evolve(State& state, const DeadlineReached& reached) {
 }
 
 void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
-  if (!awaits(state, report)) return;
+  if (!awaits(state, report) || !state.selftest.empty()) return;
   state.folded_to = state.asked_at;
   state.balance = report.cash;
   // No evidence will come for the transfers of a broker that reports no cash.
@@ -178,6 +182,7 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   if (!report.unverified) state.sends_booked = false;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
+  reconciling::deduct_selftest_dust(state);
   note_balances(state, report);
   reconciling::carry_remainders(state, report);
 }
@@ -246,6 +251,7 @@ void Reconciliation::evolve(State& state, const FillCorrected& corrected) {
 
 // A venue that is asked just now may or may not have counted it. What names no product moves the line of none.
 void Reconciliation::evolve(State& state, const ReportMismatched& report) {
+  reconciling::note_in_restore(state, report);
   const bool in_part = rechecks_partial_reports(state.rules) && told_in_part(report);
   if (report.quantity != Quantity{} || in_part) state.positions[in_part ? ProductId{} : report.product].moved = true;
   if (reconciling::is_outside_books(state, report.currency)) state.outside_fees[report.currency].total += report.fee;
@@ -257,9 +263,11 @@ void Reconciliation::evolve(State& state, const ReportMismatched& report) {
 }
 
 void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
+  if (reconciling::is_selftest_fill(state, fact)) return reconciling::add_selftest_fill(state, fact);
   const bool repeated = ignores_repeated_facts(state.rules) && state.facts.find({{}, fact_key(fact)});
   if (fact.quantity != Quantity{} && !repeated) state.positions[fact.product].moved = true;
   if (fact.amount != Money{} && !repeated) note_cash_moved(state);
+  if (!repeated) reconciling::note_in_restore(state, fact);
 }
 
 void Reconciliation::evolve(State& state, const CashAttributed& attributed) {
@@ -325,6 +333,7 @@ void Reconciliation::evolve(State& state, const DriftDetected& drift) {
 
 void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   state.drifts.erase(resolved.drift);
+  reconciling::note_in_restore(state, resolved);
   if (!resolved.key.empty()) state.answered.remember({{}, resolved.key}, resolved.at, resolved.drift);
   if (tracks_unassigned_trades(state.rules) && resolved.kind == DriftKind::position &&
       resolved.resolution != DriftResolution::superseded) {
@@ -346,6 +355,7 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
 }
 
 void Reconciliation::evolve(State& state, const ReconciliationCompleted& completed) {
+  reconciling::note_in_restore(state, completed);
   state.request.reset();
   state.clean = completed.clean;
   if (completed.clean) state.clean_to = state.folded_to;

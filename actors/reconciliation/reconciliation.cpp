@@ -74,11 +74,13 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
   if (reconciles_after_booking(state.rules) && request.cause == booking_cause) {
-    if (cash_drift_of(state, {}, {}) || is_unexplained_in_range(state)) return ask_after_booking(state, moment, out);
+    if (state.is_restoring() || cash_drift_of(state, {}, {}) || is_unexplained_in_range(state))
+      return ask_after_booking(state, moment, out);
     return set_deadline("booking", booking_wait_ms, moment, out);
   }
   const bool may_join = !reconciles_after_price_jump(state.rules) || request.cause != price_jump_cause;
-  if (state.request && state.request->asked && may_join) return;
+  const bool may_end_restore = state.is_restoring() && !state.balance && request.cause == "operator";
+  if (state.request && state.request->asked && may_join && !may_end_restore) return;
   ask(state, request.cause, moment, out);
 }
 
@@ -161,7 +163,7 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
 }
 
 void Reconciliation::decide(const State& state, const VenueFactReported& fact, const Moment& moment, Out<Events>& out) {
-  if (state.facts.find({{}, fact_key(fact)})) return;
+  if (state.facts.find({{}, fact_key(fact)})) return;  // also a fill of the self-test, which evolve() has taken
   const std::string currency = fact.currency == state.currency ? "" : fact.currency;
   std::string what = fact.cause;
   if (fact.quantity != Quantity{})
@@ -178,7 +180,9 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   if (tracks_unknown_results(state.rules) && (trade.cash || fact.cause == "liquidation"))
     trade.trade = ExecutionId(fact_key(fact).text());
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
-  out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,
+  // A restore has its own alert, and lists the fill. It may be the lost node's own, such as the second order of a reversal.
+  const bool is_listed = state.is_restoring() && trade.cash && fact.cause != "liquidation";
+  out(AlertTriggered{venue_fact, fact.quantity == Quantity{} || is_listed ? Severity::info : Severity::critical,
                      std::string(fact_key(fact).text()), what, moment.now});
   // If a comparison has already shown this amount, it now counts twice until the next one.
   const NumberedDrift* balance = cash_drift_of(state, {}, {});

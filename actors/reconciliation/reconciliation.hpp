@@ -30,6 +30,7 @@
 #include <optional>
 #include <set>
 
+#include "actors/reconciliation/restore_state.hpp"
 #include "actors/rules/keys/answered.hpp"
 #include "actors/entity.hpp"
 #include "actors/reconciliation/cash_transit.hpp"
@@ -91,6 +92,15 @@ struct OutsideFees {
 };
 BOOST_DESCRIBE_STRUCT(OutsideFees, (), (total, notified_at))
 
+// The sum of the self-test's fills in one product, until it is settled (selftest_fills.hpp).
+struct SelftestFills {
+  Quantity quantity;
+  Money cash;
+  Quantity dust_max;  // the fractions of a lot in its purchases
+  Price price;        // of the newest fill
+};
+BOOST_DESCRIBE_STRUCT(SelftestFills, (), (quantity, cash, dust_max, price))
+
 struct ComparedPosition {
   Quantity ours;            // from confirmed fills and assigned drift
   Quantity reported;        // in the venue's last complete report
@@ -105,10 +115,12 @@ struct ComparedPosition {
   CoinRemainder remainder{};
   Quantity unassigned{};  // by the trades that the broker has reported since the last drift ended
   Money unassigned_cash{};
+  Quantity lot{};
+  Quantity selftest_dust{};  // at the broker, and written off in the books
 };
 BOOST_DESCRIBE_STRUCT(ComparedPosition, (),
                       (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted,
-                       remainder, unassigned, unassigned_cash))
+                       remainder, unassigned, unassigned_cash, lot, selftest_dust))
 
 // The account's cash in a foreign currency.
 struct ComparedBalance {
@@ -185,16 +197,22 @@ struct ReconciliationState {
   boost::container::flat_map<std::string, OutsideFees> outside_fees{};  // by coin
   PendingTransfers pending{};  // from rules 9 on, it replaces `transit` and `open_transfers`
   Money missing{};             // as of the last comparison of the balance
+  std::uint64_t generation = 0;  // of the journal
+  Boxed<RestoreState> restore{};
+  boost::container::flat_map<ProductId, SelftestFills> selftest{};
+
+  bool is_restoring() const { return restore && restore->phase != RestorePhase::ended; }
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
                        answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval,
-                       sends_booked, balance_rounding, record_began, clean_to, remainder, outside_fees, pending, missing))
+                       sends_booked, balance_rounding, record_began, clean_to, remainder, outside_fees, pending, missing,
+                       generation, restore, selftest))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -206,9 +224,10 @@ struct Reconciliation {
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
                         ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
                         PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved,
-                        BrokerTermsReported, BookingReversed, InvestorOpened>;
+                        BrokerTermsReported, BookingReversed, InvestorOpened, VenueStateReported, LostEntriesChecked>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
-                        DeadlineSet, ApprovalRequested>;
+                        DeadlineSet, ApprovalRequested, RestoreBegan, RestoreEnded, LostTradesCounted, LostFillAssigned,
+                        SelftestSettled>;
   using State = ReconciliationState;
 
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
@@ -232,6 +251,7 @@ struct Reconciliation {
   static void decide(const State&, const FactMismatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
+  static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
   static void evolve(State&, const ProductDefined&);
@@ -259,15 +279,23 @@ struct Reconciliation {
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);
   static void evolve(State&, const BrokerTermsReported&);
+  static void evolve(State&, const VenueStateReported&);
+  static void evolve(State&, const BookingReversed&);
+  static void evolve(State&, const LostEntriesChecked&);
 
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const ReconciliationCompleted&);
+  static void evolve(State&, const SelftestSettled&);
   static void evolve(State&, const CommandDenied&);
   static void evolve(State&, const AlertTriggered&);
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const ApprovalRequested&) {}
+  static void evolve(State&, const RestoreBegan&);
+  static void evolve(State&, const RestoreEnded&);
+  static void evolve(State&, const LostTradesCounted&);
+  static void evolve(State&, const LostFillAssigned&);
 };
 
 }  // namespace tally

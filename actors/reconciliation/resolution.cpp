@@ -1,14 +1,17 @@
 // An operator's resolution of a drift (reconciliation break): its validation, and the events that assign it.
 #include <algorithm>
 
+#include "actors/reconciliation/restore.hpp"
 #include "actors/rules/capital.hpp"
 #include "actors/rules/denial.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/stop_order_id.hpp"
 
 namespace tally {
 namespace reconciling {
@@ -123,6 +126,7 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   resolved.subscription = command.subscription;
   if (records_drift_investor(state.rules))  // older versions would mistake the investor for the assignee
     resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
+  if (state.is_restoring() && drift.second.origin) resolved.traded_at = std::min(drift.second.origin->last_at, now);
   if (resolved.kind == DriftKind::cash) {
     resolved.price = command.price.value_or(Price{});
     resolved.amount = value_of(drift.second, command.price);
@@ -137,24 +141,27 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   return resolved;
 }
 
-// Divides the drift and assigns every share in one journal entry, so that no share is ever seen as an open drift.
-void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
+void end_as_shared(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
                    Output& out) {
-  const auto& [number, drift] = whole;
   DriftResolved shared =
       ended(whole, DriftResolution::superseded,
             worded(state.rules, legacy::drift_allocated, "Allocated to several subscriptions: {}", command.reason), now);
   shared.key = command.key;
   out(std::move(shared));
-  std::uint64_t next = state.drift_count;
+}
+
+// Assigns every share in one journal entry, so that no share is ever seen as an open drift.
+void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command,
+                   std::uint64_t& new_drifts, Time now, Output& out) {
+  const auto& [number, drift] = whole;
   Quantity ours = drift.kind == DriftKind::position ? state.positions.at(drift.product).ours : Quantity{};
   std::optional<DriftOrigin> origin;
   if (drift.origin) origin = DriftOrigin{0, drift.origin->first_at, drift.origin->last_at, {}, {}, {}};
   for (const DriftShare& share : command.shares) {
     const OpenDrift part = part_of(drift, share);
-    out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference,
-                      playbook_of(state, part.kind), now, part.amount, part.currency,
-                      "a share of drift " + std::to_string(number), origin});
+    const std::uint64_t next = state.drift_count + ++new_drifts;
+    out(DriftDetected{next, part.kind, part.product, ours, ours + part.difference, part.difference, playbook_of(state, part.kind),
+                      now, part.amount, part.currency, "a share of drift " + std::to_string(number), origin});
     out(assigned(state, {next, part}, part_of(command, share), now));
     ours += part.difference;
   }
@@ -174,9 +181,107 @@ void take_price_difference(const ReconciliationState& state, const OpenDrift& dr
                     now, out);
 }
 
+// ---- a fill that a restored journal has lost
+
+OpenDrift drift_of_fill(const ReconciliationState& state, const LostFill& fill, Time now) {
+  const Time at = fill.at == Time{} ? now : std::min(fill.at, now);
+  const DriftOrigin origin{0, at, at, {}, trade_fact(state, fill.product, fill.quantity, fill.price, at).cash, {}};
+  return {DriftKind::position, fill.product, fill.quantity, now, {}, {}, origin};
+}
+
+// Rewrites the command as shares at the fill's price. Returns the reason if it is invalid, or else an empty string.
+std::string complete_fill_command(const ReconciliationState& state, const LostFill& fill, ResolveDrift& command, Time now) {
+  if (const LostFill* oldest = oldest_open_fill(state, fill.product); oldest != &fill)
+    return "Assign fill " + std::to_string(oldest->number) + " first, because it is an earlier trade in this product.";
+  if (std::exchange(command.price, fill.price).value_or(fill.price) != fill.price)
+    return "This fill is booked at its own price of " + fill.price.text() + ". Omit the price.";
+  if (command.investor && !command.subscription) {
+    const auto can_own = [&](const auto& line) {
+      return line.second.investor == command.investor && line.second.current_product == fill.product;
+    };
+    if (const auto count = std::ranges::count_if(state.subscriptions, can_own); count != 1)
+      return std::string(command.investor->text()) +
+             (count == 0 ? " has no subscription in this product. Check the name, or add the investor or the subscription first."
+                         : " has several subscriptions in this product. Name one with --assign.");
+    command.subscription = std::ranges::find_if(state.subscriptions, can_own)->first;
+    command.investor.reset();
+  }
+  if (!is_shared(command) && !command.subscription) return "Name the fill's owners. `tally drift list` shows how.";
+  if (!is_shared(command)) command.shares = {{*std::exchange(command.subscription, std::nullopt), fill.quantity, {}}};
+  return shared_resolution_error(state, drift_of_fill(state, fill, now), command);
+}
+
+// As with any fill, the owners on the order's side pay the fee in proportion.
+std::vector<DriftShare> fee_shares(const LostFill& fill, std::vector<DriftShare> shares) {
+  std::erase_if(shares, [&](const DriftShare& share) { return sign(*share.quantity) != sign(fill.quantity); });
+  Quantity quantity_left;
+  for (const DriftShare& share : shares) quantity_left += abs(*share.quantity);
+  Money fee_left = abs(fill.fee);
+  for (DriftShare& share : shares) {
+    const Quantity size = abs(*std::exchange(share.quantity, std::nullopt));
+    const Money part = proportion_of(fee_left, size.units(), quantity_left.units());
+    share.amount = fill.fee > Money{} ? -part : part;
+    fee_left -= part;
+    quantity_left -= size;
+  }
+  std::erase_if(shares, [](const DriftShare& share) { return share.amount == Money{}; });
+  return shares;
+}
+
+bool is_last_fill_of_stop(const RestoreState& restore, const LostFill& fill) {
+  const auto is_rest = [&](const LostFill& other) { return other.open && other.order == fill.order && &other != &fill; };
+  return is_stop_id(fill.order.text()) && std::ranges::none_of(restore.fills, is_rest);
+}
+
+// The fill becomes a drift of its own. The shares of its fee and of its quantity are one booking, so one undo reverses both.
+void assign_lost_fill(const ReconciliationState& state, const LostFill& fill, const ResolveDrift& command, Time now,
+                      Output& out) {
+  const OpenDrift trade = drift_of_fill(state, fill, now);
+  const Quantity ours = state.positions.at(fill.product).ours;
+  const NumberedDrift whole{state.drift_count + 1, trade};
+  LostFillAssigned owned{whole.first, fill.number, fill.product, fill.quantity, fill.price, trade.origin->last_at};
+  owned.ends_stop = is_last_fill_of_stop(*state.restore, fill);
+  for (const DriftShare& share : command.shares) owned.owners.push_back(share.subscription);
+  out(std::move(owned));
+  out(DriftDetected{whole.first,
+                    trade.kind,
+                    fill.product,
+                    ours,
+                    ours + fill.quantity,
+                    fill.quantity,
+                    playbook_of(state, trade.kind),
+                    now,
+                    {},
+                    {},
+                    "lost fill " + std::to_string(fill.number),
+                    trade.origin});
+  end_as_shared(state, whole, command, now, out);
+  const OpenDrift fee{DriftKind::cash, fill.product, {}, now, -fill.fee, currency_of(state, fill.product), trade.origin};
+  ResolveDrift fee_command = command;
+  fee_command.price.reset();
+  fee_command.shares = fee_shares(fill, command.shares);
+  std::uint64_t new_drifts = 1;
+  assign_shares(state, {whole.first, fee}, fee_command, new_drifts, now, out);
+  assign_shares(state, whole, command, new_drifts, now, out);
+  move_lost_fill(state, fill, FillMove::to_owners, new_drifts, now, out);
+}
+
+void resolve_lost_fill(const ReconciliationState& state, const LostFill& fill, const ResolveDrift& command, bool approved,
+                       const Moment& moment, Output& out) {
+  ResolveDrift completed = command;
+  if (std::string why = complete_fill_command(state, fill, completed, moment.now); !why.empty())
+    return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
+  if (!approved) return out(ApprovalRequested{command.key, command.by, {.drift = command}, moment.now});
+  assign_lost_fill(state, fill, completed, moment.now, out);
+  if (std::ranges::count(state.restore->fills, true, &LostFill::open) == 1) ask(state, "drift assigned", moment, out);
+}
+
+// ---- the command
+
 void resolve(const ReconciliationState& state, const ResolveDrift& command, bool approved, const Moment& moment, Output& out) {
   const std::uint64_t* earlier_drift = state.answered.find({{}, command.key});
-  if (earlier_drift && *earlier_drift == command.drift) return;  // a retry changes nothing
+  const LostFill* fill = state.drifts.contains(command.drift) ? nullptr : lost_fill(state, command.drift);
+  if (earlier_drift && *earlier_drift == (fill ? fill->drift : command.drift)) return;  // a retry changes nothing
   if (earlier_drift)
     return deny(command.key, Code::KEY_REUSED,
                 worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
@@ -185,6 +290,7 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
   if (command.reason.empty())
     return deny(command.key, Code::REASON_MISSING,
                 worded(state.rules, legacy::drift_reason_missing, "Specify a reason for resolving the drift."), out);
+  if (fill && fill->open) return resolve_lost_fill(state, *fill, command, approved, moment, out);
   const auto drift = state.drifts.find(command.drift);
   if (drift == state.drifts.end())
     return deny(command.key, Code::DRIFT_UNKNOWN,
@@ -198,13 +304,16 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
 
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
   if (!approved) return out(ApprovalRequested{command.key, command.by, {.drift = command}, moment.now});
-  if (is_shared(command))
-    assign_shares(state, *drift, command, moment.now, out);
-  else
+  if (std::uint64_t new_drifts = 0; is_shared(command)) {
+    end_as_shared(state, *drift, command, moment.now, out);
+    assign_shares(state, *drift, command, new_drifts, moment.now, out);
+  } else {
     out(assigned(state, *drift, command, moment.now));
+  }
   take_price_difference(state, drift->second, command, moment.now, out);
   const bool explains_cash = last_missing_cash(state) > Money{} && cash_drift_of(state, {}, {}) == &*drift;
-  if ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first))
+  if (state.is_restoring() ||
+      ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first)))
     ask(state, "drift assigned", moment, out);
 }
 

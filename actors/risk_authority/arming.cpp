@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/rules/rule_changes.hpp"
 
 namespace tally {
@@ -47,9 +48,20 @@ void arm_if_reconciled(RiskState& state, const ReconciliationCompleted& complete
   } else if (!completed.cash_skipped) {  // while positions differ, only the whole deficit is known
     breaks.awaited_cash = std::max(completed.unproven - breaks.missing_cash, Money{});
   }
-  if (!completed.clean && !finds_only_known_breaks(state, completed)) return;
+  if (breaks.restoring || (!completed.clean && !finds_only_known_breaks(state, completed))) return;
   state.armed = true;
   breaks.known.reset();
+}
+
+void RiskAuthority::evolve(State& state, const RestoreBegan&) {
+  state.prices.breaks.restoring = true;
+  state.armed = false;
+}
+
+// It comes with a clean reconciliation.
+void RiskAuthority::evolve(State& state, const RestoreEnded&) {
+  state.prices.breaks.restoring = false;
+  state.armed = true;
 }
 
 }  // namespace tally

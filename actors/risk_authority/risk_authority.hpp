@@ -44,7 +44,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 15;
+  static constexpr int reducer_version = 16;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, ResizeDue, PayoutRequested, PayoutCleared, PayoutHeld,
@@ -53,7 +53,8 @@ struct RiskAuthority {
                         VenueStateRequested, InstructionsApplied, PriceConfirmed, StopLevelCrossed,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
-                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded, ClockChecked>;
+                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded,
+                        ClockChecked, RestoreBegan, RestoreEnded>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
                         EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack, ClosedMarketsNoted>;
@@ -101,6 +102,8 @@ struct RiskAuthority {
   static void evolve(State&, const IntentsReturned&);
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const DriftResolved&);
+  static void evolve(State&, const RestoreBegan&);
+  static void evolve(State&, const RestoreEnded&);
   static void evolve(State&, const FillCorrected&);
   static void evolve(State&, const VenueStateRequested&);  // these three: price_jumps.cpp
   static void evolve(State&, const InstructionsApplied&);

@@ -65,7 +65,7 @@ std::string rules_page() {
       "## Entry denials\n\n"
       "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
       "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
-      "For size limits, the offending direction is that of the net order. For rules 20 and 21 (the trade picker), it is the\n"
+      "For size limits, the offending direction is that of the net order. For rules 21 and 22 (the trade picker), it is the\n"
       "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
       "and the event names the source.\n\n"
       "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"

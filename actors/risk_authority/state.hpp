@@ -181,8 +181,9 @@ struct RiskBreaks {
   Money missing_cash{};          // as in the last CashCheck
   Money awaited_cash{};          // the rest of the last deficit: deposits in transit, or the cost of an unassigned trade
   std::optional<KnownBreaks> known{};  // only while entries wait. None: they need a clean reconciliation
+  bool restoring = false;              // then only RestoreEnded allows entries
 };
-BOOST_DESCRIBE_STRUCT(RiskBreaks, (), (generation, missing_cash, awaited_cash, known))
+BOOST_DESCRIBE_STRUCT(RiskBreaks, (), (generation, missing_cash, awaited_cash, known, restoring))
 
 struct PriceSettings {
   bool live = false;  // the account runs on the live clock

@@ -325,20 +325,38 @@ constexpr bool grows_open_positions(std::uint16_t rules) { return rules >= 9; }
 constexpr bool sizes_sales_with_costs(std::uint16_t rules) { return rules >= 10; }
 // A partial withdrawal resizes a waiting entry instead of cancelling it.
 constexpr bool resizes_waiting_entries(std::uint16_t rules) { return rules >= 10; }
+// A conversion for a payout or a rebalance includes the conversion back that is due after an exit.
+constexpr bool includes_conversion_back(std::uint16_t rules) { return rules >= 10; }
 // A missed day is valued without any later change, also one that is booked before the day's deadline. Payouts wait for its fees.
 constexpr bool values_missed_days(std::uint16_t rules) { return rules >= 10; }
 // One allocation rule divides a follower's deposits, payouts and rebalances, in whole lots.
 constexpr bool allocates_lots(std::uint16_t rules) { return rules >= 10; }
 // A withdrawal that is paid after its command has returned gets a transfer at any broker.
 constexpr bool lists_delayed_payouts(std::uint16_t rules) { return rules >= 10; }
+// A resting stop is replaced by a larger one only after the broker has accepted a second order for the difference.
+constexpr bool supplements_stops(std::uint16_t rules) { return rules >= 10; }
 // A payment's flags are fields, and only the transfers entity looks for duplicates.
 constexpr bool declares_payments(std::uint16_t rules) { return rules >= 10; }
 // The treasury lists every pending deposit. A reconciliation that began before a deposit does not remove it.
 constexpr bool lists_unposted_deposits(std::uint16_t rules) { return rules >= 10; }
 // If the balance has several explanations, the transfers that have moved in all of them are posted.
 constexpr bool posts_certain_transfers(std::uint16_t rules) { return rules >= 10; }
+// A closed period's statements are sealed in layout 5.
+constexpr bool seals_fifth_layout(std::uint16_t rules) { return rules >= 10; }
+// A transfer's alerts leave out bank details, and the approval of a configuration may also concern the notifier.
+constexpr bool guards_notifications(std::uint16_t rules) { return rules >= 10; }
+// A restored account invests and pays nothing until it agrees with the broker, and lists the fills that it has lost.
+constexpr bool holds_restored_accounts(std::uint16_t rules) { return rules >= 10; }
+// The alert of a held exit has no command, because a netting book cannot tell whether the account knows all its investors.
+constexpr bool omits_owner_from_alerts(std::uint16_t rules) { return rules >= 10; }
 // A plan's part may simply hold its product.
 constexpr bool holds_products(std::uint16_t rules) { return rules >= 10; }
+// The first investor bears the cost of the broker self-test's fills, and their later fees.
+constexpr bool books_selftest(std::uint16_t rules) { return rules >= 10; }
+// A deposit cannot be marked as sent.
+constexpr bool denies_sending_deposits(std::uint16_t rules) { return rules >= 10; }
+// In a paper account, a withdrawal can pay another investor's pending deposit.
+constexpr bool funds_paper_deposits(std::uint16_t rules) { return rules >= 10; }
 // A rebalance first moves lots between the investor's subscriptions, and trades only the rest.
 constexpr bool moves_lots(std::uint16_t rules) { return rules >= 10; }
 // A position is dust only if the broker's minimum has refused all of it.

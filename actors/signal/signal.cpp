@@ -100,6 +100,18 @@ void Signal::decide(const State& state, const LotMoveAccepted& offer, const Mome
   out(LotMoveProposed{offer.move->to, offer.number, std::move(move)});
 }
 
+void Signal::decide(const State& state, const DriftResolved& lost, const Moment& moment, Out<Events>& out) {
+  for (const auto& [source, subscribers] : state.subscribers) {
+    if (!subscribers.contains(*lost.subscription)) continue;
+    const IdempotencyKey key("drift-" + std::to_string(lost.drift));
+    LostEntryMatched matched{lost.drift, *lost.subscription, repeated_signal(state, source, key, moment), lost.price, lost.traded_at};
+    matched.is_newer = state.answered.newest_in(source.symbol()) > lost.traded_at;
+    matched.is_entry = matched.signal->direction.value == sign(lost.quantity);
+    if (matched.is_entry) match_stop(state, matched);
+    out(std::move(matched));
+  }
+}
+
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
   if (!sends_product_terms(moment.rules) || !state.terms || state.owners.empty()) return;
   ProductTermsApplied terms = next_terms(state, product.product);

@@ -22,13 +22,13 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
                         DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced,
-                        ResizeRequested, ResizeDeferred, LotMoveAccepted>;
+                        ResizeRequested, ResizeDeferred, LotMoveAccepted, DriftResolved, LostExitCompleted>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed>;
+                        LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed, LostEntryMatched>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -69,6 +69,7 @@ struct Signal {
     Opening first{};  // of the source's present position
     Opening latest{};
     bool stopped = false;  // so the next signal opens a new position
+    Time ended_at{};       // when a stop or lost fills closed that position; ns 0: they have not
   };
 
   struct State {
@@ -115,6 +116,7 @@ struct Signal {
   static void decide(const State&, const InstructionsApplied&, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeRequested&, const Moment&, Out<Events>&) {}  // follow_up sets the timer
   static void decide(const State&, const ResizeDeferred&, const Moment&, Out<Events>&) {}
+  static void decide(const State&, const DriftResolved&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotMoveAccepted&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
@@ -133,6 +135,8 @@ struct Signal {
   static void evolve(State& state, const ResizeRequested& request, Row row);
   static void evolve(State& state, const ResizeDeferred& deferred);
   static void evolve(State&, const ResizeDue&) {}
+  static void evolve(State&, const LostEntryMatched&);
+  static void evolve(State&, const LostExitCompleted&);
   static void evolve(State&, const LotMoveProposed&) {}
   static void evolve(State& state, const EntryExpired& expired) { state.retries.expired.push_back(expired.subscription); }
   static void evolve(State& state, const AlertTriggered&) { state.retries.expired.clear(); }
@@ -145,7 +149,7 @@ struct Signal {
   static void evolve(State& state, const StopLevelSet& set) { state.stop_levels = set.number; }
 };
 BOOST_DESCRIBE_STRUCT(Signal::Opening, (), (direction, ratio, mark, mark_at, decided_at, spun_off))
-BOOST_DESCRIBE_STRUCT(Signal::Openings, (), (first, latest, stopped))
+BOOST_DESCRIBE_STRUCT(Signal::Openings, (), (first, latest, stopped, ended_at))
 BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
                       (waiting, due_at, deferred_at, timer_at, opens_at, awaits_price_of, failed_mark_at, rounds, early, expired,
                        resizing))
@@ -171,6 +175,8 @@ void apply_stop_level(const Signal::State& state, const SignalReceived& signal, 
                       Out<Signal::Events>& out);
 // The stop of the source's present position; none if it has no instruction.
 std::optional<StopTerms> present_stop_terms(const Signal::State& state, SignalSourceId source);
+// Sets `stopped`, `opens` and `stop` for a trade in the direction of the signal.
+void match_stop(const Signal::State& state, LostEntryMatched& entry);
 void record_opening(Signal::State& state, const SignalReceived& signal);
 void convert_openings(Signal::State& state, const PositionsConverted& converted);
 

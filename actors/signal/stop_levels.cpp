@@ -39,6 +39,10 @@ Signal::Opening entry_record_of(const Signal::State& state, const SignalReceived
   return opening;
 }
 
+Signal::Opening opening_by(const LostEntryMatched& entry) {
+  return {entry.signal->direction, entry.signal->stop_loss_ratio, entry.price, entry.traded_at, entry.traded_at};
+}
+
 }  // namespace
 
 void apply_stop_level(const Signal::State& state, const SignalReceived& signal, std::optional<SubscriptionId> late_entrant,
@@ -62,6 +66,27 @@ std::optional<StopTerms> present_stop_terms(const Signal::State& state, SignalSo
   return stop_terms_of(source_entries->second.first, *instruction);
 }
 
+// A signal that is newer than its entry was sent again after the restore, at that day's price.
+void match_stop(const Signal::State& state, LostEntryMatched& entry) {
+  const auto found = state.openings.find(entry.signal->source);
+  if (found == state.openings.end()) return;
+  const Signal::Openings& known = found->second;
+  entry.stopped = known.stopped && known.ended_at >= entry.traded_at;
+  entry.opens = !entry.stopped && entry.price != Price{} &&
+                (known.first.decided_at > entry.traded_at || (known.ended_at != Time{} && known.ended_at < entry.traded_at));
+  const auto instruction = std::ranges::find(state.stops, entry.signal->source, &StopInstruction::source);
+  if (instruction != state.stops.end()) entry.stop = stop_terms_of(entry.opens ? opening_by(entry) : known.first, *instruction);
+}
+
+void Signal::evolve(State& state, const LostEntryMatched& entry) {
+  if (entry.opens) state.openings[entry.signal->source] = {opening_by(entry), opening_by(entry)};
+}
+
+void Signal::evolve(State& state, const LostExitCompleted& exit) {
+  const auto found = state.openings.find(exit.source);
+  if (found != state.openings.end() && found->second.first.decided_at <= exit.traded_at) found->second.ended_at = exit.traded_at;
+}
+
 void record_opening(Signal::State& state, const SignalReceived& signal) {
   if (!state.directions.contains(signal.source)) {
     state.openings.erase(signal.source);
@@ -70,7 +95,7 @@ void record_opening(Signal::State& state, const SignalReceived& signal) {
   Signal::Openings& source_entries = state.openings[signal.source];
   source_entries.latest = entry_record_of(state, signal);
   if (std::exchange(source_entries.stopped, false) || source_entries.first.direction != signal.direction)
-    source_entries.first = source_entries.latest;
+    source_entries = {source_entries.latest, source_entries.latest};
 }
 
 void convert_openings(Signal::State& state, const PositionsConverted& converted) {
@@ -108,6 +133,7 @@ void Signal::evolve(State& state, const StopTriggered& stop) {
   if (found == state.openings.end() || found->second.first.direction != stop.direction) return;
   Openings& source_entries = found->second;
   source_entries.stopped = source_entries.latest.decided_at <= stop.at;
+  source_entries.ended_at = source_entries.stopped ? stop.at : Time{};
   if (!source_entries.stopped) source_entries.first = source_entries.latest;
 }
 

@@ -6,6 +6,7 @@
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sale_size.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -74,10 +75,11 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   }
   if (free == left) return finish_withdrawal(state, moment, out);
   const bool covers_costs = sizes_sales_with_costs(moment.rules);
-  const bool backs_short = covers_costs && state.foreign && state.position < Quantity{};  // foreign cash may be its margin
-  const Money missing = left - (backs_short ? std::min(free, cash_without_conversion(state, leverage_after_withdrawal(state))) : free);
+  const bool backs_position = covers_costs && state.foreign && held(state) != Quantity{};  // foreign cash may be its margin
+  const Money missing =
+      left - (backs_position ? std::min(free, cash_without_conversion(state, leverage_after_withdrawal(state))) : free);
   if (const Quantity sale = currency_to_sell(state, missing); sale > Quantity{} && withdrawal_can_convert(state)) {
-    convert(state, -sale, ask.key, moment, out);
+    sell_currency(state, sale, ask.key, moment, out);
     return {};
   }
   if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
@@ -141,7 +143,8 @@ bool is_partial_entry(const Subscription::State& state) {
 bool held_flat(const Subscription::State& state) { return state.heard && state.heard->direction.value == 0; }
 
 bool unwanted(const Subscription::State& state) {
-  return state.heard && held(state) != Quantity{} && sign(state.position) != state.heard->direction.value;
+  if (!state.heard || held(state) == Quantity{}) return false;
+  return sign(state.position) != state.heard->direction.value || wishes::holds_leftover(state);
 }
 
 // An id belongs to the investor who added it first; another's subscription of that name never comes to be.

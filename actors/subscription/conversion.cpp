@@ -57,6 +57,17 @@ Quantity currency_to_sell(const State& state, Money short_by) {
                   conversion_quantity(state, convertible_cash(state, state.price), Rounding::down));
 }
 
+Quantity conversion_back(const State& state) {
+  if (!state.converts_back || !state.auto_convert || !state.foreign || !state.pair) return {};
+  if (closable(state, held(state)) || state.stage != Subscription::Stage::none || state.pending) return {};
+  return conversion_quantity(state, state.foreign->payable - state.foreign->cash, Rounding::down);
+}
+
+// Any conversion takes the place of the conversion back.
+void sell_currency(const State& state, Quantity sale, const IdempotencyKey& cause, const Moment& moment, Outlet& out) {
+  convert(state, includes_conversion_back(moment.rules) ? std::min(-sale, conversion_back(state)) : -sale, cause, moment, out);
+}
+
 Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment) {
   if (entry <= Quantity{} || state.margin) return {};
   const IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);

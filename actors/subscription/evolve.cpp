@@ -3,6 +3,7 @@
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 
@@ -32,7 +33,7 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
   state.stop_alerted = false;
   state.size_before_exit = {};
   if (side == 0) state.converts_back = state.auto_convert;
-  if (side != 0 && state.heard && side == state.heard->direction.value) state.stage = Subscription::Stage::none;
+  if (side != 0 && state.heard && !unwanted(state)) state.stage = Subscription::Stage::none;
 }
 
 void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
@@ -58,7 +59,7 @@ using wishes::see_price;
 
 LotFill drift_fill(const DriftResolved& drift) {
   const ExecutionId execution("drift:" + std::to_string(drift.reverses != 0 ? drift.reverses : drift.drift));
-  return {drift.quantity, drift.price, multiplier_of(drift), execution, drift.at};
+  return {drift.quantity, drift.price, multiplier_of(drift), execution, drift.trade_time()};
 }
 
 void take_back_drift(State& state, const DriftResolved& drift) {
@@ -92,7 +93,7 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
     state.entry_size = {};
   wishes::note_position(state, before, stop_loss_ratio);
   want_exited_part(state);
-  if (state.pending && sign(held(state)) == state.heard->direction.value && abs(state.position) >= abs(state.pending->target))
+  if (state.pending && held(state) != Quantity{} && !unwanted(state) && abs(state.position) >= abs(state.pending->target))
     state.pending.reset();  // a late fill completed it
 }
 
@@ -153,7 +154,9 @@ void settle(State& state, const SplitRow& row, const std::string& currency, cons
   if (latest) state.intent->filled += fill.quantity;
   state.buffer += add_cash(state, currency, row.cash, row.residual);
   state.fees += row.fee;
-  if (fill.quantity != Quantity{}) trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
+  if (fill.quantity == Quantity{}) return;
+  wishes::note_exit_in_restore(state, row.intent, fill);
+  trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
 }
 
 void end_entry_for_withdrawal(State& state) {
@@ -302,7 +305,10 @@ void Subscription::evolve(State& state, const DriftResolved& drift) {
   add_cash(state, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
   if (!drift.base_currency.empty()) return add_pair_quantity(state, drift.quantity);
   if (drift.reverses != 0) return take_back_drift(state, drift);
-  if (state.heard && sign(drift.quantity) == -state.heard->direction.value) {  // a person or the broker closed it
+  // A lost trade from before the signal has closed nothing of its entry.
+  const bool is_older = drift.is_lost_trade() && state.heard && drift.traded_at < state.heard->at &&
+                        (held(state) == Quantity{} || unwanted(state));
+  if (state.heard && sign(drift.quantity) == -state.heard->direction.value && !is_older) {  // a person or the broker closed it
     wishes::end_pending_entry(state, rules::drift_assigned, {});
     state.missed = MissedEntry{rules::drift_assigned, "an operator assigned a drift to it"};
   }
@@ -317,6 +323,7 @@ void Subscription::evolve(State& state, const DriftResolved& drift) {
   }
   const Money proceeds = cost_basis(before, fill.multiplier) - cost_basis(state.lots, fill.multiplier);
   keep_lots(state, fill.execution, std::move(before), state.lots, proceeds, fill.multiplier);
+  if (drift.is_lost_trade()) return wishes::note_lost_trade(state, drift);
   see_price(state, drift.price, "drift", drift.at);
 }
 
@@ -344,6 +351,7 @@ void Subscription::evolve(State& state, const PriceReached& reached) {
 
 // What comes back of an intent is its decision's; here is what the book says besides.
 void Subscription::evolve(State& state, const IntentsReturned& returned, Row row) {
+  if (returned.rule == Code::RESTORE_INCOMPLETE) return wishes::expect_exit_in_restore(state);
   const IntentId& id = returned.rows.at(row.index).intent;
   const bool stopped = returned.rule == given_back::signals_stopped;
   if (state.resize && returned.rows[row.index].unfilled != Quantity{})

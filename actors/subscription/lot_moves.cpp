@@ -4,6 +4,7 @@
 // two sides. Each subscription's P&L therefore follows the mark, and the investor realizes nothing.
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/stop_level.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/resize.hpp"
 #include "market/lots/conversion.hpp"
 
@@ -25,6 +26,7 @@ bool can_give(const State& state, const LotMove& move) {
 bool can_receive(const State& state, const LotMove& move) {
   if (!state.terms.active || unwanted(state) || sign(state.position) == -sign(move.quantity)) return false;
   if (held(state) != Quantity{}) return true;
+  if (abs(state.position + move.quantity) < move.signal->lot) return false;  // it would stay flat, and the signal would buy
   return !move.stopped && !is_flat_by_choice(state) && (!state.terms.stop_required || move.signal->stop_loss_ratio);
 }
 
@@ -51,6 +53,7 @@ Money give_lots(State& state, const LotMove& move) {
 // An open position keeps its stop ratio and its stop. A new one gets those of a late entry.
 Money accept_lots(State& state, const LotMove& move) {
   const int side = sign(held(state));
+  forget_exit_in_restore(state);  // the lots may be older than that exit
   if (side == 0 || !state.heard) {
     if (move.stop) (state.stop ? *state.stop : state.stop.emplace()).offered = move.stop;
     Subscription::evolve(state, *move.signal);

@@ -5,6 +5,7 @@
 //
 // After an outage, an entry signal and a fill of the stop may arrive out of order. Their timestamps decide which came first.
 #include "actors/rules/stop_level.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
 
@@ -35,6 +36,11 @@ void take_stop_level(State& state, const SignalReceived& signal, bool keeps_entr
   stop.signalled_at = offered->decided_at;
   const bool same_direction = stop.terms && stop.terms->direction == signal.direction;
   if (same_direction && keeps_entry) return;
+  // The signal entity takes a lost trade in the source's direction for its entry, and offers a level from that price.
+  if (same_direction && has_exited_in_restore(state) && offered->priced_at < stop.terms->priced_at) {
+    stop.unreported = true;
+    return;
+  }
   const std::optional<StopTerms> before = std::exchange(stop.terms, offered);
   stop.unreported = true;
   if (!signal.roll || !same_direction || !before->level || stop.rolled_from == Price{} || signal.mark == Price{}) return;

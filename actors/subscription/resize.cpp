@@ -101,7 +101,7 @@ void finish_sale(const State& state, const RuleId& refusal, const Moment& moment
   if (state.foreign && !resize.converted && wanted >= resize.minimum_unit)
     if (const Quantity sale = currency_to_sell(state, wanted - cash_without_conversion(state, leverage_allowed(state)));
         sale > Quantity{})
-      return convert(state, -sale, resize.key, moment, out);
+      return sell_currency(state, sale, resize.key, moment, out);
   if (const Money amount = whole_units(std::min(wanted, free_cash(state)), resize.minimum_unit).whole; amount > Money{})
     out(CapitalReleased{plan_step_key(resize.number), state.investor, SubscriptionId(moment.self), amount, true, moment.now});
   end_resize(state, refusal, moment, out);

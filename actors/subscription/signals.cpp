@@ -6,6 +6,7 @@
 #include "actors/rules/given_back.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
+#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
@@ -177,6 +178,10 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
     intent.open = rest - intent.close;
+  // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
+  if (exits_beyond_dust(moment.rules) && sign(state.intent->close) == -sign(state.position) && unwanted(state) &&
+      closable(state, held(state)))
+    intent.close = -state.position;
   // A quote in new shares may have capped the old order.
   const Quantity uncapped = state.heard->uncapped_size;
   if (state.intent->new_shares != 0 && uncapped != Quantity{} && intent.open != Quantity{} && held(state) == Quantity{})
@@ -296,7 +301,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
       (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
   if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
     return defer_exit(state, Code::STOCK_SPLIT, moment.now, moment, out);
-  if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
+  if (!unsellable && closable(state, held(state)) && (held_flat(state) || holds_leftover(state) || (turns && unwanted(state)))) {
     const bool refused = by_market && over.open == Quantity{} && over.filled == Quantity{} && !over.cancelling;
     const IntentReason reason = !held_flat(state)                 ? IntentReason::signal
                                 : state.heard->by_operator        ? IntentReason::operator_command
@@ -367,7 +372,11 @@ void Subscription::decide(const State& state, const RiskRejected& rejected, Row 
 }
 
 void Subscription::decide(const State& state, const IntentsReturned& returned, Row row, const Moment& moment, Out<Events>& out) {
-  if (returned.rule == given_back::signals_stopped) return;
+  if (returned.rule == given_back::signals_stopped || returned.rule == Code::RESTORE_INCOMPLETE) return;
+  if (returned.rule == rules::drift_assigned) {  // to somebody else, so a held exit may go on
+    if (closable(state, held(state))) retry_exit(state, moment, out);
+    return;
+  }
   const ReturnedRow& back = returned.rows.at(row.index);
   if (is_conversion(state, back.intent)) return after_conversion(state, returned, back.unfilled, moment, out);
   if (!state.intent || back.intent.number != state.intent->number) {
@@ -398,8 +407,8 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);
 }
 
-void Subscription::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {
-  keep_flat(state, moment, out);
+void Subscription::decide(const State& state, const DriftResolved& drift, const Moment& moment, Out<Events>& out) {
+  if (!may_lack_signal_of(state, drift)) keep_flat(state, moment, out);
 }
 
 // A busted closing leaves what it had closed.

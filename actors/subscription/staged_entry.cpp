@@ -37,8 +37,7 @@ bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
 }
 
 bool convert_back(const State& state, const Moment& moment, Outlet& out) {
-  if (!state.converts_back || !state.auto_convert || !state.foreign || !state.pair) return false;
-  const Quantity quantity = conversion_quantity(state, state.foreign->payable - state.foreign->cash, Rounding::down);
+  const Quantity quantity = conversion_back(state);
   if (quantity == Quantity{}) return false;
   convert(state, quantity, {}, moment, out);
   return true;

@@ -65,7 +65,7 @@ struct Subscription {
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
                         QuoteApplied, StopLevelSet, StopTriggered, WithdrawalCancelled, ClosedMarketsNoted, ResizeRequested,
-                        ResizeDue, LotMoveProposed, LotsMoved>;
+                        ResizeDue, LotMoveProposed, LotsMoved, LostEntryMatched>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
@@ -344,6 +344,7 @@ struct Subscription {
   static void decide(const State&, const ClosedMarketsNoted&, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeRequested&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const ResizeDue&, const Moment&, Out<Events>&) {}  // follow_up makes the attempt
+  static void decide(const State&, const LostEntryMatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotMoveProposed&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotsMoved&, Row, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
@@ -380,6 +381,7 @@ struct Subscription {
   static void evolve(State&, const WithdrawalCancelled&);
   static void evolve(State&, const ResizeRequested&, Row);
   static void evolve(State&, const ResizeDue&);
+  static void evolve(State&, const LostEntryMatched&);
   static void evolve(State&, const LotMoveProposed&, Row);
   static void evolve(State&, const LotsMoved&, Row);
 

@@ -59,6 +59,12 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
 // Sets the target direction to flat on an operator's instruction, and ends any pending entry.
 void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why);
 
+// ---- trades that a restored journal had lost (lost_trades.cpp) ----
+// To be called after the position changed.
+void note_lost_trade(State& state, const DriftResolved& trade);
+// Whether a signal for the trade may be lost too. LostEntryMatched then decides on the exit.
+bool may_lack_signal_of(const State& state, const DriftResolved& trade);
+
 // ---- protective stops (protective_stop.cpp) ----
 bool is_stopped_out(const State& state);
 // The functions below require `state.stop`.
@@ -149,6 +155,10 @@ inline ScopedKey conversion_key(const IdempotencyKey& key) { return {Symbol("con
 Quantity conversion_quantity(const State& state, Money amount, Rounding rounding);
 // The foreign cash to sell for `short_by`, as a quantity of the pair. One per cent more covers the fee and the spread.
 Quantity currency_to_sell(const State& state, Money short_by);
+// The conversion that brings a flat subscription's foreign cash to zero; zero if none is due.
+Quantity conversion_back(const State& state);
+// Sells at least `sale` of the foreign cash, and all of it if the conversion back is due.
+void sell_currency(const State& state, Quantity sale, const IdempotencyKey& cause, const Moment& moment, Outlet& out);
 // The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
 Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment);
 void convert(const State& state, Quantity quantity, const IdempotencyKey& cause, const Moment& moment, Outlet& out);

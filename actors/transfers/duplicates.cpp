@@ -163,9 +163,10 @@ void Transfers::decide(const State& state, const DeclarePayment& command, const 
   const Payment& payment = command.payment;
   if (const auto earlier = command.origin == PaymentOrigin::person ? earlier_payment(state, payment, moment.now) : std::nullopt)
     return deny(command.key, earlier->rule, earlier->reason, out);
-  if (!payment.another && !payment.keep_cash) return;
+  const std::string date = payment.kind == PaymentType::deposit ? payment.date : "";
+  if (!payment.another && !payment.keep_cash && date.empty()) return;
   if (payment.kind != PaymentType::confirmation)
-    return out(PaymentDeclared{payment.key, payment.investor, payment.another, payment.keep_cash});
+    return out(PaymentDeclared{payment.key, payment.investor, payment.another, payment.keep_cash, date});
   const Transfer* transfer = state.find(payment.transfer);
   if (!transfer || !transfer->is_open() || transfer->kind != TransferKind::deposit) return;  // AdvanceTransfer handles these
   const IdempotencyKey key = transfer->is_recorded_deposit() ? transfer->key : deposit_key_of(transfer->number, false);

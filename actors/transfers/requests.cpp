@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "actors/rules/rule_changes.hpp"
+#include "actors/transfers/paper_deposits.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/rules/wording.hpp"
@@ -44,6 +45,7 @@ void request_withdrawal(const TransfersState& state, const ApprovalRequested& re
   transfer.amount = withdrawal.amount;
   transfer.payee = withdrawal.payee;
   transfer.command = request.command;
+  if (is_paper_funding(withdrawal, state.rules) && !accepts_paper_funding(state, transfer, steps)) return;
   transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.submit(std::move(transfer));
 }
@@ -153,7 +155,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   if (!requested || was_left_unattended) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   if (is_supplement) transfer.reference = "supplement to the final payout";
   steps.record(transfer);
-  if (!is_announced) return;
+  if (!is_announced || complete_paper_funding(state, transfer, steps)) return;
   if (transfer.awaits_approval())
     return steps.alert(Code::APPROVAL_NEEDED, Severity::warning, transfer,
                        "is collected and needs approval before it is sent: " + transfer.approval_reason);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
@@ -13,6 +14,13 @@ namespace {
 // Whether the request only refers to a change that its requester keeps.
 bool is_request_by_reference(const Transfer& transfer) {
   return transfer.kind >= TransferKind::reversal || (transfer.kind == TransferKind::policy && !transfer.command.policy);
+}
+
+// An alert is sent through other companies' services.
+Transfer without_bank_details(Transfer transfer) {
+  transfer.payee.clear();
+  if (transfer.kind == TransferKind::policy) transfer.reference = "a change of the configuration";
+  return transfer;
 }
 
 }  // namespace
@@ -115,10 +123,11 @@ void TransferSteps::release(Transfer transfer) {
 
 void TransferSteps::alert(Code rule, Severity severity, const Transfer& transfer, const std::string& text) {
   const std::string name = "Transfer " + std::to_string(transfer.number);
+  const std::string description = transfer_text(guards_notifications(moment_.rules) ? without_bank_details(transfer) : transfer);
   out_(AlertTriggered{
       rule, severity,
       transfer.investor.empty() ? "transfer-" + std::to_string(transfer.number) : std::string(transfer.investor.text()),
-      name + ", " + transfer_text(transfer) + ", " + text + ".", moment_.now});
+      name + ", " + description + ", " + text + ".", moment_.now});
 }
 
 }  // namespace tally

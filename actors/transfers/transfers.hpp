@@ -16,6 +16,7 @@
 #include "actors/rules/keys/key_fingerprints.hpp"
 #include "actors/rules/payments/recent_deposits.hpp"
 #include "messages/lifecycle.hpp"
+#include "messages/venue_connection.hpp"
 
 namespace tally {
 
@@ -71,6 +72,7 @@ struct TransfersState {
   std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` since rules version 9
   std::uint16_t rules = 1;
   PaymentHistory payments{};
+  bool is_paper = false;  // the broker has declared that its money is simulated
 
   const Transfer* find(std::uint64_t number) const;
   const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
@@ -79,11 +81,12 @@ struct TransfersState {
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
-                       closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced, rules, payments))
+                       closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced, rules, payments,
+                       is_paper))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
@@ -96,7 +99,7 @@ struct Transfers {
       inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, ApprovedWithdrawalDenied,
              PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated, CashAttributed, DriftResolved,
              DeadlineReached, BookingHeld, BookingReleased, BookingReversed, InvestorClosingStarted, InvestorOpened,
-             ReconciliationCompleted, PaymentInstructionsProposed, ShardStarted, DeclarePayment, RecordDeposits>;
+             ReconciliationCompleted, PaymentInstructionsProposed, ShardStarted, DeclarePayment, RecordDeposits, VenueConnected>;
   using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered,
                         PaymentDeclared, DepositsChecked>;
   using State = TransfersState;
@@ -130,6 +133,7 @@ struct Transfers {
   static void evolve(State&, const BookingHeld&);
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State& state, const ShardStarted& started) { state.rules = started.rules; }
+  static void evolve(State& state, const VenueConnected& venue) { state.is_paper = venue.simulated; }
 
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);

@@ -381,7 +381,7 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
     market.price = resolved.price;
     market.priced_at = resolved.at;
   }
-  HolderLedger(state, resolved.product, resolved.at, resolved.cash_currency)
+  HolderLedger(state, resolved.product, resolved.trade_time(), resolved.cash_currency)
       .book(*resolved.subscription, assignee, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
   if (resolved.reverses != 0) restore_holder(state, resolved);
 }

@@ -15,6 +15,7 @@
 #include "actors/treasury/plans/plan_register.hpp"
 #include "actors/treasury/periods/waiting_days.hpp"
 #include "messages/orders.hpp"
+#include "messages/restores.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
 #include "messages/venue.hpp"
@@ -143,6 +144,26 @@ struct OpenPayout {
 };
 BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold, requested_after, sold))
 
+// An investor's deposits that the end of a hold has not invested, because lost entries had spent them.
+struct SpentDeposits {
+  Money entries{};                            // the capital of all the investor's lost entries at that time
+  std::vector<WaitingInvestment> deposits{};  // the spent parts, oldest first
+};
+BOOST_DESCRIBE_STRUCT(SpentDeposits, (), (entries, deposits))
+
+// The hold on a restored account (plans/restore_hold.hpp).
+struct RestoreHold {
+  bool active = false;
+  bool differs = false;               // a reconciliation has not ended it
+  std::optional<Time> since{};        // as in RestoreBegan
+  std::uint64_t bookings_before = 0;  // the serial number of the last booking before it
+  std::set<InvestorId> to_enrol{};    // followers who may lack a subscription for a lost fill
+  LostEntriesChecked checked{};
+  std::optional<std::uint64_t> bookings_until{};  // the last booking before its first end. An undo can start it again
+  std::map<InvestorId, SpentDeposits> spent{};
+};
+BOOST_DESCRIBE_STRUCT(RestoreHold, (), (active, differs, since, bookings_before, to_enrol, checked, bookings_until, spent))
+
 struct TreasuryState {
   std::uint16_t rules = 1;  // the rules version at the last start
   std::string currency;
@@ -199,6 +220,7 @@ struct TreasuryState {
   SupplementRegister supplements{};
   PlanRegister plans{};
   std::optional<VenueConfigured> simulated_venue{};  // for its trading costs
+  RestoreHold restore{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -210,6 +232,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
                        sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
-                       shortfalls, leavers, supplements, plans, simulated_venue))
+                       shortfalls, leavers, supplements, plans, simulated_venue, restore))
 
 }  // namespace tally

@@ -64,7 +64,8 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   if (is_new && hold.rule == payout_rule::reconciliation_pending && request.raised)
     out.set_deadline(std::string(payout_deadline_prefix) + std::string(request.investor.text()),
                      moment.now + payout_alert_delay_ns);
-  if (is_new && hold.rule != payout_rule::reconciliation_pending && hold.rule != Code::FEES_PENDING)
+  if (is_new && hold.rule != payout_rule::reconciliation_pending && hold.rule != Code::FEES_PENDING &&
+      hold.rule != Code::RESTORE_INCOMPLETE)
     out(AlertTriggered{Code::WITHDRAWAL_WAITING, Severity::warning, std::string(request.investor.text()),
                        "A withdrawal of " + recorded_money_text(request.amount) + " is waiting: " + hold.reason + ".",
                        moment.now});

@@ -25,7 +25,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
 
   using Inputs =
       inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,
@@ -37,14 +37,14 @@ struct Treasury {
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
-             LotMoveProposed>;
+             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
              VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched,
              CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
              ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld,
-             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue>;
+             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue, LostEntriesChecked>;
   using State = TreasuryState;
 
   // While a payout is open, watches every price change of a held product. If close-out is enabled, watches for any move that
@@ -59,6 +59,7 @@ struct Treasury {
   static void decide(const State&, const InternalNettingSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const FillCorrected&, const Moment&, Out<Events>&);
   static void decide(const State&, const DriftResolved&, const Moment&, Out<Events>&);
+  static void decide(const State&, const RestoreEnded&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReconciliationCompleted&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntityResumed&, const Moment&, Out<Events>&);
   static void decide(const State&, const PayoutRequested&, const Moment&, Out<Events>&);
@@ -73,6 +74,7 @@ struct Treasury {
   // amendments.cpp
   static void decide(const State&, const AmendBooks&, const Moment&, Out<Events>&);
   // deposit_table.cpp
+  static void decide(const State&, const SelftestSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const DepositsChecked&, const Moment&, Out<Events>&);
   // calendar.cpp
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
@@ -120,6 +122,8 @@ struct Treasury {
   static void evolve(State&, const ReportMismatched&);
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const DriftResolved&);
+  static void evolve(State&, const RestoreBegan&);
+  static void evolve(State&, const RestoreEnded&);
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State&, const EntityStopped&);
@@ -157,6 +161,7 @@ struct Treasury {
   static void evolve(State&, const ShortfallWrittenOff&);
   static void evolve(State&, const ReserveReleased&);
   static void evolve(State&, const LeaverPayoutDue&);
+  static void evolve(State&, const LostEntriesChecked&);
   static void evolve(State&, const PriceConfirmed&);
   static void evolve(State&, const InstructionsApplied&);
   static void evolve(State&, const MarginUpdated&);

@@ -7,6 +7,7 @@
 
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
+#include "actors/treasury/plans/restore_hold.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 
@@ -68,6 +69,7 @@ std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, st
        investor < (only_investor ? *only_investor + 1 : state.accounts.size()); ++investor)
     if (const auto currency = stale_currency(state, investor, now))
       return FactRefusal{Code::RATE_STALE, "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
+  if (state.restore.active) return restore_refusal();
   return std::nullopt;
 }
 
@@ -86,6 +88,14 @@ Money equity_of(const TreasuryState& state, InvestorIndex investor) {
   CurrencyValues values = values_by_currency(state, state.accounts[investor]);
   for (const auto& [currency, value] : values.foreign) values.home += in_account_currency(value, rate_of(state, currency));
   return values.home;
+}
+
+std::optional<InvestorId> first_investor_with(const TreasuryState& state, Money equity_min, InvestorId except) {
+  for (InvestorIndex index = 0; index < state.accounts.size(); ++index) {
+    const InvestorId investor = state.accounts[index].investor;
+    if (investor != except && !state.leavers.contains(investor) && equity_of(state, index) >= equity_min) return investor;
+  }
+  return std::nullopt;
 }
 
 Money unallotted_cash(const TreasuryState& state, const InvestorAccount& account) {

@@ -20,6 +20,9 @@ Money market_value(const HeldMarket& market, Quantity quantity);
 // Includes receivables and payables. In the account's currency.
 Money equity_of(const TreasuryState& state, InvestorIndex investor);
 
+// The earliest investor other than `except` who is not closed, and has at least this equity.
+std::optional<InvestorId> first_investor_with(const TreasuryState& state, Money equity_min, InvestorId except = {});
+
 // The cash outside all subscriptions, excluding the rounding buffer and net of the payables that no subscription carries.
 Money unallotted_cash(const TreasuryState& state, const InvestorAccount& account);
 

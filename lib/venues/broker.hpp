@@ -152,6 +152,7 @@ class BrokerDesk {
   virtual void report_catch_up(const CatchUpStep&) {}
   // The position of the last complete state, plus the fills that were recorded since.
   virtual std::optional<Quantity> expected_position(ProductId) const { return std::nullopt; }
+  virtual Time account_created() const { return {}; }  // zero until the account has logged in
 };
 
 // One line of `tally broker check`.

@@ -39,7 +39,8 @@ std::string with_table(std::string page, bool of_tasks) {
   for (const CodeRow& row : code_rows()) {
     if (!is_in_status(row) || row.problem.is_task != of_tasks) continue;
     table.append("| `").append(row.text).append("` | ").append(row.problem.meaning).append(" | ");
-    table.append(boost::describe::enum_to_string(row.problem.severity, "")).append(" | " + blocks_text(row.problem));
+    table.append(boost::describe::enum_to_string(row.problem.severity, "")).append(row.sent_after_seconds ? ", sent" : "");
+    table.append(" | " + blocks_text(row.problem));
     table.append(of_tasks ? "" : " | " + recovery_text(row.problem.alert)).append(" |\n");
   }
   const std::size_t marker = page.find(of_tasks ? "<!-- tasks" : "<!-- problems");

@@ -5,6 +5,8 @@
 // - A sample counts only if it was requested after the check began.
 // - A correction needs two samples that agree. It takes the earliest time that fits them, so that it extends no deadline.
 // - While a reference keeps responding, only a more trusted reference can overrule it.
+// - A sample confirms the clock within a second plus its round trip. A leader waits 10 s for the broker before it trusts a peer,
+//   and a check times out after 30 s. References are queried every 30 s, or every 5 s while the clock is unconfirmed.
 #pragma once
 
 #include <map>

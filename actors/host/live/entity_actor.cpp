@@ -30,6 +30,8 @@ caf::behavior EntityActor::make_behavior() {
   return {
       [this](const RunTask& task) { run(task); },
       [this](const RunEntries& entries) { return run(entries); },
+      [this](const Crash& order) { crash(*order.test); },
+      [this](const Recover& order) { return recover(*order.test); },
       [this](const Passivate& passivate) {
         quit();
         return Passive{entity_.key, std::move(cell_), passivate.offset};

@@ -20,7 +20,7 @@ using ShardContextPtr = std::shared_ptr<const ShardContext>;
 
 class EntityActor : public caf::event_based_actor {
  public:
-  // `cell` null: RunEntries comes first and rebuilds it.
+  // `cell` null: RunEntries or Recover comes first and rebuilds it.
   EntityActor(caf::actor_config& config, ShardContextPtr context, EntityRef entity, std::shared_ptr<AnyCell> cell);
 
   caf::behavior make_behavior() override;
@@ -29,6 +29,8 @@ class EntityActor : public caf::event_based_actor {
  private:
   void run(const RunTask& task);
   TaskDone run(const RunEntries& entries);
+  void crash(CrashTest& test) const;
+  CrashEnded recover(CrashTest& test);
   void fail_if_asked(const std::shared_ptr<const std::string>& fault) const;
 
   ShardContextPtr context_;

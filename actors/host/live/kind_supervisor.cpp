@@ -35,6 +35,7 @@ void KindSupervisor::on_exit() {
     if (child.actor) anon_send_exit(child.actor, caf::exit_reason::user_shutdown);
   by_symbol_ = {};
   children_.clear();
+  crash_ = nullptr;
 }
 
 caf::behavior KindSupervisor::make_behavior() {
@@ -66,9 +67,16 @@ caf::behavior KindSupervisor::make_behavior() {
       [this](const InjectFault& fault) {
         faults_[fault.entity.key] = {fault.times, fault.cause};
       },
+      [this](const Crash& order) {
+        now_ms_ = steady_ms();
+        crash_child(order.test);
+      },
+      [this](const CrashEnded& ended) { end_crash(ended); },
       [this](const AskState& ask) {
         const auto it = children_.find(ask.entity.key);
         if (it == children_.end()) return ask.answer->set_value(nullptr);
+        // An actor that is about to crash would never answer.
+        if (crash_) return delayed_send(this, std::chrono::milliseconds(1), ask);
         if (it->second.cell) return ask.answer->set_value(it->second.cell->state_as_json());
         if (it->second.actor) return send(it->second.actor, ask);
         ask.answer->set_value(nullptr);
@@ -201,6 +209,7 @@ void KindSupervisor::failed(const caf::down_msg& down) {
   if (found == children_.end()) return;  // it was stopped
   Child& child = found->second;
   child.actor = nullptr;
+  if (crash_ && crash_->entity.key == found->first) return restart_crashed(child, down.reason);
   if (child.outstanding == 0) return;
   const bool first_attempt = !slots_[child.slot].trouble;
   if (first_attempt && results_->slots[child.slot].filled) return;

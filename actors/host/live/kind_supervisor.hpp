@@ -82,6 +82,9 @@ class KindSupervisor : public caf::event_based_actor {
   Child& child_of(Symbol key);
   std::int64_t backoff_ms(std::uint32_t attempt);
   void count_restart();
+  void crash_child(const CrashTestPtr& test);
+  void restart_crashed(Child& child, const caf::error& reason);
+  void end_crash(const CrashEnded& ended);
 
   ShardContextPtr context_;
   EntityKind kind_;
@@ -89,6 +92,7 @@ class KindSupervisor : public caf::event_based_actor {
   std::unordered_map<Symbol, Child> children_;
   BySymbol<Child*> by_symbol_;                          // a cache of children_
   std::unordered_map<Symbol, Fault> faults_;            // injected, still to come
+  CrashTestPtr crash_;                                  // under way
 
   StepPtr step_;
   bool resumed_ = false;

@@ -275,6 +275,20 @@ void Node::inject_fault(Symbol shard, const EntityRef& entity, std::uint32_t tim
   caf::anon_send(body_->shard(shard), InjectFault{entity, times, std::move(cause)});
 }
 
+CrashReport Node::crash(Symbol shard, const EntityRef& entity, std::string cause) {
+  auto test = std::make_shared<CrashTest>();
+  test->entity = entity;
+  test->cause = std::move(cause);
+  test->ticket = std::make_shared<Ticket>(body_->work, nullptr);
+  auto answer = test->answer.get_future();
+  caf::anon_send(body_->shard(shard), Crash{std::move(test)});
+  try {
+    return answer.get();
+  } catch (const std::future_error&) {
+    return {CrashReport::Result::interrupted};
+  }
+}
+
 const Journal& Node::journal() const { return *body_->services.journal; }
 TimeAuthority& Node::time() { return *body_->services.time; }
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/host/live/crash_report.hpp"
 #include "actors/host/live/outcome.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "actors/host/live/tree_row.hpp"
@@ -100,6 +101,8 @@ class Node {
   boost::json::value state_of(Symbol shard, const EntityRef& entity);
   // Makes the entity's actor throw `times` times at its next inputs. For drills; refused on shards armed for a real venue.
   void inject_fault(Symbol shard, const EntityRef& entity, std::uint32_t times, std::string cause);
+  // Makes the entity's actor throw now, and blocks until it is rebuilt. The caller must check that the venue is simulated.
+  CrashReport crash(Symbol shard, const EntityRef& entity, std::string cause);
 
   const Journal& journal() const;
   TimeAuthority& time();

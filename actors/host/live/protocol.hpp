@@ -210,6 +210,33 @@ class Ticket {
   bool sequenced_ = false;
 };
 
+// One crash test (requested_crash.cpp). Only the actor that has its latest message may use it.
+struct CrashTest {
+  EntityRef entity;
+  std::string cause;
+  std::shared_ptr<Ticket> ticket;
+  std::promise<CrashReport> answer;
+  Offset end = 0;  // these two as ShardState has them
+  Offset folds_aside_from = 0;
+  std::vector<std::byte> state_before;
+  std::uint64_t sequence_before = 0;
+  std::chrono::steady_clock::time_point crashed_at;
+  CrashReport report;
+};
+using CrashTestPtr = std::shared_ptr<CrashTest>;
+// node -> shard -> kind -> entity
+struct Crash {
+  CrashTestPtr test;
+};
+// kind -> the entity's new actor
+struct Recover {
+  CrashTestPtr test;
+};
+// entity -> kind -> shard
+struct CrashEnded {
+  PriceWatchPtr watch{};  // set only if the state has changed
+};
+
 // writer -> shard: the journal has the rows of a snapshot.
 struct SnapshotStored {
   std::shared_ptr<Ticket> ticket;
@@ -257,6 +284,9 @@ TALLY_LOCAL_MESSAGE(SnapshotTaken)
 TALLY_LOCAL_MESSAGE(SnapshotStored)
 TALLY_LOCAL_MESSAGE(KeepStates)
 TALLY_LOCAL_MESSAGE(InjectFault)
+TALLY_LOCAL_MESSAGE(Crash)
+TALLY_LOCAL_MESSAGE(Recover)
+TALLY_LOCAL_MESSAGE(CrashEnded)
 TALLY_LOCAL_MESSAGE(AskState)
 TALLY_LOCAL_MESSAGE(AskTree)
 TALLY_LOCAL_MESSAGE(Submit)

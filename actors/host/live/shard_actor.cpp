@@ -86,6 +86,8 @@ caf::behavior ShardActor::make_behavior() {
         stop_once_saved();
       },
       [this](const InjectFault& fault) { send(kind_supervisor(fault.entity.kind), fault); },
+      [this](const Crash& order) { queue_crash(order.test); },
+      [this](const CrashEnded& ended) { end_crash(ended); },
       [this](const AskState& ask) { send(kind_supervisor(ask.entity.kind), ask); },
       [this](const AskTree& ask) {
         while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);
@@ -108,6 +110,7 @@ void ShardActor::on_exit() {
       Inlet<Submit>(options_.inlet_capacity);  // the node keeps this actor's handle, and whoever settles waits for these tickets
   snapshot_ticket_ = starting_ = nullptr;
   stopping_ = nullptr;
+  crash_ = nullptr;
 }
 
 // From the journal to where it ended; then the step that was open, then live.
@@ -139,6 +142,7 @@ void ShardActor::recover() {
       unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
   const bool live_clock = options_.live_clock && records_live_clock(options_.rules);
   start_ = {services_.node, services_.build, {}, generation, options_.rules, live_clock};
+  start_.from_copy = holds_restored_accounts(options_.rules) && services_.journal->later_generation(core_.shard()) != 0;
   inlet_.offer(own_input(start_, "node"));
   if (open_step) begin_step(open_step);
   pump();
@@ -165,11 +169,11 @@ void ShardActor::offer(Submit input) {
 
 // Takes inputs while nothing is under way.
 void ShardActor::pump() {
-  while (!step_ && !snapshot_ticket_ && core_.idle() &&
+  while (!step_ && !snapshot_ticket_ && !crashing_ && core_.idle() &&
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
     set_watches();
     read_clock();
-    if (take_clock_change() || take_due_deadline() || take_reached_prices()) continue;
+    if (take_clock_change() || take_due_deadline() || take_reached_prices() || take_crash()) continue;
     auto input = inlet_.next();
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited

@@ -95,6 +95,9 @@ class ShardActor : public caf::event_based_actor {
   void snapshot_taken(SnapshotTaken& taken);
   void store(std::vector<Journal::SnapshotRow> rows, std::shared_ptr<Ticket> ticket);
   void stop_once_saved();
+  void queue_crash(CrashTestPtr test);
+  bool take_crash();
+  void end_crash(const CrashEnded& ended);
   TreeRow own_row() const;
   caf::actor& kind_supervisor(EntityKind kind);
 
@@ -126,6 +129,9 @@ class ShardActor : public caf::event_based_actor {
   std::deque<EntryPtr> tail_;                 // appended, not yet committed
   Offset reported_ = 0;                       // committed, as the journal told this actor
   std::map<Offset, Answer> answers_;          // by correlation
+
+  CrashTestPtr crash_;     // waiting or under way
+  bool crashing_ = false;  // no input is taken meanwhile
 
   PriceWatches watches_;
   std::vector<PartDone> unset_watches_;  // only their watches, which can wait until the cascade's order is on its way

@@ -28,7 +28,7 @@ void ShardActor::snapshot_if_due() {
 
 // Whether to take a snapshot at shutdown. A cluster node does not, because another node takes over without waiting for it.
 bool ShardActor::worth_keeping_at_end() const {
-  return !options_.standby && !step_ && !snapshot_ticket_ && core_.idle() && core_.state().stopped.empty() &&
+  return !options_.standby && !step_ && !snapshot_ticket_ && !crashing_ && core_.idle() && core_.state().stopped.empty() &&
          core_.state().end - saved_ > replay_after_shutdown_max;
 }
 

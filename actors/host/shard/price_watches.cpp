@@ -8,6 +8,7 @@
 #include <map>
 
 #include "actors/rules/capital.hpp"
+#include "messages/after_hours.hpp"
 
 namespace tally {
 namespace {
@@ -208,13 +209,14 @@ void PriceWatches::see(std::span<const MarkCaptured> marks) {
   ++price_epoch_;
   for (const MarkCaptured& mark : marks) {
     std::optional<MarkCaptured>& stored = products_[index_of(mark.product)].mark;
-    if (stored && mark.at < stored->at) continue;
+    if ((stored && mark.at < stored->at) || is_after_hours_stamp(mark.at)) continue;
     stored = mark;
     stored->asked_by.reset();
     adjust_for_split(*stored);
   }
   for (const MarkCaptured& mark : marks) {
     Product& product = products_[index_of(mark.product)];
+    if (!product.mark) continue;
     std::vector<Holding>& holdings = product.holdings;
     const Price price = product.mark->price;
     if (holdings.empty() || quiet(mark.product).holds(price)) continue;

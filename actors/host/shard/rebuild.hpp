@@ -16,6 +16,8 @@ struct Rebuilt {
   std::unique_ptr<AnyCell> cell;
   std::uint64_t replayed = 0;  // entries read
   std::set<Offset> aside{};    // of what waits: to be folded, not decided
+  Offset snapshot = 0;         // of the row that it began with; 0: none
+  std::uint64_t events = 0;    // applied: its inputs and its own events
 };
 
 class Rebuilder {
@@ -29,6 +31,9 @@ class Rebuilder {
         routing_(program.routing(shard)) {}
 
   Rebuilt rebuild(const EntityRef& entity, Offset upto);
+  // The entity after the step of entry `end`, which must be the last of its cascade. The snapshot is used only if the journal
+  // has more than `events_max` events.
+  Rebuilt rebuild_at_rest(const EntityRef& entity, Offset end, std::uint64_t events_max);
 
  private:
   // The entries that a stopped entity has not taken.
@@ -37,7 +42,10 @@ class Rebuilder {
     std::vector<Offset> offsets;
   };
 
-  void retake(AnyCell& cell, const EntryPtr& taken, const Entry& next, Waiting& waiting, std::set<Offset>& aside);
+  Rebuilt from_snapshot(const EntityRef& entity, Offset before) const;
+  // Returns false if it gave up after reading `events_max` events.
+  bool replay(Rebuilt& result, Offset upto, bool takes_last, std::uint64_t events_max = UINT64_MAX);
+  void retake(Rebuilt& result, const EntryPtr& taken, const Entry& next, Waiting& waiting);
 
   const Program& program_;
   const Journal& journal_;

@@ -62,6 +62,13 @@ class Answered {
     remember(key, at, std::move(content), [](const ScopedKey&, const Content&) {});
   }
 
+  // ns 0 if no key of the scope is remembered.
+  Time newest_in(Symbol scope) const {
+    for (auto newest = order_.rbegin(); newest != order_.rend(); ++newest)
+      if (newest->second.scope == scope) return answers_.at(newest->second).at;
+    return {};
+  }
+
   std::size_t size() const { return answers_.size(); }
 
  private:

@@ -51,6 +51,14 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
   return FactRefusal{hold->rule, hold->reason};
 }
 
+// The sales for a lost withdrawal are assigned after it, so it may overdraw the free cash until the restore ends.
+std::optional<FactRefusal> check_lost_withdrawal(const TreasuryState& state, InvestorIndex investor, Money amount, Money refund) {
+  const Money equity = -whole_units(-equity_of(state, investor) - refund, state.minimum_unit).whole;
+  if (amount <= equity) return std::nullopt;
+  return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +
+                                                  ". Check the amount, or record their deposits and assign their fills first"};
+}
+
 // The investor must have owned the money on the value date. If a withdrawal is moved to another date, `moved_amount` is its
 // amount.
 std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& state, const BooksAmended& event,
@@ -59,11 +67,13 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
   const auto index = state.account_index.find(event.investor);
   if (index == state.account_index.end())
     return FactRefusal{Code::UNKNOWN_INVESTOR, "there is no investor '" + name + "'. Check the name"};
-  if (auto refused = event.rebooked ? std::nullopt : check_as_payout(state, index->second, event.at)) return refused;
+  if (auto refused = event.rebooked || state.restore.active ? std::nullopt : check_as_payout(state, index->second, event.at))
+    return refused;
   Money refund = moved_amount, later_flows;
   const RestatedFees fees = fees_with_withdrawal(state, event.investor, *event.value_at, -event.amount - moved_amount);
   for (const auto& [scope, fee] : fees.corrections)
     if (scope.investor == event.investor) refund -= fee.accrued + fee.total_charged();
+  if (state.restore.active) return check_lost_withdrawal(state, index->second, -event.amount, refund);
   for (const auto& [serial, booking] : state.bookings.kept)
     if (is_flow(booking.id.kind) && !booking.reversed_by && booking.rows.contains({event.investor, {}}) &&
         booking.value_at.value_or(booking.at) >= end_of_day(state, *event.value_at))
@@ -136,10 +146,12 @@ std::optional<FactRefusal> check_backdated_transfer(const TreasuryState& state, 
 // Books a backdated deposit or withdrawal. The extra fee assessment extends the investor's fee history to the present, so that
 // the fee replay covers the whole period.
 void book_backdated_transfer(BooksAmended event, TreasuryDraft& draft) {
-  if (event.value_at == event.at) event.value_at.reset();
+  if (event.value_at == event.at && !draft.base().restore.active) event.value_at.reset();
   draft(event);
   if (!event.value_at || draft.base().fees.terms.empty()) return;
   if (event.kind == BookingKind::deposit) add_missing_fee_days(end_of_day(draft.base(), *event.value_at), {}, draft);
+  if (event.kind == BookingKind::withdrawal && draft.base().restore.active && !event.rebooked)
+    add_lost_payout_assessment(event.investor, *event.value_at, draft);
   assess_fees_now(event.investor, draft);
 }
 

@@ -33,6 +33,8 @@ FactRefusal invalid_amendment(std::string reason);
 std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan);
 // Adds the days since `from` that had no fee assessment to the fee history. `marks` holds their prices, if prices are needed.
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft);
+// Adds the assessment that a payout had on a lost day: at that day's closing prices, but before its management fee and hurdle.
+void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraft& draft);
 
 // deposit_table.cpp
 std::optional<FactRefusal> book_deposits(const DepositsChecked& table, TreasuryDraft& draft);

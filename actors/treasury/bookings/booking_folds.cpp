@@ -170,7 +170,7 @@ void update_booking_register(TreasuryState& state, const DriftResolved& resolved
   if (resolved.kind == DriftKind::cash)
     booked_row(bookings, *booking, place).amount += resolved.amount;
   else
-    record_position_change(state, *booking, place, resolved.product, resolved.quantity, resolved.at).amount -=
+    record_position_change(state, *booking, place, resolved.product, resolved.quantity, resolved.trade_time()).amount -=
         notional(resolved.price, resolved.quantity, multiplier_of(resolved));
 }
 

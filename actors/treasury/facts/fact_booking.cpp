@@ -8,6 +8,7 @@
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
 #include "actors/treasury/facts/fact_transfer_fees.hpp"
+#include "actors/treasury/facts/lost_fill_fees.hpp"
 #include "actors/treasury/interest/postings.hpp"
 #include "actors/treasury/facts/restatement.hpp"
 #include "market/boundary/possible.hpp"
@@ -129,7 +130,7 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
                 "The broker's transfer fee of " + (-amount).text() + " on " + local_date_text(draft.base(), fact.effective_at) +
                     " matches no single investor's deposit or withdrawal. Assign it to that investor as a drift (see `tally "
                     "drift list`).");
-  else if (has_mismatch(after))
+  else if (has_mismatch(after) && !belongs_to_lost_fill(fact))
     draft.alert(Code::FACT_MISMATCH, Severity::critical, fact.product.text(),
                 "The books and the broker disagree: " + mismatch_text(change.after, after) +
                     ". The difference is a drift (see `tally drift list`).");

@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "actors/rules/denial.hpp"
+#include "actors/rules/drift_facts.hpp"
 #include "actors/rules/epoch.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
 #include "actors/treasury/facts/fact_transfer_fees.hpp"
+#include "actors/treasury/facts/lost_fill_fees.hpp"
 #include "actors/treasury/facts/restatement.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 #include "actors/rules/venue_operator.hpp"
@@ -237,6 +239,10 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
     if (owner.has_paid) return std::nullopt;
     fact.investor = owner.investor;
   }
+  if (command.from_broker && books_selftest(state.rules) && fact.kind == FactKind::account_charge &&
+      fact.symbol == selftest_cause)
+    fact.investor = first_investor_with(state, state.minimum_unit);
+  if (belongs_to_fill(fact) && command.period) tie_to_lost_fill(fact, command.period->to);
   FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
   if (command.from_broker)
     change.number = announces ? dividend_of_announcement(state, fact) : announcement_of_posting(state, fact);
@@ -313,6 +319,18 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   if (!refused) return draft.review();
   if (command.from_broker) return reject_broker_report(state, command, *refused, draft);
   out(CommandDenied{command.key, refused->rule, refused->reason});
+}
+
+void Treasury::decide(const State& state, const SelftestSettled& settled, const Moment& moment, Out<Events>& out) {
+  if (settled.amount == Money{}) return;
+  const IdempotencyKey key("self-test:" + std::to_string(state.facts.count + 1));
+  const AccountFact charge{.kind = FactKind::account_charge,
+                           .effective_at = moment.now,
+                           .currency = settled.currency,
+                           .symbol = selftest_cause,
+                           .broker_amount = settled.amount,
+                           .reference = std::string(key.text())};
+  decide(state, BookFact{key, venue_as_operator, charge, {}, true}, moment, out);
 }
 
 }  // namespace tally

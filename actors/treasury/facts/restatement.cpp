@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/treasury/periods/calendar.hpp"
+#include "actors/treasury/facts/lost_fill_fees.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
 #include "actors/treasury/fees/fee_revisions.hpp"
@@ -117,6 +118,25 @@ void restate_or_alert(std::uint64_t number, TreasuryDraft& draft, Restate restat
                     ". Reverse it and book it again.");
 }
 
+void restate_lost_fill_fees(TreasuryDraft& draft) {
+  std::map<std::uint64_t, std::vector<FactHolder>> added;  // by fact
+  for (const Message& event : draft.late_events) {
+    const DriftResolved* share = lost_fill_share_in(event);
+    if (!share) continue;
+    const std::string symbol = lost_fill_symbol(share->traded_at);
+    for (const auto& [number, record] : draft.base().facts.records)
+      if (is_booked(record) && record.fact.product == share->product && record.fact.symbol == symbol)
+        added[number].push_back({*share->investor, *share->subscription, share->quantity});
+  }
+  for (const auto& owners : added)
+    restate_or_alert(owners.first, draft, [&] {
+      const FactRecord& record = draft.base().facts.records.at(owners.first);
+      FactChange change{owners.first, record, record};
+      std::ranges::copy(owners.second, std::back_inserter(*change.after.holders));
+      return book_restated(draft.state(), change, draft);
+    });
+}
+
 void collect_late_changes(TreasuryDraft& draft, DatedChanges& late_changes, std::vector<PositionsConverted>& conversions) {
   const FactRegister& facts = draft.state().facts;
   const auto pay_date = [&](std::uint64_t number) -> std::optional<Time> {
@@ -209,6 +229,7 @@ void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draf
       backdated_transfer = *moved;
   DatedChanges& late_changes = fee_inputs.changes;
   std::vector<PositionsConverted> conversions;
+  restate_lost_fill_fees(draft);
   collect_late_changes(draft, late_changes, conversions);
   restate_facts(late_changes, conversions, draft);
 

@@ -7,6 +7,7 @@
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/facts/fact_validation.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/fees/fee_formula.hpp"
 #include "actors/treasury/fees/fee_history.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
 #include "messages/codes.hpp"
@@ -121,6 +122,36 @@ void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark
                            draft.now(),
                            true});
   }
+}
+
+void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const auto rows_in = [&](const FeeBasisRecorded& basis) {
+    return std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
+  };
+  const std::vector<const FeeBasisRecorded*> history = assessments_in_order(state.fees.history);
+  const auto next = std::ranges::find_if(history, [&](const FeeBasisRecorded* basis) {
+    return basis->effective_at > value_at && std::ranges::count(rows_in(*basis), FactKind::performance_fee, &FeeBasis::kind) > 0;
+  });
+  if (next == history.end() || (*next)->occasion != FeeOccasion::day_end) return;
+  const FeeBasisRecorded& day = **next;
+  FeeBasisRecorded added{0, FeeOccasion::flow, day.effective_at + -1, day.bookings, false, {}, day.marks, draft.now(), true};
+  while (std::ranges::count(history, added.effective_at, &FeeBasisRecorded::effective_at) > 0)  // of other investors
+    added.effective_at = added.effective_at + -1;
+  const auto cost = [&](const FeeBasis& row, FeeOccasion occasion) {
+    const FeeResult fee = compute_fee(row, occasion, state.minimum_unit);
+    return fee.charged + whole_units(fee.accrued, state.minimum_unit).whole;
+  };
+  Money fee_of_day;
+  for (const FeeBasis& row : rows_in(day)) {
+    if (row.terms != FeeTermsChange::none || row.outflow != Money{}) return;
+    FeeBasis& earlier = added.rows.emplace_back(row);
+    earlier.charged_by = 0;
+    earlier.equity += fee_of_day;
+    if (row.kind == FactKind::management_fee) fee_of_day = cost(row, day.occasion) - cost(earlier, added.occasion);
+  }
+  added.assessment = draft.next_assessment();
+  draft(std::move(added));
 }
 
 std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {

@@ -160,7 +160,8 @@ std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const S
   }
   for (const FeeTerms& terms : command.terms)
     if (terms.kind != FactKind::management_fee)
-      if (auto problem = check_payer_valuation(state, terms.investor, now)) return problem;
+      if (auto problem = check_payer_valuation(state, terms.investor, now); problem && problem->rule != Code::RESTORE_INCOMPLETE)
+        return problem;  // a profile sets its terms at the start, and the lost fills restate the fees
   return std::nullopt;
 }
 

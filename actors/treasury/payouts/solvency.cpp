@@ -14,6 +14,7 @@
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/treasury/payouts/reserves.hpp"
+#include "actors/treasury/plans/restore_hold.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -144,6 +145,15 @@ std::optional<PayoutHold> hold_for_open_drift(const TreasuryState& state, Invest
   return std::nullopt;
 }
 
+// Once the books differ, a new withdrawal is denied, because the operator may mean one that was paid. Earlier ones keep waiting.
+PayoutHold hold_for_restore(const TreasuryState& state, InvestorIndex investor) {
+  const FactRefusal refusal = restore_refusal();
+  const auto payout = state.payouts.find(state.accounts[investor].investor);
+  if (state.restore.differs && (payout == state.payouts.end() || payout->second.hold.empty()))
+    return {refusal.rule, refusal.reason + ". To record a withdrawal that was paid already, give its date"};
+  return {refusal.rule, refusal.reason, BrokerDoubt{{}, state.proof.requested}};
+}
+
 // A withdrawal changes the high-water mark permanently, so the equity must be reliable.
 std::optional<PayoutHold> hold_for_fee_valuation(const TreasuryState& state, InvestorIndex investor, Time now) {
   const auto fees = state.fees.balances.find(state.accounts[investor].investor);
@@ -163,6 +173,7 @@ std::optional<PayoutHold> hold_for_fee_valuation(const TreasuryState& state, Inv
 }  // namespace
 
 std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now) {
+  if (state.restore.active) return hold_for_restore(state, investor);
   if (must_wait(state, TreasuryCommand::payout))
     return PayoutHold{payout_rule::entity_stopped,
                       "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "

@@ -9,6 +9,7 @@
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/rules/wording.hpp"
+#include "actors/treasury/plans/restore_hold.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -58,6 +59,7 @@ Money deposits_pending_before(const TreasuryState& state, Time end) {
 
 std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check) {
   if (!checks_period_seals(state.rules)) return std::nullopt;
+  if (state.restore.active) return restore_refusal();
   if (!is_display_text(check.reason, period_note_bytes_max))
     return FactRefusal{Code::TEXT_INVALID, display_text_rule("the reason", period_note_bytes_max)};
   if (!check.unreachable && awaited_cash_check(state, check.requested_after))

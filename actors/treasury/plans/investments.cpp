@@ -6,6 +6,7 @@
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "actors/treasury/plans/restore_hold.hpp"
 
 namespace tally {
 namespace {
@@ -110,6 +111,7 @@ std::vector<SourceDirection> open_sources(const TreasuryState& state, const Inve
 void make_due_investments(TreasuryDraft& draft) {
   const TreasuryState& state = draft.base();
   if (!state.stopped.empty() || draft.moment().since < draft.now()) return;  // follow_up sets the deadline again
+  if (state.restore.active) return enrol_followers(draft);
   for (const auto& [number, rebalance] : state.plans.rebalances)
     if (continue_rebalance(rebalance, draft)) return;
 
@@ -135,8 +137,11 @@ void make_due_investments(TreasuryDraft& draft) {
 // Sets an immediate timer if a deposit or a rebalance is ready to proceed.
 void Treasury::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
   const PlanRegister& plans = state.plans;
-  if (plans.timer_set || !state.stopped.empty()) return;
-  if (std::ranges::any_of(plans.rebalances,
+  if (state.restore.active)
+    if (auto checked = check_lost_entries(state)) return out(*std::move(checked));
+  if (plans.timer_set || !state.stopped.empty() || (state.restore.active && !is_enrolment_due(state))) return;
+  if (state.restore.active ||
+      std::ranges::any_of(plans.rebalances,
                           [&](const auto& open) { return !investors_ready_in(state, open.second, moment.now).empty(); }) ||
       std::ranges::any_of(plans.waiting, [&](const WaitingInvestment& waiting) { return can_invest(state, waiting); }))
     out(DeadlineSet{{kind, moment.self}, investment_deadline, moment.now});

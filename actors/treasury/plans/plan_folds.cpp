@@ -6,6 +6,7 @@
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "actors/treasury/plans/restore_hold.hpp"
 
 namespace tally {
 namespace {
@@ -16,6 +17,17 @@ void record_plan_command_key(TreasuryState& state, const IdempotencyKey& key, st
   const std::uint64_t fingerprint = fingerprint_of(key.text());
   // The key is already known if the command was held for approval.
   if (!state.bookings.keys.find(fingerprint)) state.bookings.keys.add(fingerprint, digest);
+}
+
+// Whether a subscription of the signal's source already holds a lot in its direction.
+bool is_direction_held(const TreasuryState& state, const SignalReceived& signal) {
+  const auto market = state.markets.find(signal.product);
+  if (signal.direction.value == 0 || market == state.markets.end() || market->second.open == 0) return false;
+  return std::ranges::any_of(market->second.holders, [&](const auto& one) {
+    const ProductHolder& holder = one.second;
+    return sign(holder.position) == signal.direction.value && abs(holder.position) >= signal.lot &&
+           state.subscriptions[holder.book].source == signal.source;
+  });
 }
 
 // Whether the broker never reports a cash balance. Returns false until the first reconciliation has shown that.
@@ -136,6 +148,7 @@ void update_plan_register(TreasuryState& state, const InvestorLedgerUpdated& upd
       plans.waiting.push_back({update.investor, update.key, InvestmentStep::recall, {}, update.at});
     return;
   }
+  if (follows) request_enrolment(state, update.investor);
   const bool is_confirmed = transfer_of_deposit_key(update.key) != 0;
   if (!is_confirmed && !broker_reports_no_cash(state)) plans.unposted[{update.investor, update.key}] = update.amount;
   if (follows && !is_kept_deposit(plans, update.investor, update.key))
@@ -151,6 +164,7 @@ void update_plan_register(TreasuryState& state, const TransferUpdated& updated) 
 }
 
 void update_plan_register(TreasuryState& state, const ReconciliationCompleted& completed) {
+  state.restore.differs = state.restore.active;
   // The comparison may not know the newest deposits.
   if (lists_unposted_deposits(state.rules) && completed.range && completed.request <= state.proof.before_booking) {
     for (const PendingTransfer& posted : completed.range->posted) state.plans.unposted.erase({posted.investor, posted.key});
@@ -220,9 +234,19 @@ void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled
 }
 
 void Treasury::evolve(State& state, const SignalReceived& signal) {
-  SourceDirection& source = state.plans.sources[{signal.source, signal.product}];
+  PlanRegister& plans = state.plans;
+  const std::pair key(signal.source, signal.product);
+  SourceDirection& source = plans.sources[key];
   const Ratio ratio = signal.stop_loss_ratio.value_or(Ratio::whole(1));
-  if (source.direction != signal.direction) source = {signal.source, signal.product, signal.direction, ratio, ratio};
+  if (source.direction != signal.direction) {
+    const auto ended = [&](Direction direction) -> auto& { return direction.value > 0 ? plans.ended_longs : plans.ended_shorts; };
+    if (source.direction.value != 0) ended(source.direction)[key] = source;
+    source = {signal.source, signal.product, signal.direction, ratio, ratio};
+    // A position whose exit was not filled keeps its stop ratio, so the earlier ratios stay in the range.
+    if (const auto earlier = ended(signal.direction).find(key);
+        earlier != ended(signal.direction).end() && is_direction_held(state, signal))
+      source = earlier->second;
+  }
   source.stop_ratio_min = std::min(source.stop_ratio_min, ratio);
   source.stop_ratio_max = std::max(source.stop_ratio_max, ratio);
 }
@@ -233,8 +257,11 @@ void Treasury::evolve(State& state, const PlanSet& set) {
   if (set.action == PlanAction::remove) return void(plans.offered.erase(set.plan.name));
   if (plans.offered.empty()) record_deposits_in_transit(state);
   if (std::exchange(plans.offered[set.plan.name], set.plan).parts == set.plan.parts) return;
-  for (auto& [investor, follower] : plans.followers)
-    if (follower.plan == set.plan.name) follower.differs = true;
+  for (auto& [investor, follower] : plans.followers) {
+    if (follower.plan != set.plan.name) continue;
+    follower.differs = true;
+    request_enrolment(state, investor);
+  }
 }
 
 // The investor's deposits that are still in transit are invested under the plan too.
@@ -242,7 +269,9 @@ void Treasury::evolve(State& state, const PlanFollowed& followed) {
   PlanRegister& plans = state.plans;
   const InvestorId investor = followed.investor;
   record_plan_command_key(state, followed.key, followed.digest);
+  plans.first_deposits.erase({investor, followed.key});
   if (followed.plan.name.empty()) return leave_plan(plans, investor);
+  request_enrolment(state, investor);
   const auto [follower, is_new] = plans.followers.try_emplace(investor);
   if (follower->second.plan == followed.plan.name) return;
   follower->second = {followed.plan.name, followed.at, !is_new};
@@ -271,6 +300,12 @@ void Treasury::evolve(State& state, const CashKept& kept) {
 }
 
 void Treasury::evolve(State& state, const PaymentDeclared& declared) {
+  // The date must not change while a second operator is asked to approve it.
+  const bool is_held = std::ranges::count(state.bookings.held, declared.key, &BookingHeld::key) > 0;
+  if (auto& dates = state.plans.first_deposits; !declared.date.empty() && !is_held) {
+    if (dates.size() == deposit_rows_max) dates.erase(dates.begin());
+    dates[{declared.investor, declared.key}] = declared.date;
+  }
   if (!declared.keep_cash) return;
   keep_deposit_in_cash(state.plans, declared.investor, declared.key);
   drop_waiting_investment(state.plans, declared.investor, declared.key);
@@ -279,6 +314,9 @@ void Treasury::evolve(State& state, const PaymentDeclared& declared) {
 void Treasury::evolve(State& state, const InvestmentDue& due) {
   PlanRegister& plans = state.plans;
   plans.steps = due.number;
+  if (due.step == InvestmentStep::enrol) return void(state.restore.to_enrol.erase(due.rows.front().investor));
+  if (due.step == InvestmentStep::settle && !due.key.empty()) return;  // a lost payout or rebalance
+  if (due.step == InvestmentStep::settle) return drop_spent_deposits(state, due.rows.front().investor, due.rows.front().amount);
   if (due.step == InvestmentStep::deposit || due.step == InvestmentStep::recall)
     return void(drop_waiting_investment(plans, due.rows.front().investor, due.key));
   if (due.step == InvestmentStep::gather) {

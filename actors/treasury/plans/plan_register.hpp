@@ -64,7 +64,13 @@ struct PlanRegister {
   bool timer_set = false;   // the deadline for due investments is pending
   std::map<std::pair<SignalSourceId, ProductId>, SourceDirection>
       sources{};  // of every source, because a later plan may follow it
+  // The last long and the last short direction that each source has left. A position may outlast them.
+  std::map<std::pair<SignalSourceId, ProductId>, SourceDirection> ended_longs{}, ended_shorts{};
+  // The declared dates of deposits that FollowPlan may book.
+  std::map<std::pair<InvestorId, IdempotencyKey>, std::string> first_deposits{};
 };
-BOOST_DESCRIBE_STRUCT(PlanRegister, (), (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources))
+BOOST_DESCRIBE_STRUCT(PlanRegister, (),
+                      (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources, ended_longs,
+                       ended_shorts, first_deposits))
 
 }  // namespace tally

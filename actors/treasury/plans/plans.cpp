@@ -107,7 +107,7 @@ std::vector<InvestorId> followers_of(const PlanRegister& plans, PlanId plan) {
   return investors;
 }
 
-std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const SetPlan& command) {
+std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const SetPlan& command, Time) {
   const PlanId name = command.plan.name;
   const bool exists = state.plans.offered.contains(name);
   if (command.action != PlanAction::create && !exists) return unknown_plan(state, name);
@@ -123,7 +123,14 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
                                             " still follows the plan. Change that with `tally investor plan` first"};
 }
 
-std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const FollowPlan& command) {
+// The command's first deposit, if it was declared with a value date.
+std::optional<AmendBooks> dated_first_deposit(const TreasuryState& state, const FollowPlan& command) {
+  const auto declared = state.plans.first_deposits.find({command.investor, command.key});
+  if (!command.deposit || declared == state.plans.first_deposits.end()) return std::nullopt;
+  return AmendBooks{command.key, command.by, BookingKind::deposit, command.investor, *command.deposit, declared->second};
+}
+
+std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const FollowPlan& command, Time now) {
   if (command.investor.empty()) return FactRefusal{Code::NAME_MISSING, "the command names no investor"};
   if (!command.plan.empty() && !state.plans.offered.contains(command.plan)) return unknown_plan(state, command.plan);
   if (!is_display_text(command.name, display_name_bytes_max))
@@ -141,6 +148,10 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
   if (!command.deposit) return account ? std::nullopt : std::optional(unknown_plan_investor(command.investor));
   if (account && (account->cash != Money{} || account->unpaid != Money{} || !account->subscriptions.empty()))
     return FactRefusal{Code::INVESTOR_EXISTS, investor_exists_text(command.investor)};
+  if (const auto dated = dated_first_deposit(state, command)) {
+    AmendmentPlan unused;
+    return plan_amendment(state, *dated, now, unused);
+  }
   const auto denial =
       investor_checks::judge_amount(*command.deposit, state.minimum_unit, {.now = {}, .self = {}, .rules = state.rules});
   return denial ? std::optional(FactRefusal{*denial.rule, denial.reason}) : std::nullopt;
@@ -170,8 +181,10 @@ void apply_plan_command(const SetPlan& command, TreasuryDraft& draft) {
 
 void apply_plan_command(const FollowPlan& command, TreasuryDraft& draft) {
   InvestmentPlan plan = command.plan.empty() ? InvestmentPlan{} : draft.base().plans.offered.at(command.plan);
-  draft(PlanFollowed{command.key, command.by, command.investor, std::move(plan), command.deposit.value_or(Money{}),
-                     plan_digest(command), draft.now()});
+  const std::optional<AmendBooks> dated = dated_first_deposit(draft.base(), command);
+  draft(PlanFollowed{command.key, command.by, command.investor, std::move(plan),
+                     dated ? Money{} : command.deposit.value_or(Money{}), plan_digest(command), draft.now()});
+  if (dated) amend_books(*dated, draft);  // check_plan_command() has accepted it
   if (!command.name.empty()) draft(InvestorNamed{command.key, command.by, command.investor, command.name, draft.now()});
 }
 
@@ -249,7 +262,7 @@ std::uint32_t plan_digest(const FollowPlan& command) { return content_digest(com
 
 std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, TreasuryDraft& draft) {
   const auto apply = [&](const auto& command) {
-    auto refused = check_plan_command(draft.base(), command);
+    auto refused = check_plan_command(draft.base(), command, draft.now());
     if (!refused) apply_plan_command(command, draft);
     return refused;
   };
@@ -259,7 +272,7 @@ std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, Treasury
 void Treasury::decide(const State& state, const SetPlan& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
-  if (const auto refused = check_plan_command(state, command))
+  if (const auto refused = check_plan_command(state, command, moment.now))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
   const bool is_sensitive =
       command.action == PlanAction::change || (command.action == PlanAction::create && is_leveraged(command.plan));
@@ -272,12 +285,15 @@ void Treasury::decide(const State& state, const SetPlan& command, const Moment& 
 void Treasury::decide(const State& state, const FollowPlan& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   if (!admit_plan_command(TreasuryCommand::other, command, draft)) return;
-  if (const auto refused = check_plan_command(state, command))
+  if (const auto refused = check_plan_command(state, command, moment.now))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
-  if (!state.second_approval || command.plan.empty() || (command.deposit && !is_leveraged(state.plans.offered.at(command.plan))))
-    return apply_plan_command(command, draft);
-  const std::string title = plan_title(state.plans.offered.at(command.plan)) + " for " + std::string(command.investor.text()) +
-                            (command.deposit ? ", with a deposit of " + recorded_money_text(*command.deposit) : "");
+  const std::optional<AmendBooks> dated = dated_first_deposit(state, command);
+  const InvestmentPlan* plan = command.plan.empty() ? nullptr : &state.plans.offered.at(command.plan);
+  const bool is_sensitive = dated || (plan && (!command.deposit || is_leveraged(*plan)));
+  if (!state.second_approval || !is_sensitive) return apply_plan_command(command, draft);
+  const std::string title = (plan ? plan_title(*plan) : "an account") + " for " + std::string(command.investor.text()) +
+                            (command.deposit ? ", with a deposit of " + recorded_money_text(*command.deposit) : "") +
+                            (dated ? " dated " + dated->date : "");
   BookingHeld held{command.key, command.by, title, {}, moment.now};
   held.following = command;
   hold_booking(state, std::move(held), draft);

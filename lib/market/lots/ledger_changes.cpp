@@ -93,7 +93,7 @@ void decode_changes(const DriftResolved& drift, const VisitChange& visit) {
                       drift.subscription.value_or(SubscriptionId{}),
                       drift.product,
                       drift.cash_currency,
-                      drift.at};
+                      drift.trade_time()};
   change.reversal = drift.reverses != 0;
   change.execution = ExecutionId("drift:" + std::to_string(change.reversal ? drift.reverses : drift.drift));
   change.cash = drift.amount;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <span>
 
+#include "messages/after_hours.hpp"
 #include "messages/market.hpp"
 
 namespace tally {

@@ -7,6 +7,9 @@
 //
 // For reconciliation (VenueStateRequested), it takes a snapshot of the account. It reads the open orders and new trades, then the
 // balances, then the trades again. The last two steps repeat until no trade has happened between them.
+//
+// Binance cannot safely replace an order in one step. A change cancels it, waits for all its trades, and places the remainder
+// under a new id (`ID_2`).
 #pragma once
 
 #include <deque>

@@ -88,12 +88,14 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - EntryDeferred, EntryExpired, EntriesUnblocked: lead only to a deadline or an alert. A retry begins with a new input.
   //  - EntriesCancelled: ends the waiting entries of one halt or withdrawal.
   //  - LateEntryRequested: passes on one command, once.
-  //  - ReconciliationCompleted: spends one response of the broker.
+  //  - ReconciliationCompleted, SelftestSettled: spend one response of the broker.
   //  - StopLevelCrossed: the book asks again only after a back-off, whose deadline is a new input.
   //  - BooksAmended, DepositsChecked, ShortfallWrittenOff: follow once from one command.
   //  - PlanFollowed, InvestmentDue: follow once from one command or deadline.
   //  - ResizeDeferred, ResizeEnded: lead only to a deadline.
   //  - LotMoveAccepted, LotsMoved: follow at most twice from one proposal of the investor.
+  //  - LostFillAssigned, LostEntryMatched: follow once from one command.
+  //  - RestoreEnded: spends one response of the broker.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
@@ -102,9 +104,10 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
+      "SelftestSettled",
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
       "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded",
-      "DepositsChecked", "LotMoveAccepted", "LotsMoved"};
+      "DepositsChecked", "LotMoveAccepted", "LotsMoved", "LostFillAssigned", "LostEntryMatched", "RestoreEnded"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

@@ -154,7 +154,7 @@ class StateReader {
     }
     return sets_only<
                "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick "
-               "exits returned_exits">(state) &&
+               "exits returned_exits rules">(state) &&
            sets_only<"formed returns">(state.shared) && sets_only<"formed returns">(state.withdrawals);
   }
 
@@ -207,7 +207,7 @@ class StateReader {
                "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified "
                "balance_reported "
                "confirmed rules proof bookings plans simulated_venue">(state) &&
-           sets_only<"unposted sources">(state.plans);
+           sets_only<"unposted sources ended_longs ended_shorts">(state.plans);
   }
 
   bool load(const SimulatedExchangeState& state) {
