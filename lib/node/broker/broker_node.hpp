@@ -94,6 +94,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   OrderFlags flags(const OrderCommanded& order) const override;
   std::optional<DeskOrder> find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const override;
   RecordCoverage coverage() const override;
+  Time account_created() const override { return session_created_; }
   void request_reconciliation() override;
   void report_catch_up(const CatchUpStep& step) override;
   AccountId account() const override { return options_.account; }

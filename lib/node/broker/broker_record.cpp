@@ -185,7 +185,8 @@ bool BrokerRecord::is_new_report(const Message& report) const {
     const auto tracked = trades_.find({trade.order, known_by(trade)});
     if (tracked != trades_.end() && tracked->second.restored && open_.contains(trade.order)) return true;
     if (tracked != trades_.end()) return !tracked->second.told_otherwise && !same_trade(tracked->second.report, trade);
-    return orders_.contains(trade.order) || trade.at >= newest_ + -kept_ns;
+    const bool is_unreconciled = coverage_.reconciled == Time{} ? trade.at < coverage_.began : trade.at > coverage_.reconciled;
+    return orders_.contains(trade.order) || trade.at >= newest_ + -kept_ns || is_unreconciled;
   };
   if (const auto* execution = std::get_if<ExecutionReported>(&report)) return is_new_trade(*execution);
   if (const auto* trade = std::get_if<TradeReported>(&report)) return is_new_trade(trade->trade);
@@ -427,8 +428,10 @@ void BrokerRecord::close(Known& tracked, Time at) {
   if (!std::exchange(tracked.order.closed, true)) closed_.emplace_back(at, tracked.order.command.order);
 }
 
+// Fills that no reconciliation has covered stay, because a repeat counts as a duplicate and only this record then lists them.
 void BrokerRecord::prune(Time now) {
-  for (; !closed_.empty() && closed_.front().first + kept_ns < now; closed_.pop_front()) {
+  const Time until = std::min(now + -kept_ns, coverage_.reconciled == Time{} ? now : coverage_.reconciled);
+  for (; !closed_.empty() && closed_.front().first < until; closed_.pop_front()) {
     const auto match = orders_.find(closed_.front().second);
     if (match == orders_.end() || !match->second.order.closed) continue;
     for (const std::string& name : match->second.order.names) names_.erase(name);
@@ -437,7 +440,7 @@ void BrokerRecord::prune(Time now) {
       venue_orders_.erase({match->second.order.command.batch.product, id});
     orders_.erase(match);
   }
-  for (; !traded_.empty() && traded_.front().first + kept_ns < now; traded_.pop_front()) {
+  for (; !traded_.empty() && traded_.front().first < until; traded_.pop_front()) {
     const TradeKey& trade = traded_.front().second;
     if (const auto match = orders_.find(trade.first); match != orders_.end())
       match->second.old_trades.push_back(trade);

@@ -7,8 +7,8 @@
 //  - If a fill is repeated with another quantity or price, it counts as new once, so that the account sees the conflict.
 //  - A position is the sum of all recorded fills, fees in kind, facts and busts.
 //  - Closed orders and fills are dropped after kept_ns, which exceeds the account's window (actors/rules/keys/dedupe_window.hpp).
-//  A fill is
-//    kept as long as its order. An older fill of an unknown order is ignored, because it could count twice.
+//    A fill is kept as long as its order, and until it is reconciled. An older, reconciled fill of an unknown order is ignored,
+//    because it could count twice.
 //  - If a complete state omits an order, the order is closed, unless it may still be in flight or is left in doubt.
 //  - The record is a cache. An extract of the account's journal supplies the orders, placements and fills that it lacks.
 #pragma once

@@ -6,6 +6,14 @@
 #include "node/broker/broker_record.hpp"
 
 namespace tally {
+namespace {
+
+// Whether the account may lack trades that are older than a record keeps them, as after a restored backup.
+bool has_long_gap(const JournalExtracted& extract) {
+  return extract.reconciled_at != Time{} && extract.at - extract.reconciled_at > dedupe_window_ns;
+}
+
+}  // namespace
 
 std::vector<const BrokerRecord::Trade*> BrokerRecord::unbooked_trades(const ExtractedOrder& order) const {
   std::set<ExecutionId> booked;
@@ -26,7 +34,8 @@ JournalExtracted BrokerRecord::missing_from_record(const JournalExtracted& extra
     return order.placements.size() <= tracked->placements.size() && order.changes <= tracked->changes &&
            (order.venue_order.empty() || !tracked->venue_order.empty()) && std::ranges::all_of(order.fills, is_recorded);
   });
-  if (missing.orders.empty() && coverage_.reconciled >= extract.reconciled_at) missing.positions.reset();
+  if (missing.orders.empty() && coverage_.reconciled >= extract.reconciled_at && !has_long_gap(extract))
+    missing.positions.reset();
   if (!missing.positions) return missing;
   for (const ExtractedOrder& order : extract.orders)
     for (const Trade* trade : unbooked_trades(order)) {
@@ -77,6 +86,15 @@ void BrokerRecord::apply(const PlacementDecided& decided) {
 
 void BrokerRecord::apply(const JournalExtracted& extract, Time at) {
   for (const ExtractedOrder& order : extract.orders) restore(order, at);
+  if (has_long_gap(extract)) {
+    coverage_.reconciled = std::min(coverage_.reconciled, extract.reconciled_at);
+    for (auto& [id, tracked] : orders_)  // the early fills of an order that ended later must be listed again
+      std::erase_if(tracked.old_trades, [&](const TradeKey& key) {
+        const bool is_in_gap = trades_.contains(key) && trades_.at(key).report.at > extract.reconciled_at;
+        if (is_in_gap) traded_.emplace_back(at, key);
+        return is_in_gap;
+      });
+  }
   if (!extract.positions) return;
   held_.clear();
   for (const VenuePosition& position : *extract.positions) held_[position.product] += position.quantity;

@@ -107,3 +107,21 @@ TEST_CASE("A record starts from its cache, and still knows its orders, fills and
   CHECK_FALSE(record.find("T1")->sent_elsewhere);
   CHECK(read_broker_record(journal, shard, "there").find("T1")->sent_elsewhere);
 }
+
+TEST_CASE("A record lists the fills of a restored account's gap until it has reconciled them, whatever their age") {
+  BrokerRecord record("here");
+  const bool ends_later = GENERATE(false, true);
+  if (ends_later) record.take(Message(with_open_exit(0)), noon);
+  record.take(Message(report_on_exit(ExecutionType::trade)), noon);
+  record.take(Message(report_on_exit(ExecutionType::canceled)), noon + 3 * ns_per_day);
+  const Time restored_at = noon + BrokerRecord::kept_ns + (ends_later ? ns_per_day : 0);
+  VenueStateReported state;
+  state.complete = true;
+  record.take(Message(state), restored_at);
+  const Time backup = noon + -ns_per_day;
+  record.take(Message(JournalExtracted{AccountId("demo"), restored_at, {}, true, backup, backup}), restored_at);
+  record.take(Message(BarObserved{}), restored_at + ns_per_s);
+  CHECK(record.executions(backup).size() == 1);
+  for (const int days : {1, 10}) record.take(Message(state), restored_at + days * ns_per_day);
+  CHECK(record.executions(backup).empty());
+}

@@ -178,6 +178,7 @@ TEST_CASE("Drills and fault injection are refused unless the venue reports that 
     };
     const std::string expected = is_simulated ? "done" : "NOT_SIMULATED";
     CHECK(outcome_of("drill", {{"drill", "d"}, {"what", "begun"}, {"text", "t"}}) == expected);
+    CHECK(outcome_of("crash", {{"entity", "signal/SPY"}, {"by", "ada"}}) == expected);
     CHECK(outcome_of("fail", {{"entity", "signal/SPY"}, {"times", 1}, {"cause", "c"}}) == expected);
     CHECK(account.all<AlertTriggered>().size() == (is_simulated ? 1u : 0u));
     operations.clear();  // their health monitor has a thread that uses the node

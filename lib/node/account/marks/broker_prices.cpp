@@ -8,7 +8,10 @@ namespace {
 
 constexpr std::int64_t one_minute_ns = 60 * ns_per_s;
 constexpr std::int64_t closure_ns_max = 30 * ns_per_day;
+constexpr std::int64_t closing_period_ns = 60 * one_minute_ns;  // the last trade within it counts as the close
 constexpr int quote_pages_max = 20;
+
+bool is_outside_session(Time at, const MarketClosure& closure) { return at != closure.closed_at && is_closed(closure, at); }
 
 QuoteReply last_close_in(const std::function<HistoryReply(const BarQuery&)>& history, BarQuery query) {
   QuoteReply quote{QueryStatus::ok, {}};
@@ -43,10 +46,21 @@ QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>
   return quote;
 }
 
+QuoteReply regular_session_quote(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, QuoteReply quote,
+                                 const MarketClosure& closure, Time known_at) {
+  if (quote.status != QueryStatus::ok || !is_outside_session(quote.at, closure)) return quote;
+  if (known_at == closure.closed_at) return {QueryStatus::ok, {}};
+  if (known_at > closure.closed_at) return quote;
+  const Time from = std::max(known_at + -1, closure.closed_at + -closing_period_ns);
+  QuoteReply close = quote_from_history(history, product, from, closure.closed_at, {"1m", "5m", "15m", "1h", ""});
+  if (close.status == QueryStatus::try_again && close.retry_after_ms > 0) return close;
+  return close.status == QueryStatus::ok && close.at != Time{} ? close : quote;
+}
+
 Time quote_time(Time traded_at, Time now, const MarketClosure& closure, const LastBar& last, std::int64_t mark_age_ns_max) {
   Time at = std::min(traded_at, now);
-  // A trade in the session's last hour counts as the close.
-  if (is_closed(closure, now) && closure.closed_at - at <= 60 * one_minute_ns) at = closure.closed_at;
+  if (is_outside_session(at, closure)) return after_hours_stamp(closure);
+  if (is_closed(closure, now) && closure.closed_at - at <= closing_period_ns) at = closure.closed_at;
   const Time next_bar = last.closed_at + last.length_ns;
   const bool bar_is_near = next_bar <= at && now - next_bar < std::min(mark_age_ns_max * 3 / 4, 2 * one_minute_ns);
   return bar_is_near ? next_bar + -1 : at;

@@ -13,6 +13,11 @@ namespace tally {
 QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time newer_than,
                               Time now, std::initializer_list<const char*> intervals = {"1m", "5m", "15m", "1h", "", "1d"});
 
+// Replaces an after-hours or pre-market quote by the session's close, if the broker's history has it. `at` is zero if the mark of
+// `known_at` is that close already.
+QuoteReply regular_session_quote(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, QuoteReply quote,
+                                 const MarketClosure& closure, Time known_at);
+
 // The time under which a quote is recorded. It never postdates a bar that is about to arrive, because strategies must be sized on
 // that bar's close.
 Time quote_time(Time traded_at, Time now, const MarketClosure& closure, const LastBar& last, std::int64_t mark_age_ns_max);

@@ -311,11 +311,12 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   QuoteReply quote = fetch_quote(product);
   if (request.need == PriceNeed::entry_size_cap) return std::nullopt;
   if (quote.status == QueryStatus::unsupported) quote = quote_from_history(history, product, known_at, ports_.now());
+  const MarketClosure closure = last_closure(product);
+  quote = regular_session_quote(history, product, std::move(quote), closure, known_at);
   const Time now = ports_.now();
   const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;
   const bool withheld = is_newer && last_mark && may_precede_split(request, *last_mark, quote.price);
   if (quote.status == QueryStatus::ok && quote.at != Time{} && !withheld) {
-    const MarketClosure closure = last_closure(product);
     if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty
     const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
     const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
