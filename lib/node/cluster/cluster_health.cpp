@@ -119,6 +119,7 @@ NodeHealth ClusterHealth::report() {
     append(health.processes, peer.health.processes);
     append(health.workers, peer.health.workers);
     append(health.deliveries, peer.health.deliveries);
+    append(health.backups, peer.health.backups);
     append(health.tasks, peer.health.tasks);
   }
   for (AccountHealth& account : health.accounts) find_leader(account, health, peers);

@@ -501,7 +501,8 @@ ControlServer::Operations ClusterNode::operations() {
     operations[name] = [this](const json::object& request) {
       return accounts_.find(accounts_.chosen(request))->configuration().run(request);
     };
-  for (const char* name : {"submit", "show", "strategy_switch", "model_switch", "model_rollback", "fail", "drill", "note"})
+  for (const char* name :
+       {"submit", "show", "strategy_switch", "model_switch", "model_rollback", "fail", "crash", "drill", "note"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.run(accounts_.chosen(request), name, request);
     };

@@ -1,5 +1,8 @@
 // The token that `tally cluster invite` prints. It pins members' keys instead of the certificate authority, because the
 // authority's private key may be on a machine that was removed.
+//
+// It holds a secret, and the addresses and key fingerprints of up to three members. Removing one of them cancels it. The HTTP
+// API cannot invite or admit a node, because a member can run programs on the others.
 #pragma once
 
 #include <string>

@@ -2,6 +2,10 @@
 //
 // A member is bound to one key. A removed id never returns. An invitation admits one node. Once joining with a certificate alone
 // has been disabled (`authority_joins`), only a new certificate authority enables it again.
+//
+// A key that was rotated from the listed one is admitted, but a newly issued key counts as a new peer's. A removed node's
+// connections end within about four seconds. `join --via` beside a running member's directory asks that member for admission. An
+// older cluster creates the list when its last node is upgraded.
 #pragma once
 
 #include <boost/describe/class.hpp>

@@ -17,29 +17,31 @@ std::optional<std::vector<std::string>> affected_subjects(std::string_view rule,
                                                           const std::vector<HealthProblem>& node_problems,
                                                           const std::vector<AlertCause>& causes) {
   const CauseCheck& check = row_of_code(rule).cause;
-  const auto shows_cause = [&](const std::string& code) {
-    return code == rule ||
-           std::ranges::any_of(check.shown_by, [&](std::optional<Code> other) { return other && code == *other; });
-  };
   std::vector<std::string> subjects;
   for (const AlertCause& cause : causes)
     if (cause.rule == rule) subjects.push_back(cause.subject);
   for (const auto* rows : {&hosted.problems, &hosted.tasks, &node_problems})
     for (const HealthProblem& row : *rows)
-      if (!row.is_alert && shows_cause(row.code)) subjects.push_back(row.subject);
+      if (!row.is_alert && shows_cause(row.code, rule)) subjects.push_back(row.subject);
   const bool complete = check.match == CauseMatch::same && subjects.size() < rows_per_code_max;
   if (!subjects.empty() && !complete) return std::nullopt;
   return subjects;
 }
 
+bool has_check_failed(const HostedHealth& hosted) { return is_cause_listed(hosted, text_of(Code::STATUS_UNKNOWN), ""); }
+
 }  // namespace
+
+bool shows_cause(std::string_view code, std::string_view rule) {
+  return code == rule || std::ranges::any_of(row_of_code(rule).cause.shown_by,
+                                             [&](std::optional<Code> other) { return other && code == *other; });
+}
+
+bool is_check_complete(const HostedHealth& hosted) { return hosted.catch_up.step.empty() && !has_check_failed(hosted); }
 
 std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHealth& account) {
   const HostedHealth& hosted = account.hosted;
-  // Several checks pause during a catch-up.
-  if (account.leader.empty() || hosted.alerts_checked_through == 0 || !hosted.catch_up.step.empty() ||
-      is_cause_listed(hosted, text_of(Code::STATUS_UNKNOWN), ""))
-    return {};
+  if (account.leader.empty() || hosted.alerts_checked_through == 0 || has_check_failed(hosted)) return {};
   const std::vector<HealthProblem> node_problems = problems_of(health);
   std::vector<EndedCause> ended;
   for (const CodeRow& row : code_rows()) {
@@ -75,9 +77,6 @@ bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::str
 
 std::vector<HealthProblem> tasks_of(const NodeHealth& health, const AccountHealth& account) {
   std::vector<HealthProblem> tasks = account.hosted.tasks;
-  for (HealthProblem& task : tasks)
-    if (task.is_alert && has_cause_ended(health, account, task.code, task.subject, task.since))
-      task.text.insert(0, "The cause has ended. ");
   for (const HealthProblem& task : health.tasks)
     if (task.subject == account.account) tasks.push_back(task);
   return tasks;

@@ -14,6 +14,11 @@ struct EndedCause {
 };
 BOOST_DESCRIBE_STRUCT(EndedCause, (), (rule, except))
 
+// Whether a problem or task with this code can be the cause of the rule's alerts.
+bool shows_cause(std::string_view code, std::string_view rule);
+// Several checks pause during a catch-up, so a missing problem then proves nothing.
+bool is_check_complete(const HostedHealth& hosted);
+
 // Applies to the alerts up to `alerts_checked_through`. A rule is left out if its cause cannot be checked now.
 std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHealth& account);
 
@@ -26,7 +31,7 @@ bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::str
 // Whether the cause of this alert is listed as a problem or a task.
 bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::string_view subject);
 
-// Returns the account's operator tasks. If a task is an alert whose cause has ended, its text mentions that.
+// Returns the account's operator tasks, including those that the nodes report.
 std::vector<HealthProblem> tasks_of(const NodeHealth& health, const AccountHealth& account);
 
 }  // namespace tally

@@ -33,12 +33,14 @@ struct HealthProblem {
   bool is_alert = false;                     // a task that ends when the alert is acknowledged
   std::vector<std::string> subscriptions{};  // the first few subscriptions that missed an entry
   std::vector<std::string> commands{};       // only in `tally status`; see remedy_commands()
+  bool is_early = false;                     // a task on which nobody can act yet, so the phone does not get it
 
   bool is_critical() const { return severity == "critical"; }
   const ProblemRow& row() const { return row_of_code(code).problem; }
   bool blocks_exits() const { return applies(row().exits, is_critical()); }
 };
-BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands))
+BOOST_DESCRIBE_STRUCT(HealthProblem, (),
+                      (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands, is_early))
 
 // Creates a problem or an operator task. The first overload uses the code's default severity.
 HealthProblem problem_of(ProblemCode code, std::string text, std::string subject = {}, std::string remedy = {});
@@ -132,11 +134,12 @@ struct HostedHealth {
   std::vector<std::string> instructions{};  // the standing instructions, as sentences
   std::vector<StopHealth> stops{};          // only if a source has a stop instruction; the least protected first
   std::uint32_t more_stops = 0;             // the number of stops that are not listed
+  bool exit_is_due = false;                 // an exit waits in an open market, or a strategy with a position waits for a bar
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
                        strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through, alert_causes,
-                       instructions, stops, more_stops))
+                       instructions, stops, more_stops, exit_is_due))
 
 struct ReplicaHealth {
   std::string node;
@@ -193,14 +196,36 @@ struct WorkerHealth {
 };
 BOOST_DESCRIBE_STRUCT(WorkerHealth, (), (node, process, account, name, state, detail, restarts, mailbox, consequence, critical))
 
+// An alert that a destination has received, and whose end it has not.
+struct SentAlert {
+  std::string rule{};
+  std::string subject{};
+  int severity = 0;           // a Severity
+  std::int64_t at = 0;        // on the account's clock
+  bool is_of_status = false;  // it is a row of the status, and not in the journal
+};
+BOOST_DESCRIBE_STRUCT(SentAlert, (), (rule, subject, severity, at, is_of_status))
+
 // One destination of a node's notifier.
 struct DeliveryHealth {
   std::string node{};
   std::string account{};
   std::string destination{};  // empty means all destinations, when the notifier does not respond
   std::string failure{};      // empty if no failure is known
+  std::vector<SentAlert> sent{};
 };
-BOOST_DESCRIBE_STRUCT(DeliveryHealth, (), (node, account, destination, failure))
+BOOST_DESCRIBE_STRUCT(DeliveryHealth, (), (node, account, destination, failure, sent))
+
+// A node's backups to one folder.
+struct BackupHealth {
+  std::string node{};
+  std::string folder{};    // empty: the node makes no automatic backups, and `at` is that of a manual one
+  std::int64_t at = 0;     // of the last verified copy; 0: none
+  bool same_disk = false;  // as the data directory
+  bool running = false;
+  std::string failure{};
+};
+BOOST_DESCRIBE_STRUCT(BackupHealth, (), (node, folder, at, same_disk, running, failure))
 
 struct NodeHealth {
   std::string node;
@@ -212,10 +237,11 @@ struct NodeHealth {
   std::vector<WorkerHealth> workers{};
   std::vector<DeliveryHealth> deliveries{};
   std::vector<HealthProblem> tasks{};  // reported by nodes; the subject is the account
+  std::vector<BackupHealth> backups{};
 
   const AccountHealth* find(std::string_view account) const;
 };
-BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes, workers, deliveries, tasks))
+BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes, workers, deliveries, tasks, backups))
 
 // Reading ignores unknown keys and keeps the defaults of missing ones, so that nodes of different versions understand each other.
 boost::json::object health_json(const NodeHealth& health);

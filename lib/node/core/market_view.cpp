@@ -18,7 +18,7 @@ constexpr std::size_t closures_kept = 16;
 
 // A price that a wrong clock has stamped must not keep the later ones out.
 bool is_superseded(Time at, Time known) {
-  if (at >= known) return false;
+  if (at >= known || (is_after_hours_stamp(known) && known - at <= ns_per_s)) return false;  // the close replaces that quote
   const Time now = latest_possible_time();
   return !boundary::is_future(known, now) || boundary::is_future(at, now);
 }

@@ -22,6 +22,7 @@
 #include "node/core/risk_text.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/protection_health.hpp"
+#include "node/operations/restore_steps.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -155,7 +156,8 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.resizes = open_resizes(reading);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
-  add_drift_problems(reading, account, market, now, condition);
+  add_drift_problems(reading, account, now, condition);
+  add_restore_problem(reading, account, now, condition);
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_protection(reading, account, market, condition);
   condition.crossed = crossed_positions(reading, fold.facts().stop_crossings);

@@ -7,6 +7,7 @@
 #include <ranges>
 
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
@@ -15,6 +16,8 @@
 #include "actors/treasury/bookings/reversal.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/task_text.hpp"
+#include "node/views/paper_payer.hpp"
+#include "node/operations/paper_returns.hpp"
 
 namespace tally {
 namespace {
@@ -22,7 +25,6 @@ namespace {
 constexpr std::size_t named_suspects_max = 3;
 constexpr int deposit_working_days = 5;
 constexpr Int128 transfer_to_fee_ratio_min = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
-constexpr Int128 balance_to_opening_cost_ratio_min = 100;  // a larger deficit is more likely a wrong deposit
 constexpr const char* outdated_cash_remedy =
     "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
 
@@ -32,7 +34,6 @@ struct CashView {
   const TransfersState& transfers;
   const CashRange& range;  // shows which pending transfers the broker's balance appears to include (`moved`)
   Time now;
-  Money opening_cost{};  // see find_opening_cost
 
   std::string display_amount(Money amount) const { return task_amount(treasury, amount); }
   std::string command_argument(Money amount) const { return task_argument(treasury, amount); }
@@ -56,40 +57,6 @@ bool is_overdue(const CashView& cash, Time recorded) {
     days += std::chrono::weekday(std::chrono::sys_days(std::chrono::days(recorded.ns / ns_per_day))).iso_encoding() <= 5 ? 1 : 0;
   }
   return cash.now >= recorded;
-}
-
-// Whether the broker's balance has yet to confirm the cash with which the account was created. A reconciliation counts as clean
-// while a pending deposit hides a deficit, so the first deposit must also have been matched.
-bool is_opening_unconfirmed(const CashView& cash) {
-  const std::optional<Time>& first_comparison = cash.reconciliation.remainder.rewarded_at;  // or a later cash reward
-  const auto is_opening = [&](const PendingTransfer& transfer) {
-    return transfer.number == first_automatic_transfer && transfer.kind == PendingKind::deposit &&
-           transfer.at <= first_comparison;
-  };
-  return cash.reconciliation.clean_to == Time{} || std::ranges::any_of(cash.range.pending, is_opening) ||
-         std::ranges::any_of(cash.reconciliation.pending.confirmed, is_opening);
-}
-
-// Returns a small deficit that may date from before the account's first start, or zero.
-Money find_opening_cost(const CashView& cash) {
-  const Money cost = -cash.range.residual, balance = cash.reconciliation.balance.value_or(Money{});
-  const bool is_small = cost >= std::max(cash.treasury.minimum_unit, cash.reconciliation.balance_rounding) &&
-                        cost.units() <= balance.units() / balance_to_opening_cost_ratio_min;
-  return is_small && !cash.treasury.accounts.empty() && is_opening_unconfirmed(cash) ? cost : Money{};
-}
-
-std::string opening_cost_remedy(const CashView& cash) {
-  if (awaited_cash_check(cash.treasury, 0)) return outdated_cash_remedy;
-  const InvestorId first = cash.treasury.accounts.front().investor;
-  const auto is_from_another = [&](const PendingTransfer& transfer) { return transfer.investor != first; };
-  const auto has_moved_for_another = [&](const PendingTransfer& transfer) { return transfer.moved && is_from_another(transfer); };
-  const bool may_include_fee = std::ranges::any_of(cash.range.pending, has_moved_for_another) ||
-                               std::ranges::any_of(cash.reconciliation.pending.confirmed, is_from_another);
-  return fmt::format(
-      "{}If all of it was spent before the first start, for example by the broker self-test, run "
-      "`tally fact charge {} --investor {}`. Otherwise see docs/operations.md#missing-cash.",
-      may_include_fee ? "First check whether another investor's transfer cost a fee, and charge that fee to them. " : "",
-      cash.command_argument(cash.opening_cost), first.text());
 }
 
 // Returns the transfer whose bank fee may explain a low balance. Null unless exactly one transfer has been posted.
@@ -133,18 +100,52 @@ std::string ambiguous_balance_text(const CashView& cash) {
          " may be missing, and is held back from all investors together.";
 }
 
+// The step that gives a paper account's payout to another investor. It is empty for real money, or if there is nobody else.
+std::string paper_payout_step(const CashView& cash, const Transfer& payout) {
+  if (!cash.transfers.is_paper || cash.treasury.restore.active) return "";
+  for (const auto& [number, deposit] : cash.transfers.open)
+    if (can_offset(payout, deposit))
+      return offset_step(payout, deposit) + ". That pays the pending deposit of " + std::string(deposit.investor.text()) + '.';
+  const auto receiver = first_investor_with(cash.treasury, Money{}, payout.investor);
+  if (!receiver) return "";
+  return "give it to another investor: " + paper_return_step(cash.treasury, *receiver, payout.amount) +
+         ". This task then names the last step.";
+}
+
 // Advises against sending a payout that is no longer covered, for example because income was reversed after it was booked.
 std::string sending_remedy(const CashView& cash, const Transfer& payout) {
   const TreasuryState& treasury = cash.treasury;
   const auto index = treasury.account_index.find(payout.investor);
   const std::string sent = "run `tally transfer sent " + std::to_string(payout.number) + "`.";
-  if (index != treasury.account_index.end() && treasury.insolvent.contains(index->second) &&
-      !treasury.shortfalls.small.contains(payout.investor))
-    for (const auto& [serial, booking] : std::views::reverse(treasury.bookings.kept))
-      if (booking.transfer == payout.number)
-        return "The investor's equity is negative now. If you have not ordered the payment, run `tally undo withdrawal " +
-               std::to_string(booking.id.number) + " --reason 'not covered'`. Otherwise " + sent;
+  const bool is_uncovered = index != treasury.account_index.end() && treasury.insolvent.contains(index->second) &&
+                            !treasury.shortfalls.small.contains(payout.investor);
+  const bool is_unused_funding = cash.transfers.is_paper && payout.payee.starts_with(paper_payee_prefix);
+  if (is_uncovered || is_unused_funding)
+    for (const auto& [serial, booking] : std::views::reverse(treasury.bookings.kept)) {
+      if (booking.transfer != payout.number) continue;
+      const std::string undo = "`tally undo withdrawal " + std::to_string(booking.id.number);
+      if (is_unused_funding)
+        return "No pending deposit has this amount, so nothing was funded. Give it back with " + undo +
+               " --reason 'not funded'`.";
+      return ("The investor's equity is negative now. If you have not ordered the payment, run " + undo)
+          .append(" --reason 'not covered'`. Otherwise ")
+          .append(sent);
+    }
+  if (const std::string step = paper_payout_step(cash, payout); !step.empty())
+    return "If you cannot withdraw paper money at the broker, " + step + " Otherwise order the payment, and " + sent;
   return "Order the payment at your broker, unless you already have. Then " + sent;
+}
+
+// A plan would otherwise wait for days, without a word, for money that a paper account cannot receive.
+void add_paper_deposit_task(const CashView& cash, const Transfer& deposit, TaskList& tasks) {
+  if (!cash.treasury.plans.followers.contains(deposit.investor)) return;
+  const auto pays_it = [&](const auto& open) { return can_offset(open.second, deposit); };
+  if (!cash.transfers.is_paper || std::ranges::any_of(cash.transfers.open, pays_it)) return;  // the payout's task has the step
+  if (const auto payer = paper_payer(cash.transfers, cash.treasury, deposit))
+    tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
+                         "Transfer " + std::to_string(deposit.number) + ", " + transfer_text(deposit) +
+                             ", is not invested until the paper account shows it.",
+                         std::string(deposit.investor.text()), paper_funding_advice(deposit, *payer)));
 }
 
 // `compared` is this transfer's row in the last cash reconciliation, or null.
@@ -163,9 +164,8 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
                      sending_remedy(cash, transfer));
 
   const bool has_arrived = compared && compared->moved && !is_ambiguous;
-  // Once an opening cost is booked, the balance confirms the deposits.
-  const bool needs_confirmation = is_ambiguous && cash.opening_cost == Money{};
-  if (transfer.is_recorded_deposit() && !needs_confirmation && !is_overdue(cash, transfer.requested_at)) return;
+  if (compared && !compared->moved) add_paper_deposit_task(cash, transfer, tasks);
+  if (transfer.is_recorded_deposit() && !is_ambiguous && !is_overdue(cash, transfer.requested_at)) return;
   if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // counted, but not listed
   std::string text = name + ", is not confirmed yet.";
   std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
@@ -176,10 +176,11 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   const auto cancel_command = [&] {
     return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal_command(cash, transfer.number);
   };
+  const bool may_be_duplicate = is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer);
   if (fee_candidate && is_ambiguous && (compared == fee_candidate || fee_candidate == cash.range.confirmed.data())) {
     remedy = fee_remedy(cash, *fee_candidate) + " Otherwise, when the broker shows " +
              (compared == fee_candidate ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
-  } else if (is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer)) {
+  } else if (may_be_duplicate) {
     text = name + ", resembles a deposit that is recorded already.";
     remedy = "If both are one payment, run " + cancel_command() +
              ". Otherwise, when the broker shows it, run `tally transfer confirm " + number + " --another`.";
@@ -193,17 +194,25 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_late || (is_announced && is_ambiguous)) remedy += " If it will not arrive, run " + cancel_command() + '.';
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
-  tasks.add(Code::TRANSFER_OPEN, number, std::move(text), std::move(remedy));
+  HealthProblem task = problem_of(Code::TRANSFER_OPEN, std::move(text), number, std::move(remedy));
+  task.is_early = !has_arrived && !is_ambiguous && !may_be_duplicate && !is_overdue(cash, transfer.requested_at);
+  tasks.add(std::move(task));
 }
 
-// Returns the only investor's name. With several investors, it returns a placeholder for the operator to fill in.
+// Returns the only investor's name. With several, or after a restore, it returns a placeholder for the operator to fill in.
 std::string sole_investor(const TreasuryState& treasury) {
   std::vector<InvestorId> present;
   for (const InvestorAccount& account : treasury.accounts)
     if (treasury.accounts.size() == 1 || !account.positions.empty() || !account.foreign.empty() ||
         abs(account.cash) >= treasury.minimum_unit)
       present.push_back(account.investor);
-  return std::string(present.size() == 1 ? present.front().text() : "INVESTOR");
+  return std::string(present.size() == 1 && !treasury.restore.active ? present.front().text() : "INVESTOR");
+}
+
+// A surplus may be the first deposit of somebody who is not in the books yet.
+std::string investor_of_drift(const TreasuryState& treasury, const UnassignedDrift& drift) {
+  return drift.product.empty() && drift.amount >= small_balance_limit(treasury.minimum_unit) ? "INVESTOR"
+                                                                                             : sole_investor(treasury);
 }
 
 // Whether a subscription may have held more than dust of the drift's product when the drift arose.
@@ -220,8 +229,8 @@ bool may_have_had_holders(const TreasuryState& treasury, const UnassignedDrift& 
 // Returns the option of `tally drift resolve` that names the owner of a cash drift. Only a subscription can take a fraction of
 // the minimum unit.
 std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrift& drift) {
-  if (may_have_had_holders(treasury, drift)) return "--pro-rata";
-  const std::string investor = sole_investor(treasury);
+  if (!treasury.restore.active && may_have_had_holders(treasury, drift)) return "--pro-rata";
+  const std::string investor = investor_of_drift(treasury, drift);
   if (whole_units(drift.amount, treasury.minimum_unit).residual == Money{}) return "--investor " + investor;
   const auto market = treasury.markets.find(drift.product);
   for (const InvestorAccount& account : treasury.accounts) {
@@ -278,9 +287,12 @@ std::string unposted_transfer_remedy(const CashView& cash, const UnassignedDrift
 // The remedy if a transfer may explain the difference from the broker's balance. Otherwise it is empty.
 std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
   if (cash.is_outdated()) return outdated_cash_remedy;
+  if (const Transfer* funding = unreturned_funding(cash.transfers, drift.origin.unexplained))
+    return "A paper deposit was undone after " + std::string(funding->investor.text()) +
+           " had funded it. To give the money back, " + paper_return_step(cash.treasury, funding->investor, funding->amount) +
+           '.';
   if (std::string remedy = unbooked_withdrawal_remedy(cash, drift); !remedy.empty()) return remedy;
   if (std::string remedy = unposted_transfer_remedy(cash, drift); !remedy.empty()) return remedy;
-  if (cash.opening_cost > Money{}) return opening_cost_remedy(cash);
   if (const PendingTransfer* transfer = transfer_with_fee(cash))
     return fee_remedy(cash, *transfer) + " Otherwise see docs/operations.md#missing-cash.";
   if (cash.range.match != BalanceMatch::none || cash.range.pending.empty()) return "";
@@ -301,7 +313,7 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
   std::string remedy = std::string("Reverse a wrong booking with `tally undo`. Book ") + (is_outflow ? "a charge" : "income") +
                        " with `tally fact`";
   if (!drift.currency.empty()) return remedy + ". Otherwise assign it as `tally drift resolve --help` describes.";
-  const std::string investor = sole_investor(cash.treasury);
+  const std::string investor = investor_of_drift(cash.treasury, drift);
   // The broker has reported this payment, so booking it by hand would count it twice.
   if (drift.origin.unexplained == Money{} && drift.product.empty())
     return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + ' ' +
@@ -337,29 +349,21 @@ void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drif
 // Reports cash that may be missing, unless the tasks of the pending transfers do that.
 void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
-  const auto add_notice = [&](std::string text,
-                              std::string advice) {  // a balance within the expected range is no warning at first
-    tasks.add(problem_of(Code::CASH_MISSING, Severity::info, std::move(text), treasury.currency, std::move(advice)));
-  };
   if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
               "Confirm each transfer that the broker shows, and run `tally reconcile`.");
   else if (const auto since = treasury.proof.doubt ? treasury.proof.doubt->unexplained_since : std::nullopt;
            since && cash.may_hide_loss() && is_overdue(cash, *since))
-    tasks.add(problem_of(
-        Code::CASH_MISSING, Severity::warning,
-        "The pending transfers have not explained the broker's balance since " + local_date_text(treasury, *since) + ". Up to " +
-            cash.display_amount(suspense_of(treasury)) + " may be missing.",
-        treasury.currency,
-        cash.opening_cost > Money{} ? opening_cost_remedy(cash)
-                                    : "Compare the broker's statement with the open transfers, and follow their tasks."));
-  else if (cash.opening_cost > Money{})
-    add_notice(cash.display_amount(cash.opening_cost) +
-                   " of the opening cash may be missing at the broker. Deposits stay pending until you book the difference.",
-               opening_cost_remedy(cash));
+    tasks.add(problem_of(Code::CASH_MISSING, Severity::warning,
+                         "The pending transfers have not explained the broker's balance since " +
+                             local_date_text(treasury, *since) + ". Up to " + cash.display_amount(suspense_of(treasury)) +
+                             " may be missing.",
+                         treasury.currency, "Compare the broker's statement with the open transfers, and follow their tasks."));
   else if (cash.may_hide_loss() && (cash.range.pending.empty() || !cash.was_compared()))
-    add_notice("Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.", std::move(remedy));
+    tasks.add(problem_of(Code::CASH_MISSING, Severity::info,  // a balance within the expected range is no warning at first
+                         "Up to " + cash.display_amount(suspense_of(treasury)) + " may be missing at the broker.",
+                         treasury.currency, std::move(remedy)));
 }
 
 void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {
@@ -399,16 +403,14 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   static const CashRange empty_range;
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
-                treasury.proof.doubt ? treasury.proof.doubt->range : empty_range, now};
-  cash.opening_cost = find_opening_cost(cash);
+  const CashView cash{treasury, reading.state<Reconciliation>(account), reading.state<Transfers>(account),
+                      treasury.proof.doubt ? treasury.proof.doubt->range : empty_range, now};
   add_difference_tasks(cash, tasks);
   add_overdraft_tasks(reading, account, now, tasks);
   std::map<std::uint64_t, const PendingTransfer*> compared;
   for (const PendingTransfer& transfer : cash.range.pending) compared[transfer.number] = &transfer;
   // Only one task mentions the fee.
-  const PendingTransfer* fee_candidate =
-      missing_cash(treasury) + cash.opening_cost == Money{} ? transfer_with_fee(cash) : nullptr;
+  const PendingTransfer* fee_candidate = missing_cash(treasury) == Money{} ? transfer_with_fee(cash) : nullptr;
   for (const auto& [number, transfer] : cash.transfers.open)
     add_transfer_task(cash, transfer, compared[number], fee_candidate, tasks);
 }

@@ -6,7 +6,6 @@
 
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/rules/price_jump.hpp"
 #include "files/time_text.hpp"
@@ -16,30 +15,29 @@
 namespace tally {
 namespace {
 
-// Returns the option of `tally drift resolve` that names the owners. It has a placeholder if they cannot be inferred.
-std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
+constexpr const char* unknown_owner = "--assign SUBSCRIPTION";
+
+// Returns the option of `tally drift resolve` that names the owners, or a placeholder if somebody else could own the trade. Only
+// the holders can have reduced a position, but anybody's cash can have paid for a purchase.
+std::string drift_remedy_owners(ShardReading& reading, const TreasuryState& treasury, const OpenDrift& drift) {
   std::vector<Symbol> followers;
-  std::vector<Symbol> matches;  // subscriptions whose whole position or last exit equals the drift
   std::set<SignalSourceId> holding_sources;
   Quantity net;
-  bool has_flat_follower = false;
   bool may_repeat_exit = false;  // the drift may be a late duplicate exit, which is not the remaining holders' trade
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     const bool has_position = state.position != Quantity{} && abs(state.position) >= state.lot;
     const Quantity last_exit = !has_position && state.intent ? state.intent->close : Quantity{};
     if (state.product != drift.product || (!has_position && !state.terms.active && last_exit != drift.difference)) return;
     may_repeat_exit = may_repeat_exit || (sign(last_exit) == sign(drift.difference) && abs(drift.difference) <= abs(last_exit));
-    if (drift.difference == (has_position ? -state.position : last_exit)) matches.push_back(name);
     followers.push_back(name);
-    has_flat_follower = has_flat_follower || !has_position;
     if (!has_position) return;
     net += state.position;
     holding_sources.insert(state.source);
   });
-  if (followers.size() == 1) return "--assign " + std::string(followers.front().text());
-  const bool belongs_to_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !has_flat_follower);
-  if (!may_repeat_exit && (belongs_to_holders || drift.difference == -net)) return "--pro-rata";
-  return "--assign " + std::string(matches.size() == 1 ? matches.front().text() : "SUBSCRIPTION");
+  const bool reduces = sign(drift.difference) == -sign(net) && abs(drift.difference) <= abs(net);
+  if (followers.size() == 1 && (reduces || may_repeat_exit || treasury.accounts.size() == 1))
+    return "--assign " + std::string(followers.front().text());
+  return reduces && !may_repeat_exit && (holding_sources.size() == 1 || drift.difference == -net) ? "--pro-rata" : unknown_owner;
 }
 
 // Returns the command that books a stock split. It includes the ratio only if the position difference and the last price jump
@@ -100,64 +98,25 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
          "`.";
 }
 
-// Whether the drift is a surplus that is too small to sell. Beside a position in shares, such a fraction may come from a split.
-bool is_dust_drift(ShardReading& reading, Symbol account, const OpenDrift& drift, Price price) {
-  const auto& positions = reading.state<Reconciliation>(account).positions;
-  const auto& products = reading.state<RiskAuthority>(account).products;
-  if (drift.difference < Quantity{} || !positions.contains(drift.product) || !products.contains(drift.product)) return false;
-  const ComparedPosition& position = positions.at(drift.product);
-  ProductRisk priced = products.at(drift.product);
-  priced.mark = price;
-  return (position.remainder.is_coin || position.ours == Quantity{}) && !priced.is_position(drift.difference);
-}
-
-// Returns a subscription of the earliest investor who holds the product, or else of the earliest who follows it. An active
-// subscription is preferred, because its next exit sells the dust.
-std::string dust_owner(ShardReading& reading, const TreasuryState& treasury, ProductId product) {
-  std::optional<SubscriptionId> follower;
-  for (const InvestorAccount& investor : treasury.accounts) {
-    std::optional<SubscriptionId> active, holder;
-    for (const SubscriptionId name : investor.subscriptions) {
-      const Subscription::State& state = reading.state<Subscription>(name.symbol());
-      if (state.product == product && state.terms.active) active = name;
-      if (state.product == product && state.position > Quantity{}) holder = name;
-    }
-    if (holder) return std::string(active.value_or(*holder).text());
-    if (!follower) follower = active;
-  }
-  return std::string(follower ? follower->text() : "SUBSCRIPTION");
-}
-
-// The owner buys the dust at the price of its trades, or else at the mark.
-HealthProblem dust_problem(std::uint64_t number, const OpenDrift& drift, const NettingBook::State& book, const std::string& owner,
-                           Price mark) {
-  const std::string name(drift.product.text());
-  const Price price = book.drift_cash && netting::price_of_drift(book) > Price{} ? netting::price_of_drift(book) : mark;
-  return problem_of(
-      Code::DRIFT_OPEN,
-      fmt::format("The broker holds {0} {1} more than the books. This is dust, which is too small to sell. Entries in {1} "
-                  "are denied until it has an owner.",
-                  drift.difference.text(), name),
-      name,
-      fmt::format("Run `tally drift resolve {} --assign {} --price {} --reason dust`.", number, owner,
-                  price == Price{} ? "PRICE" : price.text()));
-}
-
 }  // namespace
 
-void add_drift_problems(ShardReading& reading, Symbol account, const MarketView& market, Time now, AccountCondition& condition) {
+void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition) {
   const ReconciliationState& reconciliation = reading.state<Reconciliation>(account);
   for (const auto& [number, drift] : reconciliation.drifts) {
     if (drift.kind != DriftKind::position) continue;
     const std::string name(drift.product.text());
     const NettingBook::State& book = reading.state<NettingBook>(drift.product.symbol());
+    if (book.lost != LostTrades{}) continue;  // the restore's steps list its fills
     const bool blocks_exit = !netting::held_exits(book, now).empty();
-    const std::string assignment = blocks_exit ? netting::assignment_command(book, now)
-                                               : drift_assignment(number, drift_remedy_owners(reading, drift), book);
+    const bool knows_investors = !reconciliation.is_restoring();
+    const std::string owners =
+        knows_investors ? drift_remedy_owners(reading, reading.state<Treasury>(account), drift) : unknown_owner;
+    const std::string assignment =
+        blocks_exit && knows_investors ? netting::assignment_command(book, now) : drift_assignment(number, owners, book);
     std::string remedy = "Reverse the trade at the broker, or assign it with `" + assignment + "`.";
     if (!book.drift_cash)
       remedy = untraded_drift_remedy(split_command(reading.state<Treasury>(account), drift.product, book), assignment);
-    else if (blocks_exit)
+    else if (blocks_exit && knows_investors)
       remedy = held_exit_remedy(reading, book, drift, now);
     if (blocks_exit) {
       condition.problems.push_back(problem_of(
@@ -167,12 +126,6 @@ void add_drift_problems(ShardReading& reading, Symbol account, const MarketView&
       condition.failed_exits.erase(drift.product);
       for (PositionGap& gap : condition.gaps)
         if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;
-    }
-    if (const Price mark = market.mark(drift.product).value_or(MarkCaptured{}).price;
-        !blocks_exit && is_dust_drift(reading, account, drift, mark)) {
-      const std::string owner = dust_owner(reading, reading.state<Treasury>(account), drift.product);
-      condition.problems.push_back(dust_problem(number, drift, book, owner, mark));
-      continue;
     }
     condition.problems.push_back(problem_of(
         Code::DRIFT_OPEN,

@@ -6,6 +6,6 @@
 namespace tally {
 
 // Also removes the blocked exits from `condition.failed_exits`, so that no remedy advises a second, manual sale.
-void add_drift_problems(ShardReading& reading, Symbol account, const MarketView& market, Time now, AccountCondition& condition);
+void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition);
 
 }  // namespace tally

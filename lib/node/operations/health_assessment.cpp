@@ -227,6 +227,24 @@ void escalate_blocked_exits(const AccountCondition& account, HostedHealth& healt
   }
 }
 
+bool is_exit_due(const HealthObservations& observed) {
+  constexpr std::int64_t bar_grace_ns = 30 * ns_per_s;
+  for (const PositionGap& gap : observed.account.gaps) {
+    if (gap.kind != GapKind::exit) continue;
+    const std::vector<MarketClosure> closures = expected_closures(observed, gap.row.product);
+    if (closures.empty() || !is_closed(closures.back(), observed.now)) return true;
+  }
+  // A bar that was missed while the node was off or asleep was not delayed by the present outage.
+  const auto awaits_bar = [&](const StrategyProgress::Product& bound) {
+    const LastBar last = last_or_assumed_bar(observed, bound.product, bound.bar_ns);
+    return is_bar_overdue(observed, bound.product, last, bar_grace_ns) &&
+           !is_bar_overdue(observed, bound.product, last, 2 * bar_grace_ns);
+  };
+  return std::ranges::any_of(observed.strategies, [&](const StrategyProgress& strategy) {
+    return observed.account.holding_sources.contains(strategy.strategy) && std::ranges::any_of(strategy.products, awaits_bar);
+  });
+}
+
 // When replayed bars drive the clock, a price can be stale only because other products' bars have advanced the clock.
 bool replay_omits_followed_products(const HealthObservations& observed) {
   const auto is_stale = [&](const auto& follower) { return has_stale_price(observed, follower.first.second); };
@@ -257,6 +275,7 @@ HostedHealth assess_health(const HealthObservations& observed) {
   health.alert_causes = observed.account.alert_causes;
   if (observed.broker.lacks_margin_status) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
   health.catch_up = catch_up_of(observed);
+  health.exit_is_due = is_exit_due(observed);
   health.mismatches = observed.account.mismatches;
   health.mismatch_counts = observed.account.mismatch_counts;
   if (health.broker == "disconnected")

@@ -149,6 +149,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (users_) check_tokens(observed, health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, observed.now, health);
   add_alert_tasks(projection_.open_alerts(), health);
+  keep_alert_causes(projection_.open_alerts(), health_, health);
   return health;
 }
 

@@ -5,6 +5,7 @@
 
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -44,6 +45,13 @@ FollowedSources read_followed_sources(ShardReading& reading) {
     for (const auto& [source, signal] : state.directions)
       if (!state.subscribers.contains(source)) followed.signalled_without_subscribers.emplace(product);
   });
+  reading.for_each<Treasury>([&](Symbol, const Treasury::State& state) {
+    std::set<PlanId> plans;
+    for (const auto& [investor, follower] : state.plans.followers) plans.insert(follower.plan);
+    for (const PlanId plan : plans)
+      for (const PlanPart& part : state.plans.offered.at(plan).parts)
+        for (const ProductId product : part.products) followed.planned.emplace(part.source, product);
+  });
   return followed;
 }
 
@@ -53,7 +61,7 @@ std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& fol
   for (const auto& [key, subscription] : followed.followers) {
     const auto& [source, product] = key;
     if (const auto own = std::ranges::find(strategies, source, &StrategyProgress::strategy); own != strategies.end()) {
-      if (may_signal_in(*own, product)) continue;
+      if (may_signal_in(*own, product) || followed.planned.contains(key)) continue;  // see PLAN_PART_BLOCKED
       const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
       problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
     } else if (resembles_a_strategy(source, strategies) || followed.signalled_without_subscribers.contains(product)) {

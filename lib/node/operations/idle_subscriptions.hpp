@@ -16,6 +16,7 @@ struct FollowedSources {
   std::map<std::pair<SignalSourceId, ProductId>, SubscriptionId> followers{};  // one active subscription for each pair
   std::set<ProductId> signalled_without_subscribers{};              // products signalled by a source without subscribers
   std::map<SignalSourceId, std::vector<SubscriptionId>> holders{};  // the subscriptions that have a position
+  std::set<std::pair<SignalSourceId, ProductId>> planned{};         // the parts of the plans that have investors
 };
 
 FollowedSources read_followed_sources(ShardReading& reading);

@@ -172,6 +172,21 @@ json::object fail(AccountNode& node, const json::object& request) {
   return {};
 }
 
+json::object crash_actor(AccountNode& node, const json::object& request) {
+  refuse_real_venue(node);
+  const std::string name = text_at(request, "entity");
+  const CrashReport report = node.node().crash(node.account(), entity_of(name), "crash test by " + text_at(request, "by"));
+  using Result = CrashReport::Result;
+  if (report.result == Result::unknown_entity)
+    throw NotFound("no actor is named '" + name + "'. Choose one from the list of actors");
+  if (report.result == Result::entity_stopped) throw Denied("the actor " + name + " has already stopped. Resume it first");
+  if (report.result == Result::busy) throw TryAgain("another crash test is running. Try again in a moment");
+  if (report.result == Result::interrupted)
+    throw OutcomeUnknown("the account restarted or changed its leader during the crash test. Try again");
+  return {{"snapshot", report.snapshot},       {"entries_read", report.entries},    {"events_replayed", report.events},
+          {"duration_us", report.duration_us}, {"state_bytes", report.state_bytes}, {"state_equal", report.state_equal}};
+}
+
 // What a drill does to the account stands in its journal, beside everything else that happened to it.
 json::object drill(AccountNode& node, const json::object& request) {
   refuse_real_venue(node);
@@ -281,6 +296,7 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
   };
   add_model_operations(operations, node);
   operations["fail"] = [&node](const json::object& request) { return fail(node, request); };
+  operations["crash"] = [&node](const json::object& request) { return crash_actor(node, request); };
   operations["drill"] = [&node](const json::object& request) { return drill(node, request); };
   operations["note"] = [&node](const json::object& request) { return note(node, request); };
   operations["stop"] = [stop = std::move(stop)](const json::object&) {

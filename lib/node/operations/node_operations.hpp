@@ -8,6 +8,7 @@
 //   entries  shard, from, count            committed entries, stored bytes in hex
 //   show     bars, source                  bars that closed at the same time, as a feed brings them
 //   fail     entity, times, cause          a drill: the entity throws at its next inputs (simulated venues only)
+//   crash    entity, by                    a crash test: it throws now, and is rebuilt (simulated venues only)
 //   stop                                   ends the process cleanly
 //
 // Each may name the `account` it is about: another one than this node's is refused.

@@ -176,10 +176,10 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
   TaskList tasks;
   for (const auto& [key, group] : open.groups()) {
     const auto& [rule, subject] = key;
-    if (is_cause_listed(health, rule, subject)) continue;
+    if (is_cause_listed(health, rule, subject) || is_cause_absent(health, rule, subject, group.newest.at.ns)) continue;
     // If no health check covers the alert's cause, the cause may still be present.
     tasks.add({.code = rule,
-               .severity = is_cause_absent(health, rule, subject, group.newest.at.ns) ? "info" : "warning",
+               .severity = "warning",
                .text = "An earlier alert about " + subject + " is not acknowledged: " + first_and_last_line(group.newest.text),
                .subject = subject,
                .since = group.newest.at.ns,
@@ -187,6 +187,16 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
                .is_alert = true});
   }
   tasks.append_to(health.tasks);
+}
+
+void keep_alert_causes(const AlertGroups& open, const HostedHealth& before, HostedHealth& health) {
+  if (health.catch_up.step.empty() || before.checked_at == 0) return;  // after a start, a lasting problem raises its alert again
+  for (const auto& [key, group] : open.groups()) {
+    const auto& [rule, subject] = key;
+    const std::int64_t at = group.newest.at.ns;
+    const bool had_ended = at <= before.alerts_checked_through && is_cause_absent(before, rule, subject, at);
+    if (!had_ended && is_cause_absent(health, rule, subject, at)) health.alert_causes.push_back({rule, subject});
+  }
 }
 
 void add_user_tasks(UserLog& users, Time now, HostedHealth& health) {
@@ -205,6 +215,8 @@ void add_user_tasks(UserLog& users, Time now, HostedHealth& health) {
 void add_period_task(const std::string& last_closed, Time open_since, const std::string& time_zone, Time now,
                      HostedHealth& health) {
   if (open_since.ns < ns_per_day || now <= open_since) return;  // statements begin in 1970
+  const auto denies_closing = [](const HealthProblem& problem) { return problem.code == Code::RESTORE_INCOMPLETE; };
+  if (std::ranges::any_of(health.problems, denies_closing)) return;
   const Zone zone(time_zone.empty() ? "UTC" : time_zone);
   const std::string period = period_label_at(open_since, last_closed, zone);
   if (period == period_label_at(now, last_closed, zone)) return;

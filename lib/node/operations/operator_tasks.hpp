@@ -17,6 +17,10 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
 // The unacknowledged critical alerts whose cause `health` does not list.
 void add_alert_tasks(const AlertGroups& open, HostedHealth& health);
 
+// Several checks pause during a catch-up. This keeps the cause of each open alert that had not ended `before`, so that no alert
+// ends or returns meanwhile.
+void keep_alert_causes(const AlertGroups& open, const HostedHealth& before, HostedHealth& health);
+
 // The changes to users that wait for a second operator at wall time `now`.
 void add_user_tasks(UserLog& users, Time now, HostedHealth& health);
 

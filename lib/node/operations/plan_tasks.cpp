@@ -60,6 +60,12 @@ std::string allotment_remedy(const Investor::State& state, InvestorId investor, 
       holding.stake.position == Quantity{} ? "" : fmt::format(" and then `tally subscription enter {}`", subscription.text()));
 }
 
+bool is_spent_by_lost_node(const TreasuryState& treasury, InvestorId investor, const IdempotencyKey& deposit) {
+  const auto spent = treasury.restore.spent.find(investor);
+  return spent != treasury.restore.spent.end() &&
+         std::ranges::count(spent->second.deposits, deposit, &WaitingInvestment::key) > 0;
+}
+
 // Without a plan, only top-ups count as idle. The rest of a first deposit is cash on purpose, because the operator chose each
 // subscription's capital.
 void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle, TaskList& tasks) {
@@ -77,7 +83,7 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
     for (const IdleDeposit& deposit : owner.deposits) {
       if (awaited_deposits.contains({investor, deposit.key}) || is_kept_deposit(treasury.plans, investor, deposit.key))
         cash -= deposit.amount;
-      else if (plan || deposit.is_top_up)
+      else if ((plan || deposit.is_top_up) && !is_spent_by_lost_node(treasury, investor, deposit.key))
         amount += deposit.amount;
     }
     amount =

@@ -20,6 +20,12 @@ const ProblemAlert* alert_of_problem(std::string_view code) {
   return alert.kind == ProblemAlert::Kind::tracked || alert.kind == ProblemAlert::Kind::tracked_after_settling ? &alert : nullptr;
 }
 
+// The risk authority only warns of a price jump, because it does not know whether the jump blocks a stop that the node watches.
+bool needs_critical_alert(const HealthProblem& problem, std::int64_t lasted_ns) {
+  constexpr std::int64_t next_quote_ns = 10 * ns_per_s;
+  return problem.code == Code::PRICE_UNCONFIRMED && problem.is_critical() && lasted_ns >= next_quote_ns;
+}
+
 std::string text_with_remedy(const HealthProblem& problem) {
   return problem.text + (problem.text.ends_with('.') ? " " : ". ") + problem.remedy;
 }
@@ -71,6 +77,8 @@ std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time no
     problem.since = tracked.since.ns;
     if (problem.code == Code::BROKER_DISCONNECTED) health.broker_lost_at = problem.since;
     if (problem.code == Code::PRICES_STALE) health.stale_since = problem.since;
+    if (needs_critical_alert(problem, now - tracked.since) && !std::exchange(tracked.alerted, Severity::critical))
+      alerts.push_back({RuleId(problem.code), Severity::critical, problem.subject, text_with_remedy(problem), now});
     const ProblemAlert* alert = alert_of_problem(problem.code);
     if (!alert || (now - tracked.since) / ns_per_ms < alert->after_ms) continue;
     if (settling && !tracked.alerted && alert->kind == ProblemAlert::Kind::tracked_after_settling) {

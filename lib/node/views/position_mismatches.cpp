@@ -12,8 +12,10 @@
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
+#include "node/views/former_investors.hpp"
 
 namespace tally {
 namespace {
@@ -161,10 +163,15 @@ bool is_flat_holding(const Subscription::State& state) {
 
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool include_broker_text) {
   const SourceDirections sources(reading);
+  const TreasuryState* treasury = nullptr;
+  reading.for_each<Treasury>([&](Symbol, const TreasuryState& state) { treasury = &state; });
   std::vector<PositionMismatch> rows;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     auto row = mismatch_of(SubscriptionId(name), state, sources);
     if (!row) return;
+    const bool has_nothing_to_sell =
+        (state.position == Quantity{} || abs(state.position) < state.lot) && outstanding(state) == Quantity{};
+    if (has_nothing_to_sell && treasury && is_former_investor(*treasury, state.investor)) return;
     if (!state.terms.active && held(state) == Quantity{} && outstanding(state) == Quantity{})  // its investor may have left it
       if (const auto& link = reading.state<Investor>(state.investor.symbol()).holdings.at(SubscriptionId(name)).plan;
           link && link->retired)

@@ -3,6 +3,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/broker_session/resting_stops.hpp"
 #include "actors/netting_book/protection.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -56,6 +57,7 @@ void PositionStop::set_price(Price newest) {
 
 std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, const std::vector<MarkCaptured>& marks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
+  const BrokerSessionState& session = reading.state<BrokerSession>(account);
   std::vector<PositionStop> rows;
   for (const auto& [product, market] : treasury.markets) {
     if (market.open == 0) continue;
@@ -76,6 +78,8 @@ std::vector<PositionStop> position_stops(ShardReading& reading, Symbol account, 
         row.note = state.source == holding_source()                       ? "it is a held part"
                    : treasury.instructions.in_force.stop_of(state.source) ? "no signal with a stop ratio has opened it"
                                                                           : "its source has no stop instruction";
+      if (row.level && row.watched != Quantity{} && resting_stops::keeps_lost_stop(session, product))
+        row.note = "in addition, the lost node's stop rests at the broker until the fills are assigned";
       row.set_price(is_newer ? mark->price : market.price.value_or(Price{}));
       rows.push_back(std::move(row));
     }

@@ -9,6 +9,19 @@
 #include "messages/shape.hpp"
 
 namespace tally {
+namespace {
+
+Money booked_amount(const Booking& booking) {
+  if (is_flow(booking.id.kind)) return booking.rows.begin()->second.amount;
+  Money amount;
+  if (booking.id.kind == BookingKind::fee)
+    for (const auto& [scope, fee] : booking.fees) amount -= fee.charged;
+  else
+    for (const auto& [owner, row] : booking.rows) amount += row.amount;
+  return amount;
+}
+
+}  // namespace
 
 std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::string_view kind, std::string_view investor) {
   std::vector<RecentBooking> rows;
@@ -19,6 +32,9 @@ std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::s
     rows.push_back({booking.id.kind, booking.id.number, booking.at, booking_title(treasury, booking.id), booking.key,
                     booking.reversed_by.has_value()});
     if (is_flow(booking.id.kind)) rows.back().investor = booking.rows.begin()->second.investor;
+    rows.back().amount = booked_amount(booking);
+    rows.back().currency = booking.currency.empty() || is_flow(booking.id.kind) ? treasury.currency : booking.currency;
+    rows.back().transfer = booking.transfer;
   }
   return rows;
 }

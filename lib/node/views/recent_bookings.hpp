@@ -13,8 +13,11 @@ struct RecentBooking {
   IdempotencyKey key{};
   bool reversed = false;
   InvestorId investor{};  // set for a deposit, a withdrawal or an opening balance
+  Money amount{};         // a withdrawal or a cost is negative
+  std::string currency{};
+  std::uint64_t transfer = 0;  // the same payment in the list of transfers
 };
-BOOST_DESCRIBE_STRUCT(RecentBooking, (), (kind, number, at, title, key, reversed, investor))
+BOOST_DESCRIBE_STRUCT(RecentBooking, (), (kind, number, at, title, key, reversed, investor, amount, currency, transfer))
 
 // Newest first. An empty filter matches everything.
 std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::string_view kind, std::string_view investor);

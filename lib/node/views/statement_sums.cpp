@@ -22,6 +22,10 @@ Money total_of_kinds(const std::vector<KindAmount>& amounts, std::initializer_li
   return sum;
 }
 
+Money fees_among(const std::vector<KindAmount>& amounts) {
+  return -total_of_kinds(amounts, {LineKind::management_fee, LineKind::performance_fee, LineKind::provider_share});
+}
+
 void value_product_position(ProductPosition& row, const AccountBooks& books) {
   if (const auto product = books.products.find(row.product); product != books.products.end()) {
     row.multiplier = static_cast<std::uint64_t>(product->second.multiplier);
@@ -51,8 +55,12 @@ std::optional<Money> net_pnl_of(const SubscriptionStatement& line) {
   return line.in_account(line.realized) + line.in_account(line.unrealized) - line.in_account(line.fees) + total_income_of(line);
 }
 
-Money investor_fees_of(const SubscriptionStatement& line) {
-  return -total_of_kinds(line.income, {LineKind::management_fee, LineKind::performance_fee, LineKind::provider_share});
+Money investor_fees_of(const SubscriptionStatement& line) { return fees_among(line.income); }
+
+Money investor_fees_of(const InvestorStatement& investor) { return fees_among(investor.income); }
+
+Money pnl_before_fees_of(const SubscriptionStatement& line) {
+  return line.result.value_or(total_income_of(line)) + investor_fees_of(line);
 }
 
 Money fee_income_of(const InvestorStatement& investor) {
@@ -98,7 +106,7 @@ std::vector<SourcePnl> pnl_by_source(std::span<const InvestorStatement> investor
       row.unrealized += line.in_account(line.unrealized);
       row.fees += line.in_account(line.fees);
       row.income += total_income_of(line) + investor_fees_of(line);
-      row.net += line.result.value_or(total_income_of(line)) + investor_fees_of(line);
+      row.net += pnl_before_fees_of(line);
     }
   std::vector<SourcePnl> rows;
   for (const auto& [source, row] : sums) rows.push_back(row);

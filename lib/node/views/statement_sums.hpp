@@ -14,6 +14,9 @@ std::optional<Ratio> money_ratio(Money part, Money whole);
 std::optional<Money> net_pnl_of(const SubscriptionStatement& line);
 // The manager's and the provider's fees that net_pnl_of() has deducted. A source's P&L is reported before these fees.
 Money investor_fees_of(const SubscriptionStatement& line);
+Money investor_fees_of(const InvestorStatement& investor);
+// Without an exchange rate, it holds only the income.
+Money pnl_before_fees_of(const SubscriptionStatement& line);
 Money fee_income_of(const InvestorStatement& investor);
 std::vector<AllocationLine> allocation_by_product(const InvestorStatement& investor);
 StatementTotals statement_totals(std::span<const InvestorStatement> investors);

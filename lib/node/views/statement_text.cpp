@@ -3,6 +3,7 @@
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
+#include "node/views/holdings_sum.hpp"
 #include "node/views/protection.hpp"
 
 namespace tally {
@@ -17,6 +18,22 @@ std::string lower_case_label(std::string label) {
 
 // For the lines that may be income or a cost.
 std::string with_plus(const std::string& amount) { return amount.starts_with('-') ? amount : '+' + amount; }
+
+// The amounts that lead from the subscriptions' equity to the investor's. They add up as printed.
+std::string holdings_line(const InvestorStatement& investor, Money unit) {
+  const HoldingsSum sum = holdings_sum(investor, unit);
+  Money held;
+  for (const SubscriptionAmounts& line : sum.subscriptions) held += line.equity;
+  std::string text = "Holdings: " + money_text(held, unit) + " in subscriptions";
+  const auto add = [&](Money amount, const char* label) {
+    if (amount != Money{}) text += (amount < Money{} ? " - " : " + ") + money_text(abs(amount), unit) + ' ' + label;
+  };
+  add(sum.cash, "cash");
+  add(sum.income.equity, "unpaid income");
+  add(sum.fees.equity, "unpaid fees and costs");
+  add(sum.rounding.equity, "rounding");
+  return text + " = " + money_text(sum.total.equity, unit);
+}
 
 void print_investor(std::ostream& out, const InvestorStatement& investor, const std::string& currency, Money unit, bool bold) {
   const auto shown = [unit](Money amount) { return money_text(amount, unit); };
@@ -73,6 +90,7 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   if (const Money idle = investor.withdrawable_without_sales - investor.withdrawable; idle > Money{})
     sums.row({"of which needs --immediate", shown(idle)});
   sums.print(out, false);
+  if (!lines.empty()) out << holdings_line(investor, unit) << '\n';
   if (!investor.foreign_cash.empty())
     out << "Foreign P&L and income are converted at the present rate. A period statement uses the rate of each day.\n";
   for (const SubscriptionStatement& line : investor.subscriptions)

@@ -133,7 +133,8 @@ std::vector<SupervisionRow> supervision_tree(const NodeHealth& health, const std
     if (replica == status.replicas.end()) continue;
     SupervisionRow shard{"", "", "account", account, replica->role};
     shard.version = static_cast<std::uint64_t>(replica->committed);
-    if (replica->role == "standby") shard.lag = static_cast<std::uint64_t>(newest - replica->committed);
+    if (replica->role == "standby" || replica->role == "witness")
+      shard.lag = static_cast<std::uint64_t>(newest - replica->committed);
     add_shard_to_tree(tree, id, std::move(shard), replica->role == "leader" ? actors : std::vector<TreeRow>());
   }
   return tree;

@@ -3,7 +3,10 @@
 #include "node/account/admission/fact_holders.hpp"
 
 #include <algorithm>
+#include <ranges>
 
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/treasury/facts/lost_fill_fees.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/account/admission/cost_period.hpp"
@@ -24,6 +27,33 @@ std::optional<Time> holding_time_of(const AccountFact& fact) {
   return fact.effective_at;
 }
 
+bool awaits_owners(const ReportMismatched& fill, AdmissionContext& context) {
+  const auto& restore = context.reading().state<Reconciliation>(context.account).restore;
+  return restore && std::ranges::any_of(restore->fills, [&](const LostFill& lost) {
+           return lost.open && lost.product == fill.product && lost.at == fill.at;
+         });
+}
+
+// If a restored journal had lost the fill that `reported` mentions, stores its owners so far, and its time as the period.
+void write_lost_fill_owners(BookFact& command, const Entry& reported, AdmissionContext& context) {
+  const AccountFact& fact = *command.fact;
+  for (const Event& report : reported.events) {
+    const auto* fill = std::get_if<ReportMismatched>(&report.body);
+    if (!fill || fill->execution != fact.trade || fill->product != fact.product || fill->at > context.now) continue;
+    const auto add_owners_from = [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* share = lost_fill_share_in(event.body);
+            share && share->product == fill->product && share->traded_at == fill->at)
+          command.holders->push_back({*share->investor, *share->subscription, share->quantity});
+    };
+    for_each_entry(*context.journal, context.account, reported.offset + 1, context.history_end(), add_owners_from);
+    std::ranges::for_each(context.unrecorded, add_owners_from);
+    if (command.holders->empty() && !awaits_owners(*fill, context)) continue;
+    command.period = CostPeriod{.from = fill->at, .to = fill->at};
+    return;
+  }
+}
+
 void write_trade_holders(BookFact& command, AdmissionContext& context) {
   std::vector<FactHolder>& holders = command.holders.emplace();
   const AccountFact& fact = *command.fact;
@@ -36,8 +66,10 @@ void write_trade_holders(BookFact& command, AdmissionContext& context) {
       });
   };
   std::for_each(context.unrecorded.rbegin(), context.unrecorded.rend(), add_holders_from);
-  for (const EntryPtr& entry : entries_with_trade(*context.journal, context.account, fact.trade, context.history_end()))
-    add_holders_from(*entry);
+  const std::vector<EntryPtr> entries = entries_with_trade(*context.journal, context.account, fact.trade, context.history_end());
+  for (const EntryPtr& entry : entries) add_holders_from(*entry);
+  for (const EntryPtr& entry : entries | std::views::reverse)
+    if (holders.empty() && !command.period) write_lost_fill_owners(command, *entry, context);
   sort_holders(holders);
 }
 
@@ -84,6 +116,9 @@ bool has_past_changed(const BookFact& command, const AdmissionContext& context) 
   bool changed = false;
   for_each_entry(*context.journal, context.account, command.read_through + 1, context.journal->end(context.account),
                  [&](const Entry& entry) {
+                   for (const Event& event : entry.events)
+                     if (const auto* unknown = std::get_if<ReportMismatched>(&event.body))
+                       changed = changed || (belongs_to_fill(fact) && unknown->execution == fact.trade);
                    for (const Event& event : entry.events)
                      for_each_ledger_change(event.body, [&](const LedgerChange& change) {
                        const Time at = change.cause == ChangeCause::cross

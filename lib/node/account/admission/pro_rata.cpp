@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/reconciliation/restore.hpp"
 #include "actors/rules/drift_facts.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/netting_book/split.hpp"
 #include "actors/rules/proportion.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/account/admission/drift_history.hpp"
+#include "node/account/admission/lost_fill_shares.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -110,7 +112,10 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
   const std::span<const ProductDefined> products = context.products;
   const auto drifts = reading.state<Reconciliation>(context.account).drifts;
   const auto open = drifts.find(command.drift);
-  if (open == drifts.end()) return {};
+  if (open == drifts.end()) {
+    const LostFill* fill = reconciling::lost_fill(reading.state<Reconciliation>(context.account), command.drift);
+    return fill ? pro_rata_shares(*fill, {}, context) : std::vector<DriftShare>();
+  }
   const ProductId product = open->second.product;
   const auto configured = std::ranges::find(products, product, &ProductDefined::product);
   const Quantity lot = configured != products.end() ? configured->lot : reading.state<NettingBook>(product.symbol()).lot;

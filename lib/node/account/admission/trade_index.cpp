@@ -23,6 +23,8 @@ struct TradeIndex {
         entries.emplace_back(execution_hash(filled->execution), through);
       if (const auto* split = std::get_if<FillSplit>(&event.body))
         entries.emplace_back(execution_hash(split->execution), through);
+      if (const auto* unknown = std::get_if<ReportMismatched>(&event.body))
+        entries.emplace_back(execution_hash(unknown->execution), through);
     }
   }
 };
@@ -32,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(TradeIndex, (), (through, entries))
 
 std::vector<EntryPtr> entries_with_trade(const Journal& journal, Symbol account, const ExecutionId& execution, Offset end) {
   auto index =
-      folded<TradeIndex>(journal, account, "trades/1", [](TradeIndex& known, const Entry& entry) { known.apply(entry); });
+      folded<TradeIndex>(journal, account, "trades/2", [](TradeIndex& known, const Entry& entry) { known.apply(entry); });
   for_each_entry(journal, account, index.through + 1, end, [&](const Entry& entry) { index.apply(entry); });
   const std::uint32_t wanted = execution_hash(execution);
   std::vector<EntryPtr> found;

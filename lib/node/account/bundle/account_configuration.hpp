@@ -86,6 +86,7 @@ class AccountConfiguration {
     BundleRecorded record{};  // without version, files and changes
     std::uint64_t base = 0;
     bool dry_run = false;
+    bool sets_up_alerts = false;  // it comes from the console's form, which takes no API token
   };
   struct Problem {
     std::string code{};

@@ -12,6 +12,7 @@
 #include "node/account/account_node.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/account/bundle/account_configuration.hpp"
+#include "node/account/bundle/alert_change.hpp"
 #include "node/account/bundle/api_guard.hpp"
 #include "node/account/bundle/bundle_checks.hpp"
 #include "node/account/bundle/effective_settings.hpp"
@@ -88,11 +89,15 @@ bool waits_for_approval(const Message& command, const std::vector<Entry>& trial)
   return waits;
 }
 
+bool is_from_alert_form(const boost::json::object& request, const Bundle& base, const Bundle& next) {
+  return request.contains("sets_up_alerts") && request.at("sets_up_alerts").as_bool() && !alert_change_text(base, next).empty();
+}
+
 // Checks an approved API change again, because another leader or an earlier release may have accepted the request. A refusal here
 // never reaches the console, so the node writes the audit record itself.
 void check_approved_api_change(const Bundle& base, const Bundle& next, const BundleLog& log, const DataDirectory& data) {
   try {
-    check_api_change(base, next, log, data);
+    if (alert_change_text(base, next).empty()) check_api_change(base, next, log, data);
   } catch (const Failure& error) {
     const BundleRecorded& request = log.requested()->record;
     UserRecord refusal;
@@ -151,7 +156,8 @@ ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
     throw Denied(fmt::format("KEY_REUSED: this key was already used for version {}. Use a new key", retried->record.version));
   if (is_retry) return result_of_version(retried->record);
   if (bundle.files() == base.files()) return {ConfigOutcome::unchanged, version};
-  if (record.origin == BundleOrigin::api) check_api_change(base, bundle, log, ports_.data);
+  if (record.origin == BundleOrigin::api && !is_from_alert_form(request, base, bundle))
+    check_api_change(base, bundle, log, ports_.data);
   if (const BundleVersion* other = log.requested())
     throw Denied(
         fmt::format("APPROVAL_PENDING: version {0} waits for a second operator. First run tally transfer approve {1} or "
@@ -215,17 +221,21 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
   const bool reloads = needs_reload(bundle_changes(base, next.bundle));
   const bool changes_profile = base.empty() || base.profile() != next.bundle.profile();
   Trial trial = changes_profile ? try_commands(next.profile, record) : Trial{};
+  std::string to_approve = record.origin == BundleOrigin::api ? alert_change_text(base, next.bundle) : "";
+  if (!to_approve.empty() && !requires_second_approval(*ports_.journal, ports_.account)) to_approve.clear();
   if (changes_profile) {
     Lock lock(mutex_);
     const Profile before = base.empty() ? node_->profile() : profile_in(folder_.unpack(local_.with_local_keys(base)));
     lock.unlock();
-    if (needs_payment_approval(before, next.profile, *ports_.journal, ports_.account)) {
-      if (trial.to_approve) throw two_approvals();
-      const Message request = PaymentInstructionsProposed{record.key, record.by, payment_request_text(next.profile, record)};
-      if (!waits_for_approval(request, ShardReading(*ports_.journal, ports_.account).try_out({request}, node_->time().now())))
-        throw Denied("KEY_REUSED: another command has used this idempotency key. Choose a new one");
-      trial.to_approve = request;
-    }
+    if (needs_payment_approval(before, next.profile, *ports_.journal, ports_.account))
+      to_approve = payment_request_text(next.profile, record);
+  }
+  if (!to_approve.empty()) {
+    if (trial.to_approve) throw two_approvals();
+    const Message request = PaymentInstructionsProposed{record.key, record.by, to_approve};
+    if (!waits_for_approval(request, ShardReading(*ports_.journal, ports_.account).try_out({request}, node_->time().now())))
+      throw Denied("KEY_REUSED: another command has used this idempotency key. Choose a new one");
+    trial.to_approve = request;
   }
   if (dry_run)
     return {ConfigOutcome::valid, log.version(), record.changes, reloads, trial.to_approve.has_value(), 0, {}, trial.effective};

@@ -116,6 +116,7 @@ ConfigResult AccountConfiguration::send(const Proposal& proposal, const Bundle& 
                                                       {"record", json_codec::write(proposal.record)},
                                                       {"files", bundle_json(proposal.bundle, base)},
                                                       {"base", proposal.base},
+                                                      {"sets_up_alerts", proposal.sets_up_alerts},
                                                       {"dry_run", proposal.dry_run}}));
   if (result.outcome == ConfigOutcome::applied) await_version(result.version);
   return result;
@@ -142,6 +143,7 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
   Lock lock(mutex_);
   const auto [base, log] = current();
   Proposal proposal{{}, signed_by_requester(file_record(), request), log.version(), request.contains("dry_run")};
+  proposal.sets_up_alerts = request.contains("sets_up_alerts");
   if (request.contains("key")) proposal.record.key = IdempotencyKey(text_at(request, "key"));
   if (proposal.record.key.empty()) throw BadRequest("the key must not be empty");
   const auto has_key = [&](const BundleVersion& one) { return one.record.key == proposal.record.key; };

@@ -36,9 +36,9 @@ bool records_addition(const BundleVersion* version, const std::string& name) {
 
 // Whether a path, relative to a data directory, is reserved for the node's own state or secrets.
 bool is_reserved_name(const std::filesystem::path& name) {
-  static const std::set<std::string> reserved{"accounts",     "authority", "broker.yaml",  "certificates",
-                                              "cluster.json", "console",   "cursors.json", "feed.yaml",
-                                              "journal",      "log",       "members.json", "service"};
+  static const std::set<std::string> reserved{"accounts",     "authority",    "backup-state", "broker.yaml", "certificates",
+                                              "cluster.json", "console",      "cursors.json", "feed.yaml",   "journal",
+                                              "log",          "members.json", "service"};
   return !name.empty() && reserved.contains(name.begin()->string());
 }
 

@@ -131,7 +131,7 @@ std::string fact_details_text(const AccountFact& fact) {
   if (fact.new_shares != 0 || fact.old_shares != 0)
     add(std::to_string(fact.new_shares) + " for " + std::to_string(fact.old_shares));
   if (!fact.into.empty()) add("into " + id_text(fact.into));
-  if (!fact.symbol.empty()) add("new symbol " + fact.symbol);
+  if (!fact.symbol.empty()) add((fact.kind == FactKind::ticker_change ? "new symbol " : "") + fact.symbol);
   if (fact.per_unit) add(fact.per_unit->text() + (fact.per_old_share ? " per old share" : " per unit"));
   if (fact.quantity) add("quantity " + fact.quantity->text());
   if (fact.rate)

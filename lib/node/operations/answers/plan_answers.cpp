@@ -4,8 +4,10 @@
 #include <algorithm>
 
 #include "actors/broker_session/broker_session.hpp"
+#include "actors/investor/investor.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/order_costs.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "messages/never_refused.hpp"
@@ -14,6 +16,7 @@
 #include "node/views/plan_notes.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
+#include "node/views/position_mismatches.hpp"
 #include "node/views/statements/reports.hpp"
 
 namespace tally {
@@ -47,10 +50,32 @@ Money cost_at_simulated_exchange(const VenueConfigured& venue, const TreasurySta
 
 std::string as_next_sentence(const std::string& text) { return text.empty() ? "" : ". " + text; }
 
+// The products of the plan's held parts that somebody has closed. A deposit does not buy them again.
+std::vector<std::string> closed_held_products(ShardReading& reading, InvestorId investor) {
+  std::vector<std::string> products;
+  for (const auto& [name, holding] : reading.state<Investor>(investor.symbol()).holdings) {
+    if (!holding.plan || holding.plan->retired) continue;
+    const Subscription::State& state = reading.state<Subscription>(name.symbol());
+    if (is_flat_holding(state) && wishes::is_flat_by_choice(state)) products.emplace_back(state.product.text());
+  }
+  return products;
+}
+
+// The sales are sized after the payout, so they can begin after the command has returned.
+std::string later_sales_sentence(ShardReading& reading, const TreasuryState& treasury, const WithdrawFunds& withdrawal) {
+  const InvestmentPlan* plan = plan_of(treasury, withdrawal.investor);
+  if (!plan || !allocates_lots(treasury.rules)) return "";
+  const auto has_position = [](const auto& holding) { return holding.second.stake.position != Quantity{}; };
+  if (std::ranges::none_of(reading.state<Investor>(withdrawal.investor.symbol()).holdings, has_position)) return "";
+  return "Sales follow the payout if it leaves the positions more than two percentage points from the weights of the plan " +
+         std::string(plan->name.text()) + ". The investor bears their cost";
+}
+
 // A visitor that describes a plan event to the operator. It returns an empty string if the event needs no mention.
 struct PlanSentence {
   ShardReading& reading;
   Symbol account;
+  bool adds_investor = false;
   const TreasuryState& treasury = reading.state<Treasury>(account);
 
   std::string operator()(const PlanSet& set) const {
@@ -71,7 +96,7 @@ struct PlanSentence {
 
   std::string operator()(const PlanFollowed& followed) const {
     const std::string investor(followed.investor.text()), plan(followed.plan.name.text());
-    if (followed.deposit > Money{})
+    if (followed.deposit > Money{} || adds_investor)
       return "Added " + investor + (plan.empty() ? " without a plan. The deposit stays free cash" : "");
     if (plan.empty()) return investor + " follows no plan. Their subscriptions continue, and new deposits stay free cash";
     const std::string outside = outside_plan_note(reading, followed.plan, {followed.investor});
@@ -107,6 +132,11 @@ struct PlanSentence {
     const InvestmentPlan* plan = plan_of(treasury, investor);
     if (!plan) return "";
     if (is_kept_deposit(treasury.plans, investor, key)) return "The deposit stays free cash until the next rebalance";
+    const std::vector<std::string> closed = closed_held_products(reading, investor);
+    const std::string stays_cash =
+        " stays cash until a rebalance, because the position in " + abridged_names(closed) + " was closed";
+    if (!closed.empty() && closed.size() >= plan->parts.size()) return "The deposit" + stays_cash;
+    if (treasury.restore.active) return "The deposit pays for its lost purchases, or else is invested when the restore ends";
     const auto includes_investor = [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); };
     const char* when = "now";
     if (std::ranges::any_of(treasury.plans.rebalances, includes_investor)) when = "after the rebalance that is under way";
@@ -117,7 +147,8 @@ struct PlanSentence {
     if (plan->waits_for_signal && held_parts < std::ssize(plan->parts))
       delay = held_parts == 0 ? ". Each part then waits for its next signal"
                               : ". Each part with a source then waits for its next signal";
-    return "The plan " + std::string(plan->name.text()) + " invests the deposit " + when + delay;
+    return (closed.empty() ? "" : "A share of the deposit" + stays_cash + ". ") + "The plan " + std::string(plan->name.text()) +
+           (closed.empty() ? " invests the deposit " : " invests in its other parts ") + when + delay;
   }
 };
 
@@ -180,6 +211,7 @@ std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investo
 }
 
 bool may_concern_plans(const Message& command) {
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command)) return withdrawal->immediate;
   return holds_one_of<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, DepositFunds, AmendBooks, AdvanceTransfer,
                       AddSubscription, AllotCapital>(command);
 }
@@ -188,13 +220,16 @@ std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, c
                                         const CommandAnswer& answer) {
   using Described = events<PlanSet, PlanFollowed, CashKept, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
   std::vector<std::string> lines;
-  const PlanSentence sentence{reading, account};
+  const auto* following = std::get_if<FollowPlan>(&command);
+  const PlanSentence sentence{reading, account, following && following->deposit};
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       visit_one_of(Described{}, event.body, [&](const auto& body) { lines.push_back(sentence(body)); });
   if (const auto* added = std::get_if<AddSubscription>(&command)) lines.push_back(unusual_terms_sentence(reading, *added));
   if (const auto* allotted = std::get_if<AllotCapital>(&command))
     lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
+    lines.push_back(later_sales_sentence(reading, sentence.treasury, *withdrawal));
   std::erase(lines, "");
   lines.erase(std::ranges::unique(lines).begin(), lines.end());
   return lines;

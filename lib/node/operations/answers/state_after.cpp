@@ -109,6 +109,9 @@ struct Sentence {
              (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
     return "Drift " + std::to_string(drift.drift) + " is resolved" + (assignee.empty() ? "" : " and assigned to " + assignee);
   }
+  std::string operator()(const LostFillAssigned& fill) const {
+    return "Fill " + std::to_string(fill.fill) + " is booked at " + fill.price.text() + " as drift " + std::to_string(fill.drift);
+  }
   std::string operator()(const FillCorrected& fill) const {
     return "Fill " + name(fill.execution) + " of " + name(fill.product) +
            (fill.price ? " is corrected to " + fill.price->text() + " from " + fill.was.text() : " is busted") +

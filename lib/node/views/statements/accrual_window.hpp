@@ -1,5 +1,6 @@
 // Identifies events that are booked just after a day's end but belong to that day. These are the accruals of fees and interest,
-// and the fills within the day's last bar, which a bar-driven clock books at the bar's close.
+// and the fills within the day's last bar, which a bar-driven clock books at the bar's close. East of UTC, a UTC daily bar
+// ends on the next day, so its fills and its closing price count for that day.
 #pragma once
 
 #include <algorithm>

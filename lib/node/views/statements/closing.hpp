@@ -3,6 +3,8 @@
 // Every statement file (text, CSV and HTML) is a leaf of the period's Merkle tree. Its salt is derived from a secret that is
 // stored in the journal, so it is replicated and backed up with everything else. This leaks nothing, because access to the
 // journal already gives access to all statements.
+//
+// If a split is booked late but before the close, the period shows the old shares at converted prices.
 #pragma once
 
 #include "node/views/statements/reports.hpp"

@@ -75,6 +75,7 @@ struct PeriodBook {
   std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
   std::vector<DayEquity> curve;
   std::vector<StatementFee> fee_steps;
+  Money in_arrears{};  // the part of `period.late` that ordinary postings of interest and charges have added
 
   // Lets an owner that keeps further valuations restate them. It receives the change in equity as a function of time after
   // `from`.

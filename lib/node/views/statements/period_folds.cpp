@@ -46,7 +46,32 @@ Price line_rate(const PeriodBook& book, const LedgerChange& change, bool reversa
   return reversal && is_known ? booked->second : books.rate_of(currency);
 }
 
+// Whether the entry only posts interest or periodic charges, with the fees on them. Brokers post these after the days that they
+// cover, so they correct nothing.
+bool posts_in_arrears(const Entry& entry) {
+  bool posts = false;
+  for (const Event& event : entry.events) {
+    if (std::holds_alternative<BookingReversed>(event.body) || std::holds_alternative<BooksAmended>(event.body)) return false;
+    const auto* recorded = std::get_if<FactRecorded>(&event.body);
+    if (!recorded) continue;
+    const FactKind kind = recorded->fact->kind;
+    posts = kind == FactKind::interest || kind == FactKind::borrow_fee || is_holding_income(kind) ||
+            (kind == FactKind::account_charge && recorded->fact->period_from);
+    if (!posts || recorded->status == FactStatus::reversed) return false;
+  }
+  return posts;
+}
+
 }  // namespace
+
+void PeriodLedger::fold_entry(const Entry& entry) {
+  std::vector<std::pair<PeriodBook*, Money>> late_before;
+  if (in_period_ && seal_.layout >= 5 && posts_in_arrears(entry))
+    for (auto& [investor, book] : investors_) late_before.emplace_back(&book, book.period.late);
+  for (std::size_t i = 0; i < entry.events.size(); ++i)
+    if (applied_early_.empty() || applied_early_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
+  for (const auto& [book, late] : late_before) book->in_arrears += book->period.late - late;
+}
 
 void PeriodLedger::fold(const Message& event) {
   books_.fold(event);

@@ -209,8 +209,7 @@ void PeriodLedger::read_journal() {
     now_ = at;
     prices_.replay(at);
     books_.offset = entry.offset;
-    for (std::size_t i = 0; i < entry.events.size(); ++i)
-      if (applied_early_.empty() || applied_early_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
+    fold_entry(entry);
     revalue_flows();
     add_fee_flows();
     if (in_period_ && request_.purpose != LedgerPurpose::returns) corrections_.record(entry, at);

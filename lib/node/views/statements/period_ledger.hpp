@@ -71,6 +71,8 @@ class PeriodLedger {
   PeriodStatement statement(InvestorId investor) const;
   PeriodReturns returns(InvestorId investor) const;
   PeriodReturns account_returns() const;
+  // Whether each day of the period, from the first deposit on, belongs to a closed period.
+  bool are_days_closed() const;
 
   const AccountConfigured& account() const { return books_.account; }
   const PeriodSeal& seal() const { return seal_; }  // has a Merkle root only if the period is closed
@@ -96,6 +98,7 @@ class PeriodLedger {
   void cache_checkpoint(Time next);
   void save_running(const ReportSlots& slots);
   void read_journal();
+  void fold_entry(const Entry& entry);
   void read_later_bookings();
   void share_shortfalls();
   bool cross_boundaries(Time until);

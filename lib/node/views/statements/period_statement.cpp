@@ -126,6 +126,14 @@ PeriodReturns PeriodLedger::returns(InvestorId investor) const {
 
 PeriodReturns PeriodLedger::account_returns() const { return returns_since(account_, account_.period, seal_.from); }
 
+bool PeriodLedger::are_days_closed() const {
+  if (closed_period_) return true;
+  if (closed_periods_.empty()) return false;
+  const Time from = std::max(seal_.from, account_.flows.empty() ? start_ : account_.flows.front().at);
+  const Time to = resolve_period(latest_books_, seal_.period).to;  // the seal of a running period ends with the records
+  return closed_periods_.front().closed.seal.from <= from && to <= closed_periods_.back().closed.seal.to;
+}
+
 std::optional<std::pair<std::string, Time>> PeriodLedger::oldest_price() const {
   std::optional<std::pair<std::string, Time>> oldest;
   const auto consider = [&](std::string_view name, Time at) {
@@ -187,6 +195,7 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   statement.from = seal_.from;
   statement.to = seal_.to;
   statement.closed = closed_period_ || request_.purpose == LedgerPurpose::closing;
+  statement.days_closed = statement.closed || are_days_closed();
   statement.last_entry = seal_.last_entry;
   statement.entry_hash = seal_.entry_hash;
   statement.note = seal_.note;
@@ -210,6 +219,7 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   statement.held_back = rounded_to_unit(held_back_.at(investor), statement.minimum_unit);
   statement.investor_closed_at = book.closed_at;
   statement.paper = paper_;
+  statement.in_arrears = book.in_arrears;
   if (seal_.layout >= 3) statement.corrections = corrections_.of(investor);
   for (const LaterPayout& payout : book.later_payouts)
     if (!statement.closed && payout.at >= seal_.from) statement.later_payouts.push_back(payout);

@@ -105,7 +105,8 @@ BOOST_DESCRIBE_STRUCT(LaterPayout, (), (at, amount))
 //   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
 //   3  the reasons of corrections, reversed flows in the chart, paper accounts, and the status "final"
 //   4  fee income counts as a cash flow, the fills of the period's last bar belong to it, and the chart has the console's colours
-inline constexpr std::uint16_t statement_layout = 4;
+//   5  interest and charges that are posted in arrears are shown apart from corrections
+inline constexpr std::uint16_t statement_layout = 5;
 
 struct PeriodStatement {
   AccountId account;
@@ -117,7 +118,7 @@ struct PeriodStatement {
   std::string time_zone;
   Time from;
   Time to;
-  bool closed = false;  // false: provisional
+  bool closed = false;  // exactly this period is sealed
   Offset last_entry = 0;
   std::string entry_hash;
   std::string note;
@@ -149,12 +150,15 @@ struct PeriodStatement {
   // These two apply to an investor who has left, and are never part of a sealed statement.
   Money reserve{};  // closing equity reserved for unposted costs. Known only if the statement reaches the present
   std::vector<LaterPayout> later_payouts{};
+
+  Money in_arrears{};        // the part of period_return.corrections that is ordinary interest and charges. Zero before layout 5
+  bool days_closed = false;  // each day belongs to a closed period, as in a year of closed months
 };
 BOOST_DESCRIBE_STRUCT(PeriodStatement, (),
                       (account, investor, name, currency, minimum_unit, period, time_zone, from, to, closed, last_entry,
                        entry_hash, note, opening, lines, closing, holdings, high_water_mark, period_return, year_return,
                        inception_return, positions, trades, postings, curve, layout, manager, held_back, fees, investor_closed_at,
-                       paper, corrections, reserve, later_payouts))
+                       paper, corrections, reserve, later_payouts, in_arrears, days_closed))
 
 enum class StatementFormat : std::uint8_t { text, csv, html };
 BOOST_DESCRIBE_ENUM(StatementFormat, text, csv, html)

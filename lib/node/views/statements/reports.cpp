@@ -71,6 +71,7 @@ ReturnsReport returns_report(const ReportSource& source, const std::optional<Inv
   const AccountBooks index = account_books(*source.journal, source.account, {});
   const PeriodLedger ledger(source, index, {period, LedgerPurpose::returns});
   ReturnsReport report{std::string(period), ledger.account().currency, ledger.account().minimum_unit, {}, {}};
+  report.days_closed = ledger.are_days_closed();
   if (!only) report.account = ledger.account_returns();
   for (const InvestorId investor : only ? std::vector{*only} : ledger.investors())
     report.investors.push_back({investor, index.name_of(investor, index.offset), ledger.returns(investor)});

@@ -28,7 +28,7 @@ struct ReportSource {
 // `opened` must outlive the result.
 ReportSource report_source(const OpenedJournal& opened, const Where& where);
 
-// The sealed statement if exactly this period is closed, and otherwise a provisional one.
+// The sealed statement if exactly this period is closed, and otherwise an unsealed one.
 PeriodStatement period_statement(const ReportSource& source, InvestorId investor, std::string_view period);
 // Calls `visit` for each investor who had an account in the period, in order of their ids.
 void for_each_statement(const ReportSource& source, std::string_view period,
@@ -47,8 +47,9 @@ struct ReturnsReport {
   Money minimum_unit;
   std::optional<PeriodReturns> account;  // none if one investor was requested
   std::vector<InvestorReturns> investors;
+  bool days_closed = false;  // as in PeriodStatement
 };
-BOOST_DESCRIBE_STRUCT(ReturnsReport, (), (period, currency, minimum_unit, account, investors))
+BOOST_DESCRIBE_STRUCT(ReturnsReport, (), (period, currency, minimum_unit, account, investors, days_closed))
 
 ReturnsReport returns_report(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period);
 

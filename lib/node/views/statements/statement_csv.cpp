@@ -50,7 +50,8 @@ class StatementCsv {
     add_fees();
     add_memo("held_back", "Held back for a shortfall", statement_.held_back);
     add_memo("reserve", "Reserved for unposted costs", statement_.reserve);
-    add_memo("corrections", "Corrections of earlier periods", statement_.period_return.corrections);
+    add_memo("corrections", "Corrections of earlier periods", statement_.period_return.corrections - statement_.in_arrears);
+    add_memo("in_arrears", "Interest and charges for days before this period", statement_.in_arrears);
     add_memo("booked_later", "Booked later and included in the returns", statement_.period_return.booked_later);
     add_returns("period", statement_.period_return);
     add_returns("year", statement_.year_return);

@@ -80,7 +80,8 @@ void add_html_header(std::string& page, const PeriodStatement& statement, const 
   add_term("Investor", statement.investor.text());
   add_term("Account", statement.account.text());
   if (!statement.manager.empty()) add_term("Manager", statement.manager);
-  add_term("Status", statement.closed ? "Closed" : statement_status(statement) == "final" ? "Final" : "Provisional");
+  const std::string status = statement_status(statement);
+  add_term("Status", status == "closed" ? "Closed" : status == "final" ? "Final" : "Provisional");
   page += "</dl></header>\n<div class=\"figures\">";
   const auto add_figure = [&](const std::string& label, const std::string& text) {
     page += "<div>" + escaped(label) + html_element("b", text) + "</div>";

@@ -151,7 +151,9 @@ std::vector<std::string> statement_footnotes(const PeriodStatement& statement, c
              " covers borrow fees and interest that the broker has not posted yet. The unused part remains yours.");
   add_amount("Another investor's equity is negative. Until that is covered, ", statement.held_back,
              " of your equity cannot be withdrawn, and may be lost.");
-  add_amount("Corrections of earlier periods: ", statement.period_return.corrections,
+  add_amount("Interest and charges for days before this period, after fees: ", statement.in_arrears,
+             ". They are left out of this period's returns.");
+  add_amount("Corrections of earlier periods: ", statement.period_return.corrections - statement.in_arrears,
              ". They are left out of this period's returns.");
   add_amount("The returns include ", statement.period_return.booked_later,
              " that was booked after this period, and appears in a later statement.");
@@ -163,7 +165,11 @@ std::vector<std::string> statement_footnotes(const PeriodStatement& statement, c
                     ' ' + statement.currency + '.');
   notes.push_back("Times are in " + statement.time_zone +
                   ". An internal cross is a trade with another investor of this account, at the mid price.");
-  if (statement_status(statement) != "final")
+  if (statement.days_closed && !statement.closed)
+    notes.emplace_back(
+        "Every day of this period is closed. This summary has no proof of its own, and a late booking can still change its "
+        "returns.");
+  else if (statement_status(statement) != "final")
     notes.emplace_back(statement.closed ? "This period is closed. Anything that is booked later appears in a later statement."
                                         : "This statement is provisional. It can change until its period is closed.");
   notes.push_back("Last journal entry: " + std::to_string(statement.last_entry) + ", SHA-256 " + statement.entry_hash);
@@ -186,7 +192,8 @@ StatementTables statement_tables(const PeriodStatement& statement) {
 }
 
 std::string statement_status(const PeriodStatement& statement) {
-  return statement.closed ? "closed" : statement.investor_closed_at && statement.layout >= 3 ? "final" : "provisional";
+  if (!statement.closed && statement.investor_closed_at && statement.layout >= 3) return "final";
+  return statement.closed || statement.days_closed ? "closed" : "provisional";
 }
 
 std::string return_text(const std::optional<Ratio>& rate, std::string_view otherwise) {
@@ -199,11 +206,6 @@ std::string time_weighted_text(const PeriodReturns& returns) { return return_tex
 std::string money_weighted_text(const PeriodReturns& returns) {
   if (returns.money_weighted_annualized) return return_text(returns.money_weighted_annualized, "") + " p.a.";
   return return_text(returns.money_weighted, "none");
-}
-
-Money rounded_to_unit(Money amount, Money unit) {
-  const Money size = whole_units(abs(amount) + Money::from_units(unit.units() / 2), unit).whole;
-  return amount < Money{} ? -size : size;
 }
 
 Money display_unit(const PeriodStatement& statement, const std::string& currency) {

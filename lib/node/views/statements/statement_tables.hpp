@@ -4,6 +4,7 @@
 #pragma once
 
 #include "files/table.hpp"
+#include "node/views/rounded_money.hpp"
 #include "node/views/statements/period_statement.hpp"
 
 namespace tally {
@@ -43,8 +44,6 @@ std::string return_text(const std::optional<Ratio>& rate, std::string_view other
 std::string time_weighted_text(const PeriodReturns& returns);
 std::string money_weighted_text(const PeriodReturns& returns);
 
-// `amount` rounded to the nearest multiple of `unit`, as money_text prints it.
-Money rounded_to_unit(Money amount, Money unit);
 // The unit for display. An amount in a foreign currency gets at least two decimals.
 Money display_unit(const PeriodStatement& statement, const std::string& currency);
 

@@ -33,6 +33,9 @@ class TaxYear {
     std::ranges::stable_sort(year.gains, {}, &RealizedGain::investor);
     for (auto& [key, total] : income_)
       if (total.amount != Money{}) year.income.push_back(std::move(total));
+    for (auto& [key, row] : dividends_)
+      if (row.gross != Money{} || row.tax != Money{}) year.dividends.push_back(std::move(row));
+    std::ranges::stable_sort(year.dividends, {}, [](const DividendPayment& row) { return std::tie(row.investor, row.pay_date); });
     return year;
   }
 
@@ -168,6 +171,29 @@ class TaxYear {
     total.amount += amount;
     total.from_issuer += from_issuer;
     total.account_amount += in_account_currency(amount, books_.rate_of(currency));
+    const bool is_of_dividend =
+        change.kind == FactKind::dividend || (change.kind == FactKind::withholding_tax && !change.product.empty());
+    if (!change.row || !is_of_dividend || !latest_books_.facts.contains(change.fact)) return;
+    DividendPayment& row = dividend_row(change, total.currency);
+    (line == LineKind::withholding_tax ? row.tax : row.gross) += amount;
+    row.net += amount;
+    row.from_issuer += from_issuer;
+    row.account_amount += in_account_currency(amount, books_.rate_of(currency));
+  }
+
+  // Tax that the broker reports separately joins the dividend of its ex-date.
+  DividendPayment& dividend_row(const LedgerChange& change, const std::string& currency) {
+    const AccountFact& fact = *latest_books_.facts.at(change.fact).fact;
+    const bool is_tax = fact.kind == FactKind::withholding_tax;
+    const std::string ex_date = zone_.date((is_tax ? fact.period_from.value_or(fact.effective_at) : fact.effective_at).ns);
+    const std::tuple day(change.investor, change.product, ex_date, currency);
+    if (const auto taxed = dividends_.lower_bound({day, 0}); is_tax && taxed != dividends_.end() && taxed->first.first == day)
+      return taxed->second;
+    DividendPayment& row = dividends_[{day, change.fact}];
+    std::tie(row.investor, row.product, row.ex_date, row.currency) = day;
+    if (latest_books_.products.contains(row.product)) row.isin = latest_books_.products.at(row.product).isin;
+    row.pay_date = zone_.date(fact.pay_at.value_or(fact.effective_at).ns);
+    return row;
   }
 
   const AccountBooks& latest_books_;
@@ -185,6 +211,8 @@ class TaxYear {
   std::map<ExecutionId, std::vector<std::size_t>> gains_by_drift_;
   std::map<ExecutionId, std::vector<std::size_t>> gains_by_lot_;
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
+  // By investor, product, ex-date and currency, and then by fact.
+  std::map<std::pair<std::tuple<InvestorId, ProductId, std::string, std::string>, std::uint64_t>, DividendPayment> dividends_;
 };
 
 }  // namespace

@@ -31,4 +31,13 @@ std::string income_csv(const YearlyExport& year) {
   return text;
 }
 
+std::string dividends_csv(const YearlyExport& year) {
+  std::string text = "investor,product,isin,ex_date,pay_date,currency,gross,tax,net,from_issuer,account_amount\n";
+  for (const DividendPayment& row : year.dividends)
+    add_export_row(text, {inert_csv_cell(row.investor.text()), inert_csv_cell(row.product.text()), inert_csv_cell(row.isin),
+                          row.ex_date, row.pay_date, inert_csv_cell(row.currency), row.gross.text(), row.tax.text(),
+                          row.net.text(), row.from_issuer.text(), row.account_amount.text()});
+  return text;
+}
+
 }  // namespace tally

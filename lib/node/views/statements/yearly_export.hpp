@@ -42,15 +42,34 @@ struct IncomeTotal {
 };
 BOOST_DESCRIBE_STRUCT(IncomeTotal, (), (investor, kind, product, currency, amount, from_issuer, account_amount))
 
+// One investor's part of one dividend. Tax that matches no dividend of the year has a row of its own.
+struct DividendPayment {
+  InvestorId investor;
+  ProductId product;
+  std::string isin;
+  std::string ex_date;  // local dates
+  std::string pay_date;
+  std::string currency;
+  Money gross;  // < 0: paid by a short
+  Money tax;    // < 0: withheld
+  Money net;
+  Money from_issuer;
+  Money account_amount;  // `net`, at the rates of the booking dates
+};
+BOOST_DESCRIBE_STRUCT(DividendPayment, (),
+                      (investor, product, isin, ex_date, pay_date, currency, gross, tax, net, from_issuer, account_amount))
+
 struct YearlyExport {
   std::string period;
   std::string currency;  // the account's
   std::vector<RealizedGain> gains;
   std::vector<IncomeTotal> income;
+  std::vector<DividendPayment> dividends{};  // by investor and pay date
 };
-BOOST_DESCRIBE_STRUCT(YearlyExport, (), (period, currency, gains, income))
+BOOST_DESCRIBE_STRUCT(YearlyExport, (), (period, currency, gains, income, dividends))
 
 std::string gains_csv(const YearlyExport& year);
 std::string income_csv(const YearlyExport& year);
+std::string dividends_csv(const YearlyExport& year);
 
 }  // namespace tally

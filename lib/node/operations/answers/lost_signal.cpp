@@ -1,0 +1,147 @@
+#include "node/operations/answers/lost_signal.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/groups.hpp"
+#include "actors/investor/plan_allocation.hpp"
+#include "actors/rules/trading_costs.hpp"
+#include "actors/subscription/sizing.hpp"
+#include "actors/treasury/plans/plans.hpp"
+#include "market/lots/lots.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally::restoring {
+namespace {
+
+// The part of a group's capital that one slot gets.
+Money slot_capital(const Investor::State& state, GroupId name) {
+  const Investor::Group& group = state.groups.at(name);
+  Money capital = group.pool;
+  for (const auto& [subscription, holding] : state.holdings)
+    if (holding.group == name) capital += equity(holding.stake, mark_of(state, holding.product));
+  return Money::from_units(capital.units() / group.slots);
+}
+
+// The part of a subscription's capital that its investor did not own yet, because a later deposit has supplied it.
+Money capital_deposited_later(const PastInvestors& past, const Investor::State& state, SubscriptionId subscription) {
+  const auto gain_of = [&](SubscriptionId name) {
+    return past.changed_later.contains(name) ? std::max(past.changed_later.at(name), Money{}) : Money{};
+  };
+  Money gains;
+  for (const auto& [name, holding] : state.holdings) gains += gain_of(name);
+  const Money missing = std::min(-state.unallotted, gains);
+  return missing > Money{} ? prorated(missing, gain_of(subscription), gains) : Money{};
+}
+
+// Whether a lost trade has resized the position of an investor without a payment.
+bool follows_rebalance(const LostOrder& order, const InvestorAmounts& paid) {
+  return std::ranges::any_of(order.fills, [&](const LostFill& other) {
+    const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
+    return booking && std::ranges::any_of(booking->rows, [&](const auto& share) {
+             const BookedRow& row = share.second;
+             return row.position_after != Quantity{} && row.position_after != row.quantity && !paid.contains(share.first.first);
+           });
+  });
+}
+
+// A plan gives its part a share of each payment, and of the whole equity at a rebalance.
+void size_by_plan(const LostOrder& order, SourceFollower& follower, const PlanPart& part, const InvestorAmounts& paid) {
+  const auto share_of = [&](Money amount) {
+    return prorated(amount, part.weight, Ratio::whole(std::max<std::int64_t>(part.slots, 1)));
+  };
+  const Money by_weight = share_of(virtual_capital(order.past.investors.at(follower.investor)));
+  const bool follows_equity = part.slots > 0 || follows_rebalance(order, paid);
+  const Money added = paid.contains(follower.investor) ? share_of(paid.at(follower.investor)) : Money{};
+  follower.capital = follows_equity ? by_weight : follower.capital + added;
+  follower.is_capital_estimated = follows_equity || added != Money{};
+  // A bank statement may date a deposit after its purchase.
+  const Money present = virtual_capital(order.context.reading().state<Investor>(follower.investor.symbol()));
+  follower.capital_max = std::max({follower.capital, by_weight, share_of(present)});
+}
+
+std::int64_t lots_worth(const LostOrder& order, Money value) {
+  return order.lot_terms.value > Money{} ? static_cast<std::int64_t>(value.units() / order.lot_terms.value.units()) : 0;
+}
+
+}  // namespace
+
+std::int64_t sum_over(const SourceFollowers& followers, std::int64_t SourceFollower::*lots) {
+  std::int64_t sum = 0;
+  for (const SourceFollower& follower : followers) sum += follower.*lots;
+  return sum;
+}
+
+SourceFollowers followers_of(const LostOrder& order, SignalSourceId source) {
+  InvestorAmounts paid;
+  for (const Booking* payment : order.lost_payments())
+    for (const auto& [owner, row] : payment->rows) paid[owner.first] += row.amount;
+  SourceFollowers followers;
+  for (const auto& [investor, state] : order.past.investors)
+    for (const auto& [name, holding] : state.holdings) {
+      if (holding.source != source || holding.product != order.fill.product) continue;
+      const Money capital =
+          holding.group ? slot_capital(state, *holding.group) : equity(holding.stake, mark_of(state, holding.product));
+      SourceFollower follower{investor, name, holding.terms, capital, capital};
+      follower.is_capital_estimated = holding.group.has_value();
+      const Quantity position = holding.stake.position;
+      (sign(position) == sign(order.fill.quantity) ? follower.kept : follower.exits) = order.lots_in(position);
+      const InvestmentPlan* plan = plan_of(order.past.books, investor);
+      const PlanPortfolio portfolio = plan ? portfolio_of(state, *plan) : PlanPortfolio{};
+      for (const PlanPortfolio::Part& part : portfolio.parts) {
+        const auto member = std::ranges::find(part.members, name, &PlanPortfolio::Member::subscription);
+        if (!plan || member == part.members.end()) continue;
+        follower.plan = plan->name;
+        if (member->is_retired()) follower.terms = planned_terms(state, *part.planned, &holding);
+        follower.terms.active = member->is_active();
+        size_by_plan(order, follower, *part.planned, paid);
+      }
+      const bool has_undated_change = follower.plan.empty() && order.past.changed_later.contains(name);
+      if (has_undated_change) {
+        follower.capital -= capital_deposited_later(order.past, state, name);
+        follower.is_capital_estimated = true;
+      }
+      if (follower.terms.active || position != Quantity{} || has_undated_change) followers.push_back(follower);
+    }
+  return followers;
+}
+
+Money entry_value(const LostOrder& order, SubscriptionTerms terms, Money capital, Ratio stop_ratio) {
+  if (!terms.active || capital <= Money{}) return {};
+  if (!order.past.books.allows_credit) terms.leverage_max = std::min(terms.leverage_max, cash_account_share);
+  const Price one = Price::whole(1);
+  const Money value = notional(one, size_of({capital, stop_ratio, one, Quantity::parse("0.0001")}, terms), 1);
+  return order.lot_terms.margin > Money{} ? std::min(value, prorated(capital, order.lot_terms.value, order.lot_terms.margin))
+                                          : value;
+}
+
+std::int64_t lots_of_signal(const LostOrder& order, const SourceFollowers& followers, Ratio stop_ratio) {
+  std::int64_t lots = 0;
+  for (const SourceFollower& follower : followers) {
+    const std::int64_t wanted = lots_worth(order, entry_value(order, follower.terms, follower.capital, stop_ratio));
+    lots += follower.exits + std::max<std::int64_t>(wanted - follower.kept, 0);
+  }
+  return lots;
+}
+
+std::pair<Ratio, Ratio> possible_stop_ratios(const LostOrder& order, SignalSourceId source) {
+  const auto present = order.past.books.plans.sources.find({source, order.fill.product});
+  const bool may_have_turned = std::ranges::any_of(order.fills, [&](const LostFill& other) {
+    return other.product == order.fill.product && other.at > order.at && sign(other.quantity) != sign(order.fill.quantity);
+  });
+  if (present == order.past.books.plans.sources.end() || present->second.direction.value != sign(order.fill.quantity) ||
+      may_have_turned || order.past.has_left(source, order.fill.product, present->second.direction))
+    return {tightest_stop, Ratio::whole(1)};
+  return {present->second.stop_ratio_min, present->second.stop_ratio_max};
+}
+
+Ratio closest_stop_ratio(const LostOrder& order, const SourceFollowers& followers, SignalSourceId source) {
+  auto [low, high] = possible_stop_ratios(order, source);
+  const std::int64_t lots = order.lots_of_decision();
+  while (high.units() - low.units() > 1) {
+    const Ratio middle = Ratio::from_units(low.units() + (high.units() - low.units()) / 2);
+    (lots_of_signal(order, followers, middle) >= lots ? low : high) = middle;
+  }
+  return low;
+}
+
+}  // namespace tally::restoring

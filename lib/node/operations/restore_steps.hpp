@@ -1,0 +1,27 @@
+// The steps that complete the books of a restored account (messages/restores.hpp). No command in them names an owner.
+#pragma once
+
+#include <boost/describe.hpp>
+#include <string>
+#include <vector>
+
+#include "messages/ids.hpp"
+
+namespace tally {
+
+class ShardReading;
+struct AccountCondition;
+
+struct RestoreStep {
+  std::string text;
+  std::vector<std::string> lines{};  // commands with placeholders in capitals, and lists
+};
+BOOST_DESCRIBE_STRUCT(RestoreStep, (), (text, lines))
+
+// In the order in which to take them. Empty unless the account is on hold after a restore.
+std::vector<RestoreStep> restore_steps(ShardReading& reading, Symbol account);
+
+// Adds the problem, and withdraws the advice that takes the incomplete books for true.
+void add_restore_problem(ShardReading& reading, Symbol account, Time now, AccountCondition& condition);
+
+}  // namespace tally
