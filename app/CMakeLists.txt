@@ -18,7 +18,7 @@ target_link_libraries(tally_demo PUBLIC tally_arguments)
 
 # The sources in this folder that tallyd needs. They exclude CLI commands, failover drills and the backtest runner.
 tally_library(service
-  "COLD notify/*.cpp installation/*.cpp backtest/config/config_broker.cpp"
+  "COLD notify/*.cpp installation/*.cpp backup/backup_folder.cpp backtest/config/config_broker.cpp"
   "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
 target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
 
@@ -36,7 +36,7 @@ tally_library(app
   "COLD backtest/config/plan_argument.cpp backtest/config/config*.cpp"
   "backtest/*.cpp backtest/*/*.cpp"
   "COLD drill/*.cpp"
-  "COLD job/*.cpp job/scenarios/*.cpp"
+  "COLD job/*.cpp job/*/*.cpp"
   "COLD *.cpp */*.cpp"
   EXCEPT huge_pages.cpp optimized_strings.cpp)
 target_link_libraries(tally_app PUBLIC tally_service tally_demo tally_stage tally_training)

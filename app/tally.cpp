@@ -33,6 +33,7 @@
 #include "app/commands/brokers/venue_commands.hpp"
 #include "app/commands/operations/service_commands.hpp"
 #include "app/installation/default_account.hpp"
+#include "app/job/year/year_demo.hpp"
 #include "app/service/heartbeat.hpp"
 #include "app/warnings_log.hpp"
 #include "messages/symbol.hpp"
@@ -106,7 +107,7 @@ int run_command_line(int argc, char** argv, bool with_all_commands) {
   add_init_command(app, line);
   add_service_commands(app, line);
   add_config_commands(app, line);
-  add_job_commands(app, line);
+  add_job_commands(app, line, run_year_demo);
   add_scenario_commands(app, line);
   add_signal_commands(app, line);
   add_subscription_commands(app, line);

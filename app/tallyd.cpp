@@ -109,6 +109,7 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   const CacheKeeper caches(node.shared_journal(), data, metrics_address ? update_metrics_cache : nullptr);
   ControlServer::Operations operations = node.operations();
   operations["notifier_report"] = std::bind_front(&DeliveryWatch::take_report, &service->deliveries());
+  operations["backup"] = [&service](const boost::json::object&) { return service->backups().request(); };
   const auto metrics = serve_metrics(metrics_address, node, check, health_of(operations));
   ControlServer control(data.socket(), operations);
   const auto children = service->supervise({name, node.shared_journal(), [&node] { return node.eligible_accounts(); },
@@ -184,6 +185,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   ControlServer::Operations operations = node.operations();
   operations["cluster_create"] = cluster_conversion(data, stop);
   operations["notifier_report"] = std::bind_front(&DeliveryWatch::take_report, &service.deliveries());
+  operations["backup"] = [&service](const boost::json::object&) { return service.backups().request(); };
   const std::shared_ptr<const Journal> journal = node.account().shared_journal();
   const CacheKeeper caches(journal, data, node.account().profile().monitoring.serves_metrics() ? update_metrics_cache : nullptr);
   const ControlServer control(data.socket(), operations);

@@ -9,10 +9,13 @@
 #include <map>
 
 #include "actors/host/live/time_authority.hpp"
+#include "app/backtest/config/config_broker.hpp"
+#include "app/backup/backup_copy.hpp"
+#include "app/backup/backup_folder.hpp"
 #include "app/backup/summed_files.hpp"
+#include "app/notify/alert_reader.hpp"
 #include "app/setup/account_draft.hpp"
 #include "files/time_text.hpp"
-#include "messages/json_text.hpp"
 #include "node/core/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/account/access/node_access.hpp"
@@ -36,10 +39,9 @@ namespace fs = std::filesystem;
 namespace json = boost::json;
 
 constexpr const char* log_name = "checkpoint";     // not "journal": nobody shall start a node on a backup
-constexpr const char* note_name = "backup.json";
-constexpr int format = 1;
 
 using Committed = std::map<Symbol, Offset>;
+using Sums = std::map<std::string, std::string>;
 
 // One backup of a directory at a time: there is one checkpoint. Let go by the kernel where the process is killed.
 OpenFile only_backup(const DataDirectory& data) {
@@ -75,11 +77,6 @@ std::uint64_t reserve_of(const DataDirectory& data) {
   return megabytes << 20;
 }
 
-bool on_one_disk(const fs::path& a, const fs::path& b) {
-  struct stat left {}, right {};
-  return ::stat(a.c_str(), &left) == 0 && ::stat(b.c_str(), &right) == 0 && left.st_dev == right.st_dev;
-}
-
 std::vector<fs::path> files_in(const fs::path& directory) {
   std::vector<fs::path> files;
   for (const fs::directory_entry& file : fs::recursive_directory_iterator(directory))
@@ -88,9 +85,8 @@ std::vector<fs::path> files_in(const fs::path& directory) {
   return files;
 }
 
-void require_room(const fs::path& directory, const fs::path& where, const std::vector<fs::path>& files, std::uint64_t reserve) {
-  std::uint64_t bytes = std::uint64_t{1} << 20;   // what is written about them
-  for (const fs::path& file : files) bytes += fs::file_size(directory / file);
+void require_free_bytes(const fs::path& where, std::uint64_t bytes, std::uint64_t reserve) {
+  bytes += std::uint64_t{1} << 20;   // what is written about them
   const std::uint64_t free = fs::space(where).available;
   if (free >= bytes + reserve) return;
   throw CommandFailed(exit_refused,
@@ -98,6 +94,12 @@ void require_room(const fs::path& directory, const fs::path& where, const std::v
                           " MiB free" +
                           (reserve > 0 ? ", including the node's reserve of " + std::to_string(reserve >> 20) + " MiB" : "") +
                               ". Free some space or choose another disk.");
+}
+
+void require_room(const fs::path& directory, const fs::path& where, const std::vector<fs::path>& files, std::uint64_t reserve) {
+  std::uint64_t bytes = 0;
+  for (const fs::path& file : files) bytes += fs::file_size(directory / file);
+  require_free_bytes(where, bytes, reserve);
 }
 
 // A disk that fills up meanwhile is a refusal, too: nothing is left of what was begun.
@@ -175,23 +177,6 @@ fs::path baselines_in_backup(const DataDirectory& data, Symbol account) {
   return ConfigDirectory(data, account).profile_baselines().lexically_relative(fs::absolute(data.path));
 }
 
-std::string note_of(const Committed& committed) {
-  json::object shards;
-  for (const auto& [shard, offset] : committed) shards[shard.text()] = offset;
-  return json::serialize(json::object{{"format", format}, {"at", iso_time(wall_clock())}, {"committed", std::move(shards)}}) +
-         "\n";
-}
-
-Committed committed_in(const std::string& note) {
-  const json::value parsed = parse_json_text(note);
-  if (parsed.at("format").to_number<int>() != format)
-    throw CommandFailed(exit_differs, "this version of tally cannot read the backup's format. Use the version that created the "
-                        "backup.");
-  Committed committed;
-  for (const auto& [shard, offset] : parsed.at("committed").as_object()) committed[Symbol(shard)] = offset.to_number<Offset>();
-  return committed;
-}
-
 // An existing directory keeps its owner, so root can restore for the service's user.
 void move_in(const DataDirectory& restored, const DataDirectory& data) {
   struct stat owner {};
@@ -208,7 +193,61 @@ void move_in(const DataDirectory& restored, const DataDirectory& data) {
   publish_account(restored, data);
 }
 
+// Copies a backup's directory, and checks each file.
+SummedFiles unpack_files(const fs::path& from, const Sums& sums, const DataDirectory& restored) {
+  require_room(from, restored.path, files_in(from), 0);
+  SummedFiles files;
+  for (const auto& [name, sum] : sums) {
+    const fs::path part(name);
+    const fs::path place = *part.begin() == log_name ? "journal" / part.lexically_relative(log_name) : part;
+    if (files.copy(from / part, restored.path, place) != sum)
+      throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum. Restore from "
+                          "another backup.");
+  }
+  return files;
+}
+
+BackupReport unpack_full(const fs::path& from, const Sums& sums, const DataDirectory& restored) {
+  const SummedFiles files = unpack_files(from, sums, restored);
+  const fs::path note = restored.path / BackupNote::file_name;
+  const Committed committed = backup_note_in(read_file(note)).committed;
+  fs::remove(note);
+  Committed kept;
+  for (const replication::RecoveredShard& shard : replication::found_copy(restored.journal(), committed))
+    kept[shard.shard] = shard.end;
+  return {verified(restored.journal(), kept).shards, files.count(), files.bytes()};
+}
+
+BackupReport unpack_incremental(const BackupCopy& copy, const Sums& sums, const DataDirectory& restored) {
+  constexpr std::uint64_t growth_max = 8;   // the export, and the uncompressed write-ahead log
+  const SummedFiles files = unpack_files(copy.directory(), sums, restored);
+  fs::remove(restored.path / BackupNote::file_name);
+  BackupReport report{{}, files.count(), files.bytes(), copy.name() + " of " + iso_time(copy.note.at)};
+  for (const auto& [shard, end] : copy.note.committed)
+    for (const ExportPiece& piece : copy.pieces(shard)) {
+      ++report.files;
+      report.bytes += fs::file_size(piece.file);
+    }
+  require_free_bytes(restored.path, growth_max * report.bytes, 0);
+  import_copy(copy, restored.path);
+  report.shards = verified(restored.journal(), copy.note.committed).shards;
+  return report;
+}
+
 }  // namespace
+
+std::vector<fs::path> files_beside_journal(const DataDirectory& data, const std::vector<Symbol>& shards) {
+  // In this order, a migration or an archiving of the users that runs meanwhile loses nothing.
+  std::vector<fs::path> files{data.profile(), data.path / backtest::broker_terms_file, legacy_people_file(data), user_log_file(data),
+                              login_archive_file(data)};
+  for (const Symbol shard : shards) files.push_back(data.path / baselines_in_backup(data, shard));
+  for (const Symbol account : accounts_kept(data)) files.push_back(data.account_profile(account));
+  return files;
+}
+
+void require_backup_room(const DataDirectory& data, const fs::path& where) {
+  require_free_bytes(where, 0, on_one_disk(where, data.path) ? reserve_of(data) : 0);
+}
 
 BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
   if (!data.has_journal()) throw CommandFailed(exit_not_found, "no journal in " + data.path.string() + ". Check --data.");
@@ -222,51 +261,36 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
     take(cursors_file(data));   // before the log: what a consumer has done with is in it
     const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, staged.path(), files)
                                                                   : copy_in_place(data, staged.path(), files);
-    take(data.profile());
-    for (const auto& [shard, offset] : committed) take(data.path / baselines_in_backup(data, shard));
-    // In this order, a migration or an archiving that runs meanwhile loses nothing.
-    for (const fs::path& file : {legacy_people_file(data), user_log_file(data), login_archive_file(data)}) take(file);
-    for (const Symbol account : accounts_kept(data)) take(data.account_profile(account));
+    std::vector<Symbol> shards;
+    for (const auto& [shard, offset] : committed) shards.push_back(shard);
+    for (const fs::path& file : files_beside_journal(data, shards)) take(file);
     BackupReport report = verified(staged.path() / log_name, committed);
-    files.write(staged.path(), note_name, note_of(committed));
+    files.write(staged.path(), BackupNote::file_name, backup_note_text({wall_clock(), committed}));
     files.write_list(staged.path());
     staged.commit();
+    write_backup_record(data, {}, {wall_clock(), is_lost_with_machine(data, to)});
     report.files = files.count();
     report.bytes = files.bytes();
     return report;
   });
 }
 
-BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
+BackupReport restore_backup(const fs::path& from, const DataDirectory& data, const std::string& copy_name) {
   return refused_where_full([&] {
-    const auto sums = listed_sums(from);
+    std::optional<BackupCopy> copy;
+    if (!copy_name.empty() || !backup_series_in(from).empty()) copy = chosen_copy(from, copy_name);
+    const Sums sums = listed_sums(copy ? copy->directory() : from);
     // The service's directory cannot be replaced, and neither can a mount point.
     const bool in_place = fs::is_directory(data.path) && is_unused(data);
     if (const auto service = service_data_directory(); service && service->path == data.path && !in_place)
       throw DirectoryTaken(data.path.string() + " is not empty. Stop the service, and move its files elsewhere. Only hidden files "
                            "and log/ may stay");
     StagedDirectory staged(in_place ? data.path / "restore" : data.path);
-    require_room(from, staged.path(), files_in(from), 0);
-    SummedFiles files;
-    for (const auto& [name, sum] : sums) {
-      const fs::path part(name);
-      const fs::path place = *part.begin() == log_name ? "journal" / part.lexically_relative(log_name) : part;
-      if (files.copy(from / part, staged.path(), place) != sum)
-        throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum. Restore from "
-                            "another backup.");
-    }
-    const fs::path note = staged.path() / note_name;
-    const Committed committed = committed_in(read_file(note));
-    fs::remove(note);
     const DataDirectory restored{staged.path()};
-    Committed kept;
-    for (const replication::RecoveredShard& shard : replication::found_copy(restored.journal(), committed))
-      kept[shard.shard] = shard.end;
-    BackupReport report = verified(restored.journal(), kept);
+    const BackupReport report = copy ? unpack_incremental(*copy, sums, restored) : unpack_full(from, sums, restored);
+    for (const BackupReport::Shard& shard : report.shards) skip_restored_alerts(restored, shard.name, shard.end);
     if (in_place) move_in(restored, data);
     else staged.commit();
-    report.files = files.count();
-    report.bytes = files.bytes();
     return report;
   });
 }

@@ -21,6 +21,7 @@ struct BackupReport {
   std::vector<Shard> shards;
   std::size_t files = 0;
   std::uint64_t bytes = 0;
+  std::string copy{};   // the name and time of the incremental copy that was restored
 };
 
 // Beside a running node, or of a directory that no node runs on. Returns when the copy is synced and was verified. Throws
@@ -30,6 +31,12 @@ BackupReport make_backup(const DataDirectory& data, const std::filesystem::path&
 
 // Makes `data` a directory that a node can be started on. Throws CommandFailed: exit_not_found (no finished backup), exit_refused
 // (`data` is not empty, no room), exit_differs (the backup is damaged).
-BackupReport restore_backup(const std::filesystem::path& from, const DataDirectory& data);
+// `from` is a full backup, or a folder of incremental copies from which chosen_copy() selects.
+BackupReport restore_backup(const std::filesystem::path& from, const DataDirectory& data, const std::string& copy_name = {});
+
+// The files that every backup copies after the journal, if they exist.
+std::vector<std::filesystem::path> files_beside_journal(const DataDirectory& data, const std::vector<Symbol>& shards);
+// Throws CommandFailed (exit_refused) if the disk of `where` is full, or if writing there would use the node's reserve.
+void require_backup_room(const DataDirectory& data, const std::filesystem::path& where);
 
 }  // namespace tally

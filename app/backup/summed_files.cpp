@@ -47,7 +47,7 @@ void SummedFiles::write(const fs::path& directory, const std::string& name, cons
 
 void SummedFiles::write_list(const fs::path& directory) const {
   std::string text;
-  for (const auto& [name, sum] : sums_) text += sum + "  " + name + "\n";
+  for (const auto& [name, sum] : sums_) text += line_of(name, sum);
   write_file_atomically(directory / list_name, text);
 }
 
@@ -72,7 +72,13 @@ std::map<std::string, std::string> listed_sums(const fs::path& directory) {
   };
   for (const auto& [name, sum] : sums)
     if (there.erase(name) == 0) throw damaged(name + " is missing");
-  if (!there.empty()) throw damaged(*there.begin() + " is missing from the backup's checksum list. Restore from another backup");
+  std::erase_if(there, [](const std::string& path) {  // a file manager leaves these in a folder that it shows
+    const std::string name = fs::path(path).filename();
+    return name.starts_with('.') || name == "desktop.ini" || name == "Thumbs.db";
+  });
+  if (!there.empty())
+    throw CommandFailed(exit_differs, (directory / *there.begin()).string() + " is missing from the backup's checksum list. If "
+                                      "you added that file, move it away and retry. Otherwise restore from another backup.");
   return sums;
 }
 

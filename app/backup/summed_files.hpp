@@ -10,6 +10,7 @@ namespace tally {
 class SummedFiles {
  public:
   static constexpr const char* list_name = "SHA256SUMS";
+  static std::string line_of(const std::string& name, const std::string& sum) { return sum + "  " + name + "\n"; }
 
   // Copies `from` to `directory`/`name`, synced, and answers its sum. Throws std::system_error.
   const std::string& copy(const std::filesystem::path& from, const std::filesystem::path& directory, const std::string& name);

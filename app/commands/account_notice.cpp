@@ -133,8 +133,9 @@ void announce_account(const std::string& command, const Where& where) try {
 std::string demo_account_warning(const DataDirectory& data) try {
   if (std::filesystem::exists(data.accounts())) return "";
   const Profile profile = read_profile(data.profile());
+  const bool has_own_strategies = !profile.strategies.empty() && !std::filesystem::exists(data.path / demo_marker);
   if (profile.account.account.text() != "demo" || !has_no_broker(profile) || profile.clock != ClockChoice::bars ||
-      !profile.strategies.empty() || !profile.feeds.empty())
+      has_own_strategies || !profile.feeds.empty())
     return "";
   return "DEMO ACCOUNT: " + full_path(data) + " holds a demo account without a broker. To run your own account, start tallyd " +
          "with its --data directory. To create one, run `tally init --data NEW_DIRECTORY`.";

@@ -11,6 +11,8 @@
 
 namespace tally {
 
+struct RunOptions;
+
 struct CommandLine {
   Where where;
   bool json = false;
@@ -65,7 +67,7 @@ void add_resolve_command(Command app, CommandLine& line);
 void add_book_command(Command app, CommandLine& line);
 void add_tick_command(Command app, CommandLine& line);
 void add_strategy_commands(Command app, CommandLine& line);
-void add_job_commands(Command app, CommandLine& line);
+void add_job_commands(Command app, CommandLine& line, int (*run_year)(const RunOptions&) = nullptr);  // null: no --year
 void add_scenario_commands(Command app, CommandLine& line);
 
 }  // namespace tally

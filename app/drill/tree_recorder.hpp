@@ -1,4 +1,6 @@
 // A recording of the supervision tree during a drill, for the console to show. It is the nodes' own view, so no verdict uses it.
+//
+// It samples the tree every 100 ms, and keeps 100 phases.
 #pragma once
 
 #include <filesystem>

@@ -127,6 +127,8 @@ void print_investors(std::ostream& out, const AccountStatement& statement, Money
       << ". P&L is before fees. The example strategies are not meant to be profitable.\n";
 }
 
+}  // namespace
+
 void print_checks(std::ostream& out, const ClosingNote& note, bool bold) {
   Table table({{"CHECK"}, {"RESULT"}, {"DETAIL"}});
   const auto row = [&](std::string check, bool passed, std::string detail) {
@@ -152,23 +154,17 @@ void print_checks(std::ostream& out, const ClosingNote& note, bool bold) {
 }
 
 // The commands name the programs as the user called them, so that they can be pasted.
-void print_next_steps(std::ostream& out, const DataDirectory& data) {
+void print_next_steps(std::ostream& out, const DataDirectory& data, const char* node_purpose, std::vector<NextStep> steps) {
   const std::string program = program_invocation_name, where = " --data " + data.path.string();
   const std::string daemon = program.ends_with("tally") ? program + 'd' : (program_directory() / "tallyd").string();
-  const std::pair<std::string, const char*> steps[] = {
-      {daemon + where + " &", "start the node"},
-      {program + " console" + where, "then open the console in a browser"},
-      {program + " statement ann" + where, "show one investor's statement"},
-      {program + " trace 'ann-btc#2'" + where, "follow one signal to its fills"}};
+  for (NextStep& step : steps) step.command.insert(0, program + ' ').append(where);
+  steps.insert(steps.begin(), {daemon + where + " &", node_purpose});
   std::size_t width = 0;
-  for (const auto& step : steps) width = std::max(width, width_of(step.first));
+  for (const NextStep& step : steps) width = std::max(width, width_of(step.command));
   out << "Try next (or run the demo with --verbose for details):\n";
   for (const auto& [command, purpose] : steps)
     out << "  " << command << std::string(width - width_of(command), ' ') << "  # " << purpose << '\n';
-  out << "  " << program << " backtest --bars BTC-USD=generate --strategy crossing\n";
 }
-
-}  // namespace
 
 bool ClosingNote::sound() const {
   if (!statement.conservation.holds || !stored.sound()) return false;
@@ -213,7 +209,12 @@ void print_summary(std::ostream& out, const ClosingNote& note, const DataDirecto
   out << '\n';
   print_checks(out, note, bold);
   out << '\n';
-  print_next_steps(out, data);
+  print_next_steps(out, data, "start the node",
+                   {{"console", "then open the console in a browser"},
+                    {"statement ann", "show one investor's statement"},
+                    {"trace 'ann-btc#2'", "follow one signal to its fills"}});
+  for (const char* command : {"demo --year --data year", "backtest --bars BTC-USD=generate --strategy crossing"})
+    out << "  " << program_invocation_name << ' ' << command << '\n';
 }
 
 boost::json::value to_json(const ClosingNote& note) {

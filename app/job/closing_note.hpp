@@ -55,6 +55,14 @@ struct ClosingNote {
 // Reads and checks everything; nothing else may have the directory open. Throws CommandFailed.
 ClosingNote closing_note(const DataDirectory& data);
 
+struct NextStep {
+  std::string command;  // the arguments of tally, without --data
+  const char* purpose;
+};
+
+void print_checks(std::ostream& out, const ClosingNote& note, bool bold);
+// Lists the command that starts the node, and then `steps`.
+void print_next_steps(std::ostream& out, const DataDirectory& data, const char* node_purpose, std::vector<NextStep> steps);
 // The full statement, event counts, denials and restarts.
 void print_details(std::ostream& out, const ClosingNote& note, bool bold);
 // One screen: investors, checks and commands to try next. Money is rounded to `unit`.

@@ -38,17 +38,6 @@ fs::path profile_of_job(const RunOptions& options) {
   return beside;
 }
 
-// Empties what an earlier job left; touches nothing else.
-void prepare(const DataDirectory& data, bool keep) {
-  const bool used = fs::exists(data.path) && !fs::is_empty(data.path);
-  if (used && !fs::exists(data.path / demo_marker))  // the job's investors have no place in real books
-    throw CommandFailed(exit_usage, "cannot run the demo in " + data.path.string() +
-                                        ": the directory holds other data. Pass another --data. For a real account, use tallyd.");
-  if (used && !keep) fs::remove_all(data.path);
-  make_directory(data);
-  write_file_atomically(data.path / demo_marker, "Created by `tally demo`. The next demo run deletes this directory.\n");
-}
-
 std::optional<Series> recorded_series(const RunOptions& options, const ProductDefined& product) {
   const std::string prefix = std::string(product.product.text()) + "=";
   for (const std::string& given : options.bars)
@@ -174,6 +163,19 @@ void run_node(const DataDirectory& data, const fs::path& profile, const std::vec
 
 }  // namespace
 
+void prepare_demo_directory(const DataDirectory& data, bool keep) {
+  const bool used = fs::exists(data.path) && !fs::is_empty(data.path);
+  if (used && !fs::exists(data.path / demo_marker))  // the job's investors have no place in real books
+    throw CommandFailed(exit_usage, "cannot run the demo in " + data.path.string() +
+                                        ": the directory holds other data. Pass another --data. For a real account, use tallyd.");
+  if (used && !keep) {
+    await_end_of_node(data);  // it would write into the new account's files
+    fs::remove_all(data.path);
+  }
+  make_directory(data);
+  write_file_atomically(data.path / demo_marker, "Created by `tally demo`. The next demo run deletes this directory.\n");
+}
+
 int run_job(const RunOptions& options) {
   const fs::path profile_path = profile_of_job(options);
   const Profile profile = read_profile(profile_path);
@@ -183,7 +185,7 @@ int run_job(const RunOptions& options) {
                           return a.bars.size() < b.bars.size();
                         })->bars.size();
   for (Series& one : series) one.bars.resize(shortest);
-  prepare(data, options.keep);
+  prepare_demo_directory(data, options.keep);
   if (options.verbose)
     std::fprintf(stderr, "running %zu one-minute bars of %zu products in %s\n", shortest, series.size(), data.path.c_str());
   run_node(data, profile_path, series, options.verbose);

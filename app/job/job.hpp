@@ -12,6 +12,8 @@
 
 namespace tally {
 
+struct DataDirectory;
+
 inline constexpr const char* demo_marker = ".tally-job";  // a file in the data directory
 
 struct RunOptions {
@@ -24,9 +26,13 @@ struct RunOptions {
   TableOptions words;                              // of the files of bars
   bool json = false;                             // the closing note as one JSON object
   bool verbose = false;                          // also print each event, the full statement and the event counts
+  bool year = false;
 
   static constexpr std::size_t minutes_min = 240;
 };
+
+// Creates the directory, or empties an earlier demo unless `keep` is set. Throws if it holds other data or a running node.
+void prepare_demo_directory(const DataDirectory& data, bool keep);
 
 // Runs one node to the end of the bars: this process looks on, a child is the node. Half-way an entity is made to fail, then
 // the child is killed and started again. Ends with statements and checks. Returns an exit code; exit_differs where a

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "actors/transfers/transfers.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally::job {
@@ -26,6 +28,17 @@ IdempotencyKey act_key(const char* what, std::size_t bar) {
 }
 
 }  // namespace
+
+std::vector<Message> payout_commands(const AccountNode& node) {
+  ShardReading reading(node.journal(), node.account());
+  std::vector<Message> commands;
+  for (const auto& [number, transfer] : reading.state<Transfers>(node.account()).open) {
+    if (transfer.status != TransferStatus::collected) continue;
+    commands.emplace_back(AdvanceTransfer{act_key("sent", number), OperatorId(demo_operator), number, TransferAction::send});
+    commands.emplace_back(AdvanceTransfer{act_key("seen", number), OperatorId(demo_operator), number, TransferAction::confirm});
+  }
+  return commands;
+}
 
 Performance::Performance(AccountNode& node, const std::vector<Series>& series, Script script, Note note)
     : node_(node), series_(series), script_(std::move(script)), note_(std::move(note)), resumed_at_(node.time().now()),
@@ -75,6 +88,8 @@ void Performance::act(const Cue& cue) {
   if (std::holds_alternative<TradeByTelephone>(cue.act)) trade_by_telephone();
   if (std::holds_alternative<ResolveDrifts>(cue.act)) resolve_drifts();
   if (std::holds_alternative<Rearm>(cue.act)) rearm();
+  if (std::holds_alternative<SendPayouts>(cue.act))
+    for (const Message& command : payout_commands(node_)) send(command);
 }
 
 void Performance::send(Message message) {
@@ -86,7 +101,7 @@ void Performance::send(Message message) {
 // An order in our account that did not come from us.
 void Performance::trade_by_telephone() {
   OrderCommanded order;
-  order.order = ClientOrderId("TELEPHONE-1");
+  order.order = ClientOrderId(telephone_order);
   order.batch = {ProductId("SPY"), BatchKind::shared, 1};
   order.quantity = Quantity::whole(5);
   order.commanded_at = node_.time().now();
@@ -101,7 +116,7 @@ void Performance::resolve_drifts() {
     const AccountBooks books = account_books(node_.journal(), node_.account(), node_.venue());
     for (const auto& [number, drift] : books.drifts) {
       if (drift.resolution || drift.kind != kind) continue;
-      ResolveDrift resolve{act_key("drift", number), OperatorId("ada"), number, "bought by telephone", {}, {}};
+      ResolveDrift resolve{act_key("drift", number), OperatorId(demo_operator), number, "bought by telephone", {}, {}};
       resolve.subscription = SubscriptionId(drift_taker);
       if (kind == DriftKind::position) resolve.price = node_.market().mark(drift.product)->price;
       send(resolve);
@@ -110,11 +125,11 @@ void Performance::resolve_drifts() {
 }
 
 void Performance::rearm() {
-  const Outcome asked = node_.command(RequestRearm{act_key("rearm", bar_), OperatorId("ada"), "drill over"}, "job");
+  const Outcome asked = node_.command(RequestRearm{act_key("rearm", bar_), OperatorId(demo_operator), "drill over"}, "job");
   for (const EntryPtr& entry : asked.cascade)
     for (const Event& event : entry->events)
       if (const auto* request = std::get_if<RearmRequested>(&event.body))
-        send(ConfirmRearm{act_key("confirm", bar_), OperatorId("ada"), request->request});
+        send(ConfirmRearm{act_key("confirm", bar_), OperatorId(demo_operator), request->request});
 }
 
 }  // namespace tally::job

@@ -16,6 +16,9 @@
 
 namespace tally::job {
 
+// The commands that carry out SendPayouts.
+std::vector<Message> payout_commands(const AccountNode& node);
+
 class Performance {
  public:
   using Note = std::function<void(const std::string&)>;

@@ -1,5 +1,7 @@
 #include "app/job/script.hpp"
 
+#include "messages/codes.hpp"
+
 namespace tally::job {
 namespace {
 
@@ -36,7 +38,7 @@ class Writer {
     add(bar, std::move(note), Message(signal));
   }
   void limits(std::size_t bar, RiskLimits limits, std::string note) {
-    add(bar, std::move(note), Message(ChangeLimits{key(bar), OperatorId("ada"), limits}));
+    add(bar, std::move(note), Message(ChangeLimits{key(bar), OperatorId(demo_operator), limits}));
   }
 
   const Profile& profile() const { return profile_; }
@@ -96,7 +98,7 @@ void trouble(Writer& write) {
             FailEntity{{EntityKind::subscription, Symbol("ann-btc")}});
   write.signal(write.at(45), "crossing", "BTC-USD", 0, nullptr, {});
 
-  write.add(write.at(85), "an operator halts new entries", Message(HaltTrading{write.key(0), OperatorId("ada"), "drill"}));
+  write.add(write.at(85), "an operator halts new entries", Message(HaltTrading{write.key(0), OperatorId(demo_operator), "drill"}));
   write.add(write.at(88), "the operator resumes trading (request, then confirmation)", Rearm{});
 }
 
@@ -110,6 +112,18 @@ void money_moves(Writer& write) {
             Message(AllotCapital{write.key(0), InvestorId("eve"), SubscriptionId("eve-eur"), Money::parse("5000")}));
 }
 
+// Only the alerts that the demo provokes are acknowledged, so that an unexpected one stays visible.
+void finish_tasks(Writer& write) {
+  const std::size_t last = write.at(100) - 1;
+  const OperatorId by(demo_operator);
+  write.add(last, "an operator sends cid's payout", SendPayouts{});
+  write.add(last, "dot keeps her deposit as cash", Message(KeepCash{write.key(last), by, InvestorId("dot")}));
+  write.add(last, "the operator acknowledges the alerts about the outside trade and the rejected exits",
+            Message(AlertAcknowledged{write.key(last), by, {}, telephone_order}));
+  for (const Code code : {Code::FORCED_FLAT_UNFILLED, Code::REDUCTION_UNFILLED})
+    write.add(last, {}, Message(AlertAcknowledged{write.key(last), by, RuleId(text_of(code))}));
+}
+
 }  // namespace
 
 Script script_of(const Profile& profile, std::size_t bars) {
@@ -118,6 +132,7 @@ Script script_of(const Profile& profile, std::size_t bars) {
   cross_completely(write);
   trouble(write);
   money_moves(write);
+  finish_tasks(write);
   return std::move(write.script);
 }
 

@@ -21,15 +21,19 @@ struct FailEntity {           // the entity throws at its next input
   EntityRef entity;
 };
 struct Rearm {};              // both steps
+struct SendPayouts {};        // marks the collected withdrawals as sent and confirmed
 
 struct Cue {
   std::string note;           // for the person who watches; empty: nothing to say
-  std::variant<Message, TradeByTelephone, ResolveDrifts, FailEntity, Rearm> act;
+  std::variant<Message, TradeByTelephone, ResolveDrifts, FailEntity, Rearm, SendPayouts> act;
 };
 
 // Cues by bar, 0-based; they come after the bar is seen. `bars` is the length of the job.
 using Script = std::multimap<std::size_t, Cue>;
 Script script_of(const Profile& profile, std::size_t bars);
+
+inline constexpr const char* demo_operator = "ada";
+inline constexpr const char* telephone_order = "TELEPHONE-1";
 
 // Who takes a drift of SPY.
 inline constexpr std::string_view drift_taker = "ann-spy";

@@ -11,11 +11,14 @@
 #include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/failure.hpp"
+#include "node/views/topics/cursor_table.hpp"
+#include "node/views/topics/topic_files.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
 
-constexpr const char* notifier_topics = "system.alert,system.acknowledgement,system.subscription";
+constexpr const char* notifier_topics = "system.acknowledgement,system.alert,system.subscription";  // sorted, as it is stored
 
 // Without this check, the notifier would open the data directory itself, and delay a node that is starting.
 std::unique_ptr<TopicAccess> running_topics(const Where& where) {
@@ -25,7 +28,31 @@ std::unique_ptr<TopicAccess> running_topics(const Where& where) {
   return access;
 }
 
+// A node sets a damaged file aside, so that must not fail a restore.
+std::vector<TopicCursor> readable_cursors(const DataDirectory& data) try {
+  return cursors_of(read_file(cursors_file(data)));
+} catch (const std::exception&) {
+  return {};
+}
+
 }  // namespace
+
+void skip_restored_alerts(const DataDirectory& restored, Symbol account, Offset end) {
+  const std::vector<TopicCursor> before = readable_cursors(restored);
+  const auto is_of_notifier = [&](const TopicCursor& row) {
+    return !row.gone && row.shard == account.text() && row.topics == notifier_topics;
+  };
+  std::vector<TopicCursor> rows = before;
+  for (TopicCursor& row : rows) {
+    const auto is_its_first_cursor = [&](const TopicCursor& first) {
+      return is_of_notifier(first) && row.name.starts_with(first.name + '.');
+    };
+    if (!is_of_notifier(row) || std::ranges::none_of(before, is_its_first_cursor)) continue;
+    row.offset = end;
+    row.mark = 0;
+  }
+  if (rows != before) write_file_atomically(cursors_file(restored), cursors_text(rows));
+}
 
 AlertReader::AlertReader(const Where& where, const NotifySettings& settings, const std::string& from)
     : access_(running_topics(where)),
@@ -62,11 +89,10 @@ NodeHealth AlertReader::health() {
   return response.empty() ? NodeHealth{} : health_in(response);
 }
 
-std::string AlertReader::report(boost::json::object request) {
+boost::json::object AlertReader::report(boost::json::object request) {
   request["op"] = "notifier_report";
   request["account"] = account_.text();
-  const boost::json::object response = try_request(request);
-  return response.contains("shutdown") ? std::string(response.at("shutdown").as_string()) : "";
+  return try_request(request);
 }
 
 NodeLeadership AlertReader::leadership() {

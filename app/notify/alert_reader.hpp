@@ -8,12 +8,17 @@
 #include <functional>
 
 #include "app/notify/settings.hpp"
+#include "node/config/data_directory.hpp"
 #include "node/core/health.hpp"
 #include "node/views/topics/topic_reader.hpp"
 
 namespace tally {
 
 enum class NodeLeadership : std::uint8_t { leader, follower, no_leader };
+
+// Moves the destinations' cursors of a restored data directory to `end`, where the account's journal ends. A backup's cursors
+// lag behind what the lost node has sent, and its alerts may ask for something that was done long ago.
+void skip_restored_alerts(const DataDirectory& restored, Symbol account, Offset end);
 
 // All members throw Failure if the node goes down.
 class AlertReader {
@@ -24,8 +29,8 @@ class AlertReader {
   std::string account() const { return std::string(account_.text()); }
   NodeLeadership leadership();
   NodeHealth health();  // empty if the node cannot report it now
-  // Sends a request for DeliveryWatch::take_report(). Returns the node's shutdown notice, if it has one.
-  std::string report(boost::json::object request);
+  // Sends a request for DeliveryWatch::take_report(). Returns its response.
+  boost::json::object report(boost::json::object request);
 
   // Starts again at the cursors. Returns each destination's position.
   std::vector<Offset> rewind();

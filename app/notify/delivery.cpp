@@ -15,7 +15,7 @@ namespace {
 
 Severity severity_of(const Notification& notification) {
   if (notification.kind == NotificationKind::node_down) return Severity::critical;
-  if (notification.kind == NotificationKind::shutdown) return Severity::warning;
+  if (notification.kind == NotificationKind::shutdown && !notification.is_routine) return Severity::warning;
   return notification.alerts.empty() ? Severity::info : notification.alerts.front().newest.severity;
 }
 

@@ -14,6 +14,11 @@ namespace tally {
 
 class Journal;
 
+struct ShutdownNotice {
+  std::string text{};       // empty if the account has no position and no open order
+  bool is_routine = false;  // no order is open, and each position is simply held or has a stop at the broker
+};
+
 class DeliveryWatch {
  public:
   explicit DeliveryWatch(std::chrono::milliseconds silence_limit = std::chrono::seconds(30)) : silence_limit_(silence_limit) {}
@@ -44,7 +49,8 @@ class DeliveryWatch {
     Clock::time_point at = Clock::now();
     std::map<std::string, std::string> failures{};  // by destination
     bool notifies_operator = true;
-    bool has_announced = false;  // the notifier has finished sending the shutdown warning
+    bool has_announced = false;                            // the notifier has finished sending the shutdown warning
+    std::map<std::string, std::vector<SentAlert>> sent{};  // by destination, for the standbys
   };
 
   bool is_silent(const Report& report) const { return Clock::now() - report.at >= silence_limit_; }
@@ -54,7 +60,7 @@ class DeliveryWatch {
   mutable std::mutex mutex_;
   std::condition_variable reported_;
   std::map<Key, Report> reports_;
-  std::map<std::string, std::string> notices_;  // by account
+  std::map<std::string, ShutdownNotice> notices_;  // by account
 };
 
 // The health problem for low disk space. It is critical if this node `leads` an account.

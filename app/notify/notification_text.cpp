@@ -66,7 +66,8 @@ std::string alert_paragraph(const AlertGroup& group) {
 
 const char* alert_list_hint(const Notification& notification) {
   if (!notification.for_operator) return "";
-  return notification.kind == NotificationKind::reminder ? " Run `tally alert list`." : " Run `tally alert list --all`.";
+  return notification.kind == NotificationKind::reminder ? " Run `tally alert list`."
+                                                         : " Run `tally status` and `tally alert list --all`.";
 }
 
 // Summarizes the alerts that did not fit. It names their rules, so that many alerts of one rule do not hide another rule.
@@ -112,8 +113,9 @@ std::string notification_text(const Notification& notification, const std::strin
   const std::size_t room = notification_bytes_max - head.size();
   if (notification.alerts.empty())
     return notification.note.empty() ? head : head + '\n' + shortened_text(as_utf8(notification.note), room - 2) + '\n';
-  const std::string foot =
-      notification.kind == NotificationKind::reminder ? "\nRun `tally alert ack` to stop these reminders.\n" : "";
+  const std::string foot = notification.kind == NotificationKind::reminder
+                               ? "\nFix the cause or run `tally alert ack` to stop these reminders.\n"
+                               : "";
   return head + alert_paragraphs(notification, room - foot.size()) + foot;
 }
 

@@ -1,4 +1,4 @@
-// The notifier process. It reads an account's alerts from the node and delivers them through one channel per destination. It also
+// The notifier process. It reads an account's alerts and status, and delivers them through one channel per destination. It also
 // pings the dead man's switch, an external monitor that raises the alarm when the pings stop.
 #include "app/notify/notifier.hpp"
 
@@ -11,6 +11,8 @@
 #include "app/notify/alert_reader.hpp"
 #include "app/notify/delivery.hpp"
 #include "app/notify/duties.hpp"
+#include "app/notify/sent_alerts_file.hpp"
+#include "app/notify/triage.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "messages/codes.hpp"
@@ -41,11 +43,12 @@ void log_notifier(const std::string& line) { std::cout << iso_time(wall_time()) 
 
 // One destination, or the dead man's switch.
 struct NotifyChannel {
-  NotifyChannel(NotifyDestination target, const NotifyIntervals& intervals)
-      : destination(std::move(target)), outbox(intervals, is_for_operator()) {}
+  NotifyChannel(NotifyDestination target, const NotifyIntervals& intervals, const StatusWatch& status)
+      : destination(std::move(target)), outbox(intervals, is_for_operator()), triage(destination, outbox, status) {}
 
   NotifyDestination destination;
   Outbox outbox;
+  Triage triage;
   bool active = false;                // this notifier is the one that delivers to it
   Offset started_after = 0;           // its cursor when reading began
   std::optional<Notification> due{};  // set until the attempt has ended
@@ -58,9 +61,13 @@ struct NotifyChannel {
 
   bool is_switch() const { return destination.name == DeadMansSwitch::name; }
   bool is_for_operator() const { return destination.investor.empty(); }
+  std::string name() const { return destination.name; }
+  // A new phone under the old name has received nothing yet.
+  std::string identity() const { return destination.name + ' ' + secret_file_of(destination); }
   void forget_failure() {
     failing_since.reset();
     lasting_failure.clear();
+    triage.set_failing(false);
   }
 };
 
@@ -79,6 +86,15 @@ class Notifier {
                   .interval = std::chrono::seconds(std::min<std::int64_t>(settings.intervals.down_seconds, 5))});
   }
   ~Notifier() { stop_sending(); }
+
+  // Continues from the state in `file`, and keeps it there. Only the first call counts.
+  void remember_in(const std::filesystem::path& file) {
+    if (sent_file_) return;
+    const std::scoped_lock lock(mutex_);
+    for (const DeliveryHealth& row : sent_file_.emplace(file).read())
+      for (const auto& channel : channels_)
+        if (row.destination == channel->identity()) channel->triage.restore(row.sent);
+  }
 
   // Runs until `stop` returns true. Throws Failure when the node goes down.
   void follow(AlertReader& reader, const std::function<bool()>& stop) {
@@ -104,9 +120,11 @@ class Notifier {
       if (leadership != NodeLeadership::no_leader) healthy_at_ = steady_time();
       dispatch();
       lock.unlock();
+      store_sent_alerts();
       report(reader);
     }
     stop_sending();
+    store_sent_alerts();
     save(reader, previously_served);
   }
 
@@ -123,7 +141,7 @@ class Notifier {
   using Channels = std::vector<std::unique_ptr<NotifyChannel>>;
 
   void add_channel(Channels& channels, const NotifyDestination& destination) {
-    NotifyChannel& channel = *channels.emplace_back(std::make_unique<NotifyChannel>(destination, settings_.intervals));
+    NotifyChannel& channel = *channels.emplace_back(std::make_unique<NotifyChannel>(destination, settings_.intervals, status_));
     channel.sender.start({.name = channel.is_switch() ? "dead-mans-switch" : "destination/" + destination.name,
                           .step = [this, &channel] { send(channel); },
                           .silence_limit = std::chrono::seconds(settings_.intervals.timeout_seconds + 30)});
@@ -151,6 +169,7 @@ class Notifier {
     for (const auto& channel : channels_)
       delivers_to_.push_back(delivers || must_take_over_delivery(health, reader.account(), channel->destination.name));
     const std::scoped_lock lock(mutex_);
+    copy_sent_alerts(health, reader.account());
     for (const Channels* channels : {&channels_, &dead_mans_switch_})
       for (const auto& channel : *channels) {
         channel->obstacle = destination_setup_error(channel->destination);
@@ -159,6 +178,28 @@ class Notifier {
         if (std::exchange(channel->secret_modified_at, written) != written) channel->outbox.retry_now();
       }
     return delivers_to_;
+  }
+
+  // A standby copies what the leader has sent, so that it can send the ends after a failover. The caller holds the lock.
+  void copy_sent_alerts(const NodeHealth& health, const std::string& account) {
+    const AccountHealth* status = health.find(account);
+    for (const DeliveryHealth& row : health.deliveries) {
+      if (!status || row.node != status->leader || row.account != account) continue;
+      for (std::size_t at = 0; at < channels_.size(); ++at)
+        if (!delivers_to_[at] && row.destination == channels_[at]->name()) channels_[at]->triage.restore(row.sent);
+    }
+  }
+
+  std::vector<DeliveryHealth> sent_alerts(std::string (NotifyChannel::*label)() const) {
+    const std::scoped_lock lock(mutex_);
+    std::vector<DeliveryHealth> rows;
+    rows.reserve(channels_.size());
+    for (const auto& channel : channels_) rows.push_back({.destination = (*channel.*label)(), .sent = channel->triage.sent()});
+    return rows;
+  }
+
+  void store_sent_alerts() {
+    if (sent_file_) sent_file_->write(sent_alerts(&NotifyChannel::identity));
   }
 
   // Pings the dead man's switch. Each ping requires a fresh health report, so the pings stop if the node hangs.
@@ -199,13 +240,16 @@ class Notifier {
         has_announced &= !channel->shutdown_notice_pending;
       }
     lock.unlock();
-    std::string notice = reader.report({{"cursor", settings_.supervised ? "" : settings_.cursor},
-                                        {"failures", std::move(failures)},
-                                        {"tells_operator", notifies_operator},
-                                        {"has_announced", has_announced}});
-    if (notice.empty() || std::exchange(has_shutdown_notice_, true)) return;
+    const boost::json::object sent = health_json({.node = "", .deliveries = sent_alerts(&NotifyChannel::name)});
+    const boost::json::object response = reader.report({{"cursor", settings_.supervised ? "" : settings_.cursor},
+                                                        {"failures", std::move(failures)},
+                                                        {"deliveries", sent.at("deliveries")},
+                                                        {"tells_operator", notifies_operator},
+                                                        {"has_announced", has_announced}});
+    if (!response.contains("shutdown") || std::exchange(has_shutdown_notice_, true)) return;
     lock.lock();
-    notice_ = std::move(notice);
+    notice_.note = response.at("shutdown").as_string();
+    notice_.is_routine = response.contains("is_routine") && response.at("is_routine").as_bool();
     for (const auto& channel : channels_) channel->shutdown_notice_pending = channel->is_for_operator();
     dispatch();
   }
@@ -214,29 +258,49 @@ class Notifier {
     const std::vector<Offset> positions = reader.rewind();
     const std::scoped_lock lock(mutex_);
     for (std::size_t at = 0; at < channels_.size(); ++at) {
-      channels_[at]->outbox.clear();
+      channels_[at]->triage.restore(channels_[at]->triage.sent());
       channels_[at]->started_after = positions[at];
       channels_[at]->active = false;  // until all open alerts have been read
     }
     open_alerts_ = {};
+    status_ = {};
     read_through_ = 0;
     log_notifier("following the alerts of " + reader.account());
   }
 
+  void read_status(AlertReader& reader) {
+    const NodeHealth health = reader.health();
+    const std::scoped_lock lock(mutex_);
+    status_.update(health, reader.account(), steady_time());
+  }
+
+  // The caller holds the lock.
+  void run_triage(const std::vector<bool>& delivers_to) {
+    std::vector<Triage*> served;
+    for (std::size_t at = 0; at < channels_.size(); ++at)
+      if (delivers_to[at]) served.emplace_back(&channels_[at]->triage)->update(open_alerts_, read_through_);
+    std::erase_if(open_alerts_.groups(), [&](const auto& group) {
+      return std::ranges::none_of(served, [&](const Triage* triage) { return triage->follows(group.first); }) &&
+             status_.has_ended(sent_alert_of(group.second.newest));
+    });
+  }
+
   void read(AlertReader& reader, const std::vector<bool>& delivers_to) {
+    read_status(reader);
     const Offset through = reader.read([&](const Message& message, Offset offset) {
       const std::scoped_lock lock(mutex_);
       fold_open_alerts(open_alerts_, message, offset);
       const auto* alert = std::get_if<AlertTriggered>(&message);
       for (std::size_t at = 0; alert && at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
-        if (!delivers_to[at] || offset <= channel.started_after || alert->severity < channel.destination.severity) continue;
+        if (!delivers_to[at] || offset <= channel.started_after) continue;
         const auto visible = channel.is_for_operator() ? *alert : reader.for_investor(channel.destination.investor, *alert);
-        if (visible) channel.outbox.add(*visible, offset);
+        if (visible) channel.triage.add(*visible, offset);
       }
     });
     std::unique_lock lock(mutex_);
     read_through_ = through;
+    run_triage(delivers_to);
     if (!std::exchange(has_delivered_, false) && steady_time().ns - saved_at_.ns < idle_save_interval_ns) return;
     lock.unlock();
     save(reader, delivers_to);
@@ -247,7 +311,7 @@ class Notifier {
     std::unique_lock lock(mutex_);
     std::vector<Offset> delivered;
     for (std::size_t at = 0; at < channels_.size(); ++at)
-      delivered.push_back(delivers_to[at] ? channels_[at]->outbox.delivered_through(read_through_) : 0);
+      delivered.push_back(delivers_to[at] ? channels_[at]->triage.delivered_through(read_through_) : 0);
     const Offset before_open = open_alerts_.before_oldest(read_through_);
     saved_at_ = steady_time();
     lock.unlock();
@@ -258,9 +322,10 @@ class Notifier {
   void dispatch() {
     for (const auto& channel : channels_) {
       if (channel->due) continue;
-      channel->due = channel->shutdown_notice_pending
-                         ? Notification{NotificationKind::shutdown, {}, open_alerts_.groups().size(), notice_}
-                         : channel->outbox.take(open_alerts_, {healthy_at_, channel->active}, steady_time());
+      const AlertGroups open = channel->is_for_operator() ? channel->triage.reminders(open_alerts_) : AlertGroups{};
+      notice_.open_critical = open.groups().size();
+      channel->due =
+          channel->shutdown_notice_pending ? notice_ : channel->outbox.take(open, {healthy_at_, channel->active}, steady_time());
       if (channel->due) channel->sender.wake();
     }
   }
@@ -286,6 +351,7 @@ class Notifier {
     lock.lock();
     const Time now = steady_time();
     if (failed) {
+      channel.triage.set_failing(true);
       channel.outbox.failed(due, now);
       if (channel.is_switch()) next_switch_check_ = began + std::min(switch_retry_ns, switch_interval_ns());
       // A full-text follow-up resends alerts that failed before, so its failure does not mean that the destination is down.
@@ -312,8 +378,10 @@ class Notifier {
   Time check_seen_at_;
   std::optional<std::string> switch_obstacle_;
   bool has_shutdown_notice_ = false;
+  std::optional<SentAlertsFile> sent_file_;
 
   std::mutex mutex_;  // guards everything below but the workers
+  StatusWatch status_;
   Channels channels_;
   Channels dead_mans_switch_;  // the dead man's switch, if one is configured
   Time next_switch_check_;
@@ -321,7 +389,7 @@ class Notifier {
   Offset read_through_ = 0;
   Time healthy_at_ = steady_time();
   std::string account_;
-  std::string notice_;          // the node's shutdown notice
+  Notification notice_{NotificationKind::shutdown};
   bool has_delivered_ = false;  // since the cursors were saved
   Time saved_at_;
   Worker timer_;
@@ -344,12 +412,15 @@ void report_full_disk(const Where& where, const NotifySettings& settings) {
 
 void run_notifier(const Where& where, const NotifySettings& settings, const std::string& from,
                   const std::function<bool()>& stop) {
-  Notifier notifier(settings, {where.data ? std::filesystem::absolute(*where.data).string() : "", where.account.value_or("")});
+  std::filesystem::path data = where.data ? std::filesystem::absolute(*where.data) : std::filesystem::path();
+  if (data.filename() == ".") data = data.parent_path();  // tallyd passes "."
+  Notifier notifier(settings, {data.string(), where.account.value_or("")});
   std::string reported;
   while (!stop()) {
     try {
       AlertReader reader(where, settings, from);
       reported.clear();
+      notifier.remember_in(data_directory(where).path / (".sent-alerts." + reader.account() + '.' + settings.cursor));
       notifier.follow(reader, stop);
     } catch (const BadRequest&) {
       throw;

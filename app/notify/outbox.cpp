@@ -5,12 +5,20 @@
 #include <algorithm>
 
 #include "app/notify/notification_text.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
 
 bool has_elapsed(const std::optional<Time>& since, std::int64_t seconds, Time now) {
   return !since || now.ns - since->ns >= seconds * ns_per_s;
+}
+
+// The text has room for only a few alerts. An incomplete restore leads its severity, because it causes many of the others.
+void sort_by_urgency(std::vector<AlertGroup>& alerts) {
+  std::ranges::stable_sort(alerts, std::greater(), [](const AlertGroup& group) {
+    return std::pair(group.newest.severity, group.newest.rule == Code::RESTORE_INCOMPLETE);
+  });
 }
 
 // If even the count-only form fails, the destination is down, so the next attempt uses the full message again.
@@ -28,6 +36,19 @@ void Outbox::clear() {
   pending_ = {};
   sending_ = {};
   follow_ups_.clear();
+}
+
+bool Outbox::holds(const AlertGroups::Key& key) const {
+  for (const std::vector<AlertGroup>& part : follow_ups_)
+    for (const AlertGroup& group : part)
+      if (group.newest.rule.text() == key.first && group.newest.subject == key.second) return true;
+  return pending_.groups().contains(key) || sending_.groups().contains(key);
+}
+
+void Outbox::withdraw(const AlertGroups::Key& key) {
+  pending_.groups().erase(key);
+  sending_.groups().erase(key);
+  sent_.erase(key);
 }
 
 // An investor cannot list the alerts that a text omits, so their alerts are spread over several notifications.
@@ -63,7 +84,7 @@ std::optional<Notification> Outbox::due_alerts(Time now) {
   if (sending.empty()) return std::nullopt;
   Notification notification;
   for (const auto& [key, group] : sending) notification.alerts.push_back(group);
-  std::ranges::stable_sort(notification.alerts, std::greater(), [](const AlertGroup& group) { return group.newest.severity; });
+  sort_by_urgency(notification.alerts);
   return notification;
 }
 
@@ -72,6 +93,7 @@ std::optional<Notification> Outbox::due_reminder(const AlertGroups& open_alerts,
   Notification reminder{NotificationKind::reminder};
   for (const auto& [key, group] : open_alerts.groups())
     if (reminder.alerts.size() < alerts_per_notification) reminder.alerts.push_back(group);
+  sort_by_urgency(reminder.alerts);
   return reminder;
 }
 

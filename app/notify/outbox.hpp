@@ -3,7 +3,7 @@
 // Invariants
 // - An alert stays pending until a notification that includes or counts it is delivered.
 // - Alerts with the same rule and subject are sent at most once per grouping interval, unless their severity rises.
-// - A critical alert is repeated until it is acknowledged.
+// - A critical alert is repeated while the caller lists it as open.
 // - The retry delay of a failed notification doubles, up to five minutes. A different notification waits at most ten seconds.
 // - One rejected message cannot block the queue. A failure may be an outage or a rejection of the content, so from the second
 //   failure on, a message with only the number of alerts is tried at once. If it arrives, the alerts are resent as follow-ups, at
@@ -31,11 +31,12 @@ enum class NotificationForm : std::uint8_t {
 struct Notification {
   NotificationKind kind = NotificationKind::alert;
   std::vector<AlertGroup> alerts{};  // the most severe first
-  std::size_t open_critical = 0;     // groups that are not acknowledged
+  std::size_t open_critical = 0;     // groups that have neither ended nor been acknowledged
   std::string note{};                // the text of a notification that has no alerts
   NotificationForm form = NotificationForm::full;
   bool is_follow_up = false;  // resends alerts for which only a count was delivered
   bool for_operator = true;
+  bool is_routine = false;  // a shutdown that leaves no position without its stop
 };
 
 // The notifier's view of its node.
@@ -53,6 +54,10 @@ class Outbox {
   Outbox(const NotifyIntervals& intervals, bool for_operator) : intervals_(intervals), for_operator_(for_operator) {}
 
   void add(const AlertTriggered& alert, Offset offset) { pending_.add(alert, offset); }
+  // Whether an alert with this rule and subject is not delivered yet.
+  bool holds(const AlertGroups::Key& key) const;
+  // Drops such alerts. The next one does not wait for the grouping interval.
+  void withdraw(const AlertGroups::Key& key);
   // Forgets the pending alerts. The cursor has not passed them, so they are read again.
   void clear();
 

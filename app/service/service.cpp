@@ -40,7 +40,7 @@ void for_each_account(const Service::Host& host, const std::function<void(Symbol
 
 }  // namespace
 
-// The service's four background workers. They run more often on a cluster node, because failover depends on them.
+// The service's background workers. They run more often on a cluster node, because failover depends on them.
 class Service::Workers {
  public:
   Workers(Service& service, Host host) : service_(service), host_(std::move(host)) {
@@ -62,9 +62,13 @@ class Service::Workers {
                     .interval = in_cluster ? service_configure_every : service_quiet_every,
                     .silence_limit = std::chrono::minutes(10),  // a new standby copies a long archive
                     .consequence = "reports and charts lack the newest bars"});
+    backups_.start({.name = backup_worker,
+                    .step = [this] { back_up(); },
+                    .interval = service_quiet_every,
+                    .consequence = "no automatic backup is made"});
   }
   ~Workers() {
-    const auto all = {&archive_, &brokers_, &alerts_, &processes_};
+    const auto all = {&backups_, &archive_, &brokers_, &alerts_, &processes_};
     for (Worker* worker : all) worker->request_stop();
     for (Worker* worker : all) worker->stop();
     service_.stop_standby_checks();
@@ -103,10 +107,14 @@ class Service::Workers {
     next_archive_ = Clock::now() + service_configure_every - service_update_every;
   }
 
+  void back_up() {
+    if (service_.backups_.step(*host_.journal, host_.accounts())) backups_.wake_after(service_update_every);
+  }
+
   Service& service_;
   const Host host_;
   Clock::time_point configured_at_, next_archive_;
-  Worker processes_, alerts_, brokers_, archive_;
+  Worker processes_, alerts_, brokers_, archive_, backups_;
 };
 
 std::shared_ptr<void> Service::supervise(Host host) {
@@ -236,6 +244,7 @@ void Service::update(const Host& host) {
   ServiceReport machine;
   if (host.problems) machine.problems = host.problems();
   std::ranges::copy(clock_problems(), std::back_inserter(machine.problems));
+  std::ranges::copy(backups_.problems(), std::back_inserter(machine.problems));
   if (!host.journal->accepts_commands())
     machine.problems.push_back(disk_low_problem(std::ranges::any_of(host.accounts(), host.leads)));
   if (const auto process = console_.status(); process.planned) machine.add("", "console", process);

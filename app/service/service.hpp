@@ -1,13 +1,15 @@
-// The supervisor of tallyd's child processes: the console, and the processes that its accounts' profiles name. It has four
+// The supervisor of tallyd's child processes: the console, and the processes that its accounts' profiles name. It has five
 // workers:
 // - `processes` starts and stops processes to match the current configuration. It never blocks on another process.
 // - `alerts` raises one alert for each lasting problem of the node.
 // - `broker-watch` checks the broker connections.
 // - `bar-archive` archives the brokers' bars.
+// - `backups` starts the automatic backups.
 #pragma once
 
 #include "app/notify/delivery_watch.hpp"
 #include "app/service/account_service.hpp"
+#include "app/service/automatic_backups.hpp"
 #include "app/service/bar_archiver.hpp"
 #include "node/core/worker.hpp"
 
@@ -34,6 +36,7 @@ class Service final : public ServiceHooks {
   [[nodiscard]] std::shared_ptr<void> supervise(Host host);
 
   DeliveryWatch& deliveries() { return deliveries_; }
+  AutomaticBackups& backups() { return backups_; }
 
   void check_change(const Profile& before, const Profile& after, const Journal& journal, bool contacts_broker) const override;
   void validate(const Profile& profile) const override;
@@ -75,6 +78,7 @@ class Service final : public ServiceHooks {
   std::map<Symbol, ParsedProfile> profiles_;
   std::map<Symbol, BarArchiver> archivers_;
   DeliveryWatch deliveries_;
+  AutomaticBackups backups_{data_};
   std::mutex alerts_mutex_;  // guards problems_
   std::map<std::string, Problem> problems_;
   std::optional<PortReservation> console_port_;

@@ -96,6 +96,7 @@ Service::BrokerReach Service::broker_reach(Symbol account) const {
 
 void Service::report(NodeHealth& health) const {
   deliveries_.report_to(health);
+  backups_.report_to(health);
   for (const auto& [account, own] : current_reports()) {
     health.workers.insert(health.workers.end(), own.workers.begin(), own.workers.end());
     health.processes.insert(health.processes.end(), own.processes.begin(), own.processes.end());

@@ -2,6 +2,9 @@
 //
 // A test is repeated when its inputs change, and every ten minutes. A failed test is repeated sooner. A leader already uses its
 // programs and keys for trading, so it only repeats failed program tests. Thread-safe.
+//
+// A failed program is tested every 35 s. The keys fail if the broker refuses them or is silent twice in a row. They are then
+// tested each minute, and every 15 s while the leader is disconnected.
 #pragma once
 
 #include <list>

@@ -9,6 +9,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "app/backtest/config/plan_file.hpp"
+#include "app/backup/backup_folder.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/commands/operations/config_commands.hpp"
 #include "app/commands/investors/opening_import.hpp"
@@ -18,6 +19,7 @@
 #include "app/setup/broker_files.hpp"
 #include "app/setup/first_plan.hpp"
 #include "app/setup/prompt.hpp"
+#include "node/account/bundle/alert_change.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/fresh_key.hpp"
@@ -81,7 +83,8 @@ class AccountSetup {
   AccountSetup(const CommandLine& line, const SetupAnswers& answers)
       : answers_(answers),
         interactive_(can_prompt() && !answers.yes),
-        draft_(data_directory(line.where)),
+        data_(data_directory(line.where)),
+        draft_(data_),
         draft_command_line_(line) {
     draft_command_line_.where = {draft_.path(), {}};
     draft_command_line_.json = false;
@@ -101,6 +104,7 @@ class AccountSetup {
     ask_for_alerts();
     ask_for_investor();
     ask_for_protection();
+    ask_for_backups();
     spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
     record_with_notifier();
     if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
@@ -191,8 +195,18 @@ class AccountSetup {
       real_money_ = money == "real";
       plan_.broker->choose_real_money(real_money_);
     });
+    if (plan_.broker->is_preset() && plan_.broker->venue() == "okx") ask_for_okx_region();
     for (const std::string& setting : answers_.settings) plan_.broker->set(setting);
     if (answers_.fractional) plan_.broker->set("fractional=true");
+  }
+
+  void ask_for_okx_region() {
+    if (std::ranges::any_of(answers_.settings, [](const std::string& setting) { return setting.starts_with("region="); })) return;
+    ask({"--setting", "Region of your OKX account (eu for the EEA, us, or global)", "global"}, "",
+        [&](const std::string& region) {
+          if (region != "eu" && region != "us" && region != "global") throw BadRequest("choose eu, us or global");
+          plan_.broker->set("region=" + region);
+        });
   }
 
   void ask_for_products() {
@@ -352,6 +366,17 @@ class AccountSetup {
         profile, with_protection(read_file(profile), plan_, answers_.protection, draft_command_line_.by, asks_details()));
   }
 
+  // A script that gives every other answer is not asked, even if it was started from a terminal.
+  void ask_for_backups() const {
+    answer_question({"--backup", "Folder for automatic backups (its full path on another disk, or none)", "none"},
+                    answers_.backup, asks_details() && has_asked_question(), [&](const std::string& typed) {
+                      if (typed == "none" || typed == "no") return;
+                      if (answers_.backup.empty() && typed.find('/') == std::string::npos)
+                        throw BadRequest("type a path such as /media/ada/disk/tally, or none");
+                      set_backup_folder({draft_.path()}, prepare_backup_folder(data_, typed));
+                    });
+  }
+
   void deposit() {
     const Money available = whole_units(plan_.survey.cash, one_cent).whole;
     ask({"--deposit", "Opening deposit in " + plan_.currency(), plan_.broker ? available.text() : "100000"}, answers_.deposit,
@@ -486,6 +511,7 @@ class AccountSetup {
 
   const SetupAnswers& answers_;
   const bool interactive_;
+  const DataDirectory data_;
   const AccountDraft draft_;
   CommandLine draft_command_line_;  // for commands to the draft
   AccountPlan plan_;

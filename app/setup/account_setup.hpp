@@ -20,6 +20,7 @@ struct SetupAnswers {
   ProtectionAnswers protection{};
   bool fractional = false;
   std::string plan_file{};
+  std::string backup{};
 };
 
 struct CreatedAccount {

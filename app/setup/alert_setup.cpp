@@ -11,8 +11,8 @@
 #include "app/exit_code.hpp"
 #include "app/notify/delivery.hpp"
 #include "app/setup/prompt.hpp"
+#include "node/account/bundle/alert_change.hpp"
 #include "node/broker/key_file.hpp"
-#include "node/config/yaml_keys.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {
@@ -25,17 +25,6 @@ constexpr const char* switch_secret_file = "switch.key";
 NotifyDestination phone_for(const std::string& url) {
   if (url.starts_with("http://") || url.starts_with("https://")) return {.name = "phone", .webhook_file = phone_secret_file};
   return {"phone", "", {"apprise", "--config", phone_secret_file}};
-}
-
-std::string with_phone(const std::string& text, const NotifyDestination& phone) {
-  const std::string item = "{name: phone, severity: warning, " +
-                           (phone.command.empty() ? "webhookFile: " + phone.webhook_file
-                                                  : "command: [apprise, --config, " + secret_file_of(phone) + ']') +
-                           '}';
-  if (text.empty()) return "destinations:\n  - " + item + '\n';
-  const std::string others = yaml_values(text)[{"destinations"}];  // in flow style
-  const std::string list = '[' + item + (others.size() > 2 ? ", " + others.substr(1) : "]");
-  return with_yaml_changes(text, {YamlChange{{"destinations"}, std::nullopt, list}});
 }
 
 struct SecretQuestion {
@@ -113,7 +102,7 @@ void set_up_phones(std::vector<NotifyDestination> phones, std::optional<std::str
   if (!is_name_free || (!phones.empty() && !given)) return;
   const char* text = "Phone for alerts (an apprise URL such as tgram://TOKEN/CHAT, or a webhook";
   if (const auto phone = provide_secret({"--phone", text, given, phone_for}, interactive))
-    setup.text = with_phone(setup.text, *phone);
+    setup.text = with_phone(setup.text, secret_file_of(*phone), phone->command.empty());
 }
 
 void set_up_switch(DeadMansSwitch settings, const std::optional<std::string>& given, bool interactive, AlertSetup& setup) {
@@ -123,8 +112,7 @@ void set_up_switch(DeadMansSwitch settings, const std::optional<std::string>& gi
   if (!provide_secret({"--dead-mans-switch", text, given, [&](const auto&) { return settings.destination(); }}, interactive))
     setup.works &= is_new;
   else if (is_new)
-    setup.text = setup.text.empty() ? "deadMansSwitch: {urlFile: " + settings.url_file + "}\n"
-                                    : with_yaml_value(setup.text, {"deadMansSwitch", "urlFile"}, settings.url_file);
+    setup.text = with_dead_mans_switch(setup.text, settings.url_file);
 }
 
 }  // namespace
@@ -153,10 +141,6 @@ AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string&
   set_up_phones(settings.destinations, phone, interactive, setup);
   set_up_switch(settings.dead_mans_switch, url, interactive, setup);
   return setup;
-}
-
-std::string with_notifier(const std::string& profile) {
-  return with_yaml_value(profile, {"service", "notifier"}, default_notifier_file);
 }
 
 void offer_alerts_after_join(const std::filesystem::path& folder, std::vector<std::string> notifiers, const AlertAnswers& answers,

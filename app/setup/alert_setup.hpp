@@ -12,8 +12,6 @@
 
 namespace tally {
 
-inline constexpr const char* default_notifier_file = "notify.yaml";
-
 struct AlertAnswers {
   std::optional<std::filesystem::path> phone{};
   std::optional<std::filesystem::path> dead_mans_switch{};
@@ -30,7 +28,6 @@ void add_alert_options(Command& command, AlertAnswers& answers);
 // Then tests the switch and each operator destination. A new secret is kept only if its test succeeds. Throws CommandFailed if
 // the test fails for a secret that was given as an option.
 AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string& text, const AlertAnswers& answers, bool may_ask);
-std::string with_notifier(const std::string& profile);
 
 // `notifiers` has the text of each account's notifier file, as far as it is known.
 void offer_alerts_after_join(const std::filesystem::path& folder, std::vector<std::string> notifiers, const AlertAnswers& answers,

@@ -29,6 +29,7 @@ class BrokerChoice {
   void set(const std::string& assignment);         // KEY=VALUE, for the adapter's `settings`
 
   const std::string& venue() const { return venue_; }
+  bool is_preset() const { return !preset_.empty(); }  // false for a broker file
   const std::string& default_products() const { return default_products_; }
   // The key file that the broker file names, if it exists.
   const std::optional<std::filesystem::path>& key_file() const { return key_file_; }

@@ -42,10 +42,10 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
-# For the ccxt and Alpaca adapters, rehearsals and Python strategies, and alerts by webhook.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18.19), npm, python3, curl")
-# For models, and alerts through other services.
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, apprise")
+# For the ccxt and Alpaca adapters, rehearsals and Python strategies, and alerts.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18.19), npm, python3, curl, apprise")
+# For models.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/tools/cmake/service/postinst ${PROJECT_SOURCE_DIR}/tools/cmake/service/prerm
                                        ${PROJECT_SOURCE_DIR}/tools/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

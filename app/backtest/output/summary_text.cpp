@@ -282,7 +282,10 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   row("initial equity", money(summary.initial_equity));
   row("final equity", money(summary.final_equity));
   row("last fill", summary.last_fill.empty() ? "none" : summary.last_fill);
-  row("fees", money(summary.fees));
+  if (summary.has_plans)  // signed like the income and the fees below
+    row("commissions", money((-Money::parse(summary.fees)).text()));
+  else
+    row("fees", money(summary.fees));
   for (const IncomeLine& line : summary.income) table.row({income_label(line.kind), money(line.amount.text())});
   add_figure_rows(table, summary);
   row("run", summary.run_id);

@@ -35,7 +35,10 @@ std::size_t export_period(const CommandLine& line, const PeriodOptions& options)
   if (line.json) return count;
   std::cout << "Wrote the statements of " << count << (count == 1 ? " investor to " : " investors to ") << options.out.string()
             << '\n';
-  if (!closed_seal(opened, options.period))
+  if (closed_seal(opened, options.period)) return count;
+  if (returns_report(report_source(opened, line.where), std::nullopt, options.period).days_closed)
+    std::cout << "Every day of " << options.period << " is closed. For proofs, export the periods in `tally period list`.\n";
+  else
     std::cout << options.period << " is not closed, so they are provisional and have no proofs.\n";
   return count;
 }

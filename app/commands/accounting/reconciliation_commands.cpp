@@ -1,12 +1,18 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "actors/reconciliation/restore.hpp"
 #include "app/commands/parser/name_and_value.hpp"
 #include "app/commands/accounting/statement_reconciliation.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/account/admission/lost_fill_shares.hpp"
+#include "node/core/remedies.hpp"
+#include "node/operations/answers/lost_plan_trade.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
 #include "node/operations/answers/state_after.hpp"
+#include "node/operations/restore_steps.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally {
@@ -17,6 +23,7 @@ namespace json = boost::json;
 struct Drifts {
   std::string currency;  // the account's
   std::vector<DriftView> rows;
+  std::vector<RestoreStep> steps{};
 };
 
 Drifts drifts_of(const Journal& journal, Symbol account, bool all) {
@@ -24,7 +31,19 @@ Drifts drifts_of(const Journal& journal, Symbol account, bool all) {
   Drifts drifts{books.account.currency, {}};
   for (const auto& [number, drift] : books.drifts)
     if (all || !drift.resolution) drifts.rows.push_back(drift);
+  ShardReading reading(journal, account);
+  drifts.steps = restore_steps(reading, account);
   return drifts;
+}
+
+void print_restore_steps(const CommandLine& line, const std::vector<RestoreStep>& steps) {
+  if (steps.empty() || line.json) return;
+  std::string text = "\nThis account was restored from a backup. It invests and pays nothing until it agrees with the broker.\n";
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    text += '\n' + std::to_string(i + 1) + ". " + steps[i].text + '\n';
+    for (const std::string& detail : steps[i].lines) text += "     " + detail + '\n';
+  }
+  std::cout << with_options(std::move(text), {std::string(line.where.data.value_or(""))});
 }
 
 void print_drifts(const CommandLine& line, const Drifts& drifts) {
@@ -46,7 +65,7 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
                is_cash ? "-" : drift.expected.text(), is_cash ? "-" : drift.reported.text(),
                size_of(drift, drifts.currency), iso_time(drift.first_seen),
                drift.cause, drift.resolution ? std::string(shape::enumerator_name(*drift.resolution)) : "open",
-               drift.resolution ? drift.reason : drift.playbook});
+               drift.resolution ? drift.reason : drifts.steps.empty() ? drift.playbook : "see below"});
   }
   print(line, rows, table);
 }
@@ -66,10 +85,12 @@ void reconcile(const CommandLine& line, const std::string& key) {
                             {"verified", !completed->unverified},
                             {"differences", completed->differences},
                             {"drifts", rows},
+                            {"restore_steps", state_json(drifts.steps)},
                             {"cash", state_json(completed->cash)}});
   } else {
     for (const std::string& text : reconciliation_lines(*completed, *node)) std::cout << text << '\n';
     if (!drifts.rows.empty()) print_drifts(line, drifts);
+    print_restore_steps(line, drifts.steps);
   }
   if (!completed->clean)
     throw CommandFailed(exit_differs, "the broker's records differ from the books. Review the breaks with `tally drift list`.");
@@ -77,9 +98,9 @@ void reconcile(const CommandLine& line, const std::string& key) {
 
 struct DriftAsked {
   std::uint64_t drift = 0;
-  std::string reason, subscription, investor, price, among, key;
+  std::string reason, subscription, investor, price, among, plan, source, key;
   std::vector<std::string> shares;
-  bool pro_rata = false;
+  bool pro_rata = false, short_sale = false;
 };
 
 // Quantities or amounts, as the drift is.
@@ -95,6 +116,48 @@ std::vector<DriftShare> shares_in(const DriftAsked& asked, NodeAccess& node) {
     else share.quantity = parsed<Quantity>(size, "--share");
   }
   return shares;
+}
+
+// Applies the options for a fill that a restored backup lacks. Returns whether the shares are an estimate.
+bool divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveDrift& command) {
+  const auto journal = node.journal();
+  AdmissionContext context{&*journal, node.account()};
+  const ReconciliationState& state = context.reading().state<Reconciliation>(node.account());
+  const LostFill* fill = reconciling::lost_fill(state, asked.drift);
+  if (!asked.plan.empty() && (!fill || asked.pro_rata || !asked.shares.empty()))
+    throw CommandFailed(exit_usage, "--plan needs the number of a fill that `tally drift list` shows after a restore, and no "
+                                    "other owner.");
+  if (!asked.source.empty() && (!fill || !asked.plan.empty() || !asked.shares.empty()))
+    throw CommandFailed(exit_usage, "--source needs the number of a fill that `tally drift list` shows after a restore, and no "
+                                    "other owner.");
+  if (!fill || fill != reconciling::oldest_open_fill(state, fill->product)) return false;  // the account denies it, or it is a retry
+  const SignalSourceId source = parsed_if<SignalSourceId>(asked.source, "--source").value_or(SignalSourceId{});
+  if (asked.pro_rata) command.shares = pro_rata_shares(*fill, source, context);
+  if (asked.pro_rata && command.shares.empty())
+    throw CommandFailed(exit_usage, "--pro-rata: the fill must reduce the positions of one signal source. If several hold the "
+                                    "product, name it with --source. For an entry, use --source without --pro-rata.");
+  PlanShares planned;
+  if (!asked.plan.empty() || (!asked.source.empty() && !asked.pro_rata)) {
+    const std::string option = asked.plan.empty() ? "--source: " : "--plan: ";
+    if (const LostFill* oldest = reconciling::oldest_open_fill(state); oldest->at < fill->at)
+      throw CommandFailed(exit_usage, option + "assign fill " + std::to_string(oldest->number) +
+                                          " first, because the shares depend on all earlier trades.");
+    planned = asked.plan.empty() ? signal_shares(*fill, source, context)
+                                 : plan_shares(*fill, parsed<PlanId>(asked.plan, "--plan"), context);
+    if (!planned.refusal.empty()) throw CommandFailed(exit_usage, option + planned.refusal);
+    if (planned.shares.empty() && asked.plan.empty())
+      throw CommandFailed(exit_usage, option + "the fill is no entry or exit of the followers of a source named " + asked.source +
+                                          ". Check `tally subscription list`, or choose another option from `tally drift list`.");
+    if (planned.shares.empty())
+      throw CommandFailed(exit_usage, option + "the fill fits no single part of a plan named " + asked.plan +
+                                          ". Check `tally plan list`, or name the owners with --share.");
+    command.shares = planned.shares;
+  }
+  if (const std::string error = oversold_share_error(*fill, command, context); !error.empty() && !asked.short_sale)
+    throw CommandFailed(exit_usage, error + ". Check the owners. If it was a short sale, add --short.");
+  if (const std::string refusal = command.investor ? sole_owner_refusal(*fill, *command.investor, context) : ""; !refusal.empty())
+    throw CommandFailed(exit_usage, "--investor: " + refusal);
+  return planned.is_estimate;
 }
 
 void resolve(const CommandLine& line, const DriftAsked& asked) {
@@ -113,7 +176,11 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
     throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together. Pass only one.");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
+  const bool is_estimate = divide_lost_fill(asked, *node, command);
   submit_and_print(line, *node, command);
+  if (is_estimate)
+    std::cerr << "warning: these shares are an estimate, because the lost decision could not be reproduced. Each owner gets "
+                 "the fill's price. If you know the original shares, use `tally undo`, and state them with --share.\n";
 }
 
 void add_price_commands(Command app, CommandLine& line) {
@@ -149,7 +216,7 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
 
   Command group = add_group(app, "drift",
                             "List and resolve reconciliation breaks (drift). A break is a difference between the books and the "
-                            "broker's records. The difference is held in a suspense account until you assign it to investors.");
+                            "broker's records. The difference stays unassigned until you name its owners.");
   group.example("tally drift list");
   Command list = add_account_command(group, "list", "List open reconciliation breaks (differences from the broker's records) "
       "with their size, age and suggested next step", line);
@@ -158,7 +225,9 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   list.add_flag("--all", *all, "Include resolved breaks");
   list.callback([all, &line] {
     const OpenedJournal opened = open_journal(line.where);
-    print_drifts(line, drifts_of(*opened.journal, opened.account, *all));
+    const Drifts drifts = drifts_of(*opened.journal, opened.account, *all);
+    print_drifts(line, drifts);
+    print_restore_steps(line, drifts.steps);
   });
 
   Command one = add_account_command(group, "resolve",
@@ -167,10 +236,10 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   one.example("tally drift resolve 1 --pro-rata --price 80 --reason 'liquidated by the broker'")
       .example("tally drift resolve 2 --share ann-btc=-7.50 --share bob-btc=-2.50 --reason funding");
   const auto asked = std::make_shared<DriftAsked>();
-  one.add_option("DRIFT", asked->drift, "Number of the break, as shown by `tally drift list`").required();
+  one.add_option("DRIFT", asked->drift, "Number of the break or lost fill, as shown by `tally drift list`").required();
   one.add_option("--reason", asked->reason, "Reason to record in the journal").required();
   one.add_option("--assign", asked->subscription, "Subscription that receives the whole quantity or cash amount");
-  one.add_option("--investor", asked->investor, "Investor who receives a cash break");
+  one.add_option("--investor", asked->investor, "Investor who receives a cash break or a lost fill");
   one.add_flag("--pro-rata", asked->pro_rata,
                "Allocate the break to those who held the product when it occurred, in proportion to their positions");
   one.add_option("--among", asked->among,
@@ -179,6 +248,10 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
       .one_of({"all", "net-side"});
   one.add_option("--share", asked->shares,
                  "SUBSCRIPTION=SIZE, of either sign. Repeat it for each subscription. The sizes must add up to the break.");
+  one.add_option("--plan", asked->plan, "Divide a lost fill among this plan's investors, as a rebalance or their deposits do");
+  one.add_option("--source", asked->source,
+                 "Divide a lost fill among this signal source's followers, as an entry does, or by position with --pro-rata");
+  one.add_flag("--short", asked->short_sale, "Confirm that a lost fill opened a short position");
   one.add_option("--price", asked->price,
                  "Price at which to book the quantity. For cash in another currency, the exchange rate to the account's "
                  "currency.");

@@ -20,7 +20,7 @@ namespace {
 
 struct ReturnsAndGainsOptions {
   std::string period, investor, source;
-  bool income = false, monthly = false;
+  bool income = false, dividends = false, monthly = false;
 };
 
 Table monthly_returns_table(const PerformanceReport& report, Money unit) {
@@ -113,7 +113,7 @@ void add_returns_command(Command app, CommandLine& line) {
 void add_gains_command(Command app, CommandLine& line) {
   Command command =
       add_account_command(app, "gains",
-                          "Export a year's realized gains or income as CSV, for a tax adviser. Lots are matched FIFO "
+                          "Export a year's realized gains, income or dividends as CSV, for a tax adviser. Lots are matched FIFO "
                           "across each investor's subscriptions.",
                           line);
   command.example("tally gains ann --year 2026 > gains.csv").example("tally gains ann --year 2026 --income > income.csv");
@@ -121,13 +121,16 @@ void add_gains_command(Command app, CommandLine& line) {
   command.add_option("INVESTOR", options->investor, "Export only this investor (default: all)");
   command.add_option("--year,--period", options->period, "A year, or a range such as 2025-04-06..2026-04-05").required();
   command.add_flag("--income", options->income, "Export income, tax, costs and fees by kind instead of the gains");
+  command.add_flag("--dividends", options->dividends, "Export each dividend with its pay date and tax instead of the gains");
   command.callback([options, current = add_current(command), &line] {
+    if (options->income && options->dividends)
+      throw CommandFailed(exit_usage, "--income and --dividends write different tables. Pass one of them.");
     await_current(*current, line.where);
     const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
     const OpenedJournal opened = open_journal(line.where);
     const YearlyExport year = yearly_export({opened.journal.get(), opened.account}, only, options->period);
     if (line.json) return print_json(state_json(year));
-    std::cout << (options->income ? income_csv(year) : gains_csv(year));
+    std::cout << (options->income ? income_csv(year) : options->dividends ? dividends_csv(year) : gains_csv(year));
   });
 }
 

@@ -1,12 +1,17 @@
 // `tally undo`: lists recent bookings, and reverses one. It can also rebook a payment to another investor or value date.
 #include "app/commands/accounting/undo_command.hpp"
 
+#include <fmt/format.h>
+
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/investors/amendment_commands.hpp"
 #include "app/commands/accounting/confirm_booking.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/core/remedies.hpp"
+#include "node/operations/paper_returns.hpp"
 #include "node/views/recent_bookings.hpp"
 
 namespace tally {
@@ -29,12 +34,42 @@ void list_recent_bookings(const CommandLine& line, const UndoOptions& options) {
   for (const RecentBooking& row : rows)
     listing.row([&] { return state_json(row); },
                 [&] {
-                  return std::vector<std::string>{std::string(shape::enumerator_name(row.kind)), std::to_string(row.number),
-                                                  row.at == Time{} ? "" : iso_time(row.at), row.reversed ? "reversed" : "booked",
-                                                  row.title};
+                  return std::vector<std::string>{
+                      std::string(shape::enumerator_name(row.kind)), std::to_string(row.number),
+                      row.at == Time{} ? "" : iso_time(row.at), row.reversed ? "reversed" : "booked",
+                      row.title + (row.transfer == 0 ? "" : " (transfer " + std::to_string(row.transfer) + ')')};
                 });
   listing.end();
   if (!line.json && !rows.empty()) std::cout << "To reverse one: tally undo KIND NUMBER --reason TEXT\n";
+}
+
+// A paper funding is a withdrawal and a deposit. If the booking is one of them, returns the steps that remain to undo both.
+std::string paper_funding_steps(const CommandLine& line, BookingId id) {
+  if (id.kind != BookingKind::deposit && id.kind != BookingKind::withdrawal) return "";
+  const auto node = open_account(line.where);
+  const auto journal = node->journal();
+  ShardReading reading(*journal, node->account());
+  const TransfersState& transfers = reading.state<Transfers>(node->account());
+  if (!transfers.is_paper) return "";
+  const TreasuryState& treasury = reading.state<Treasury>(node->account());
+  const Booking* booking = find_booking(treasury.bookings, id);
+  if (!booking) return "";
+  for (const auto& [serial, deposit] : treasury.bookings.kept) {
+    if (deposit.id.kind != BookingKind::deposit || (id.kind == BookingKind::deposit && deposit.id != id)) continue;
+    const Transfer* funding = funding_of(transfers, deposit.transfer);
+    if (!funding || (deposit.id != id && funding->number != booking->transfer)) continue;
+    const std::string name = "deposit " + std::to_string(deposit.id.number);
+    std::string steps = "The money for " + name + " was taken from " + std::string(funding->investor.text()) + " on paper. ";
+    if (deposit.reversed_by)
+      steps += "To give it back, unless you already have, ";
+    else if (deposit.id == id)  // its reversal waits for approval
+      steps += "To give it back after the approval, ";
+    else
+      steps += fmt::format("To give it back, run `tally undo {} --reason 'funded by mistake'`, and then ", name);
+    return with_options(steps + paper_return_step(treasury, funding->investor, funding->amount),
+                        {std::string(line.where.data.value_or("")), line.where.account.value_or("")});
+  }
+  return "";
 }
 
 void undo_booking(const CommandLine& line, const UndoOptions& options) {
@@ -60,8 +95,20 @@ void undo_booking(const CommandLine& line, const UndoOptions& options) {
     const BookingPreview preview = preview_booking(line.where, command);
     return line.json ? print_json(state_json(preview)) : print_dry_run(preview);
   }
-  if (!options.yes && can_confirm(line)) confirm_booking(preview_booking(line.where, command));
-  submit_and_print(line, command);
+  const auto remaining_steps = [&] {
+    return std::holds_alternative<ReverseBooking>(command) ? paper_funding_steps(line, {reversal.kind, reversal.number}) : "";
+  };
+  try {
+    if (!options.yes && can_confirm(line)) confirm_booking(preview_booking(line.where, command));
+    submit_and_print(line, command);
+  } catch (const Denied& denied) {
+    const bool is_sent =
+        reversal.kind == BookingKind::withdrawal && std::string_view(denied.what()).starts_with("denied PAID_OUT");
+    if (const std::string steps = is_sent ? remaining_steps() : ""; !steps.empty()) throw Denied("denied PAID_OUT: " + steps);
+    throw;
+  }
+  if (line.json || reversal.kind != BookingKind::deposit) return;
+  if (const std::string steps = remaining_steps(); !steps.empty()) std::cout << steps << ".\n";
 }
 
 }  // namespace

@@ -124,7 +124,6 @@ void run_selftest(const CommandLine& line, const SelftestOptions& options) try {
   }
   const LineSocket listener = options.config.empty() ? LineSocket() : occupy_broker_address(config.listen);
   setup["peers"] = peers;
-  setup["data"] = where.data ? where.data->string() : "";
   become_selftest(line, std::move(setup));
 } catch (const ProfileError& error) {
   throw CommandFailed(exit_usage, error.what());

@@ -4,6 +4,8 @@
 
 #include "actors/investor/first_deposit.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "app/commands/investors/amendment_commands.hpp"
+#include "app/commands/investors/fund_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
 #include "app/commands/typed_yes.hpp"
@@ -19,8 +21,9 @@ namespace {
 constexpr std::size_t printed_trades_max = 100;
 
 struct InvestingOptions {
-  std::string name, amount, investor, plan, key;
+  std::string name, amount, investor, plan, date, key;
   bool no_plan = false, yes = false, dry_run = false;
+  std::string payer;
 };
 
 // Prints a table with the first rows of `items`.
@@ -91,6 +94,16 @@ bool is_plan_retry(AccountDryRun& trial, const IdempotencyKey& key) {
   return trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text())).has_value();
 }
 
+// FollowPlan books its deposit with the date that was declared under its key. An invalid date is denied before that.
+void declare_first_deposit(const CommandLine& line, const FollowPlan& command, const InvestingOptions& options) {
+  AmendBooks deposit = dated_amendment(line, command.key, BookingKind::deposit, options.date);
+  deposit.investor = command.investor;
+  deposit.amount = *command.deposit;
+  require_booked(up_to_date_account_copy(line).run(deposit), deposit);
+  const DeclarePayment declared{key_or_fresh(""), *payment_in(deposit), PaymentOrigin::script};
+  if (!options.dry_run) require_booked(open_account(line.where)->submit(declared, line.producer()), declared);
+}
+
 void run_investor_add(const CommandLine& line, const InvestingOptions& options) {
   if (options.no_plan && !options.plan.empty()) throw CommandFailed(exit_usage, "pass either --plan or --no-plan.");
   const std::string name = boost::trim_copy(options.name);
@@ -104,18 +117,24 @@ void run_investor_add(const CommandLine& line, const InvestingOptions& options) 
                      transfer_amount(options.amount, "AMOUNT"),
                      name == id ? "" : name};
   boost::json::value preview;
+  bool is_new = false;
   {
     AccountDryRun trial = up_to_date_account_copy(line);
     const TreasuryState& treasury = trial.reading().state<Treasury>(trial.account());
     if (command.plan.empty() && !options.no_plan) command.plan = only_plan(treasury);
-    if (!is_plan_retry(trial, command.key)) {
+    is_new = !is_plan_retry(trial, command.key);
+    if (is_new) {
       if (const auto existing = conflicting_investor(treasury, account_books(trial.journal(), trial.account(), {}),
                                                      command.investor, options.investor.empty() ? name : ""))
         throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing) + " with --id");
-      if (!command.plan.empty() || options.dry_run) preview = show_plan_preview(line, trial, command, false);
+      if (!options.payer.empty()) require_paper_payer(trial.reading(), trial.account(), options.payer, *command.deposit);
+      if (!treasury.restore.active && (!command.plan.empty() || options.dry_run))
+        preview = show_plan_preview(line, trial, command, false);
     }
   }
+  if (is_new && !options.date.empty()) declare_first_deposit(line, command, options);
   submit_previewed(line, command, preview, options.dry_run);
+  if (!options.dry_run) fund_first_deposit(line, command.key, options.payer);
 }
 
 void run_rebalance(const CommandLine& line, const InvestingOptions& options) {
@@ -160,8 +179,10 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
   add.add_option("NAME", options->name, "Full name").required();
   add.add_option("AMOUNT", options->amount, "First deposit in the account's currency, e.g. 2500.50").required();
   add.add_option("--plan", options->plan, "Plan to follow (default: the account's only plan)");
+  add.add_investor_option("--from", options->payer, "In a paper account, take the amount from this investor");
   add.add_flag("--no-plan", options->no_plan, "Follow no plan, and leave the deposit as free cash");
   add.add_option("--id", options->investor, "The investor's name in commands (default: derived from NAME, such as bob-lee)");
+  add.add_option("--date", options->date, "The day on which the deposit arrived, such as 2026-03-01 (default: now)");
   add.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");
 
   Command plan = add_one("plan", run_investor_plan,

@@ -5,6 +5,7 @@
 
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/investors/fund_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
@@ -277,6 +278,7 @@ void add_transfer_commands(Command app, CommandLine& line) {
                                            transfer_amount(options->amount, "AMOUNT"), options->reference});
   });
   add_transfer_steps(group, line);
+  add_fund_command(group, line);
 }
 
 }  // namespace tally

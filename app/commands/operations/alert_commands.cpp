@@ -15,6 +15,7 @@
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
+#include "node/account/bundle/alert_change.hpp"
 #include "node/account/bundle/bundle.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/alert_causes.hpp"
@@ -30,7 +31,7 @@ struct AlertArguments {
   bool all = false, only_on_leader = false, supervised = false;
   AlertAnswers setup;
   std::string rule, subject, key;
-  std::string config, webhook, command;
+  std::string config, webhook, command, announcement;
   std::string from = "end";
 };
 
@@ -75,11 +76,16 @@ void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
   for (const auto& [key, group] : alerts.groups()) groups.push_back(group);
   std::ranges::stable_sort(groups, {}, [](const AlertGroup& group) { return group.newest.at; });
   boost::json::array rows;
+  bool has_rows = false;
   Table table({{"LAST"}, {"SEVERITY"}, {"RULE"}, {"SUBJECT"}, {"COUNT", true}, {"TEXT"}});
   for (const auto& [alert, count, first] : groups) {
     const std::string severity(shape::enumerator_name(alert.severity)), rule(alert.rule.text());
     const bool ended = status && has_cause_ended(health, *status, rule, alert.subject, alert.at.ns);
-    table.row({iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), (ended ? "(ended) " : "") + alert.text});
+    if (arguments.all || !ended) {
+      table.row(
+          {iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), (ended ? "(ended) " : "") + alert.text});
+      has_rows = true;
+    }
     rows.emplace_back(boost::json::object{{"at", alert.at.ns},
                                           {"severity", severity},
                                           {"rule", rule},
@@ -88,7 +94,7 @@ void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
                                           {"text", as_utf8(alert.text)},
                                           {"ended", ended}});
   }
-  if (!groups.empty() || line.json) return print(line, rows, table);
+  if (has_rows || line.json) return print(line, rows, table);
   std::cout << (arguments.all ? "There are no alerts.\n" : "No critical alert is open. Use --all to list every alert.\n");
 }
 
@@ -146,12 +152,17 @@ NotifySettings settings_to_test(const Where& where, AlertArguments arguments) {
 void test_destinations(const CommandLine& line, const AlertArguments& arguments) {
   const NotifySettings settings = settings_to_test(line.where, arguments);
   std::vector<NotifyDestination> targets = settings.destinations;
-  if (!settings.dead_mans_switch.url_file.empty()) targets.push_back(settings.dead_mans_switch.destination());
+  const bool announces = !arguments.announcement.empty();
+  const AlertTriggered change{Code::NOTIFIER_CHANGED, Severity::warning, "console", arguments.announcement, wall_time()};
+  const std::int64_t timeout = settings.intervals.timeout_seconds;
+  if (announces) std::erase_if(targets, [](const NotifyDestination& one) { return !one.investor.empty(); });
+  if (!announces && !settings.dead_mans_switch.url_file.empty()) targets.push_back(settings.dead_mans_switch.destination());
   boost::json::array rows;
   Table table({{"DESTINATION"}, {"RESULT"}});
   bool failed = false;
   for (const NotifyDestination& destination : targets) {
-    const DeliveryFailure result = deliver_test(destination, settings.intervals.timeout_seconds);
+    const DeliveryFailure result =
+        announces ? deliver(destination, {.alerts = {{change, 1}}}, "", timeout) : deliver_test(destination, timeout);
     const std::string failure = result.text();
     table.row({destination.name, failure.empty() ? "delivered" : "failed: " + failure});
     rows.emplace_back(boost::json::object{{"destination", destination.name},
@@ -198,10 +209,11 @@ void add_destination_options(Command& command, AlertArguments& arguments) {
 void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<AlertArguments>& arguments) {
   Command group = add_group(app, "notify", "Deliver alerts to a webhook or a command, such as apprise for Telegram or e-mail");
   group.example("tally notify run --config notify.yaml");
-  Command run = add_account_command(group, "run",
-                                    "Follow the alerts of a running node and deliver them, until stopped. It retries, groups "
-                                    "repeats, repeats critical alerts until they are acknowledged, and sends a daily heartbeat.",
-                                    line);
+  Command run =
+      add_account_command(group, "run",
+                          "Follow the alerts of a running node and deliver them, until stopped. It retries, groups "
+                          "repeats, repeats critical alerts until they end or are acknowledged, and sends a daily heartbeat.",
+                          line);
   run.example("tally notify run --config notify.yaml").example("tally notify run --command 'cat >> alerts.log'");
   add_destination_options(run, *arguments);
   run.add_option("--from", arguments->from, "Where a new destination starts: start, end, an offset or a time").shows_default();
@@ -229,6 +241,8 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
   add_destination_options(test, *arguments);
   test.add_flag("--supervised", arguments->supervised,
                 "Used by the console: report a missing file or program as a failed destination");
+  test.add_option("--announce-change", arguments->announcement,
+                  "Used by the console: send this warning to the operators instead");
   test.callback([&line, arguments] { test_destinations(line, *arguments); });
 }
 
@@ -238,7 +252,8 @@ void add_alert_commands(Command app, CommandLine& line) {
   const auto arguments = std::make_shared<AlertArguments>();
   Command group = add_group(app, "alert", "List and acknowledge alerts");
   group.example("tally alert list").example("tally alert ack NEGATIVE_EQUITY ann");
-  Command list = add_account_command(group, "list", "List the critical alerts that nobody has acknowledged", line);
+  Command list =
+      add_account_command(group, "list", "List the critical alerts that have neither ended nor been acknowledged", line);
   list.example("tally alert list").example("tally alert list --all");
   list.add_flag("--all", arguments->all, "List every alert, grouped by rule and subject");
   list.callback([&line, arguments] { list_alerts(line, *arguments); });

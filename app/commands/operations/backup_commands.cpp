@@ -6,6 +6,7 @@
 
 #include "app/backup/backup.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/operations/backup_folder_commands.hpp"
 #include "app/installation/installed_service.hpp"
 #include "app/noun_count.hpp"
 #include "node/account/access/node_access.hpp"
@@ -18,7 +19,13 @@ namespace {
 
 namespace json = boost::json;
 
+struct BackupOptions {
+  std::string automatic, copy;
+  bool incremental = false, list = false, verify = false;
+};
+
 void print_report(const CommandLine& line, const BackupReport& report, const std::string& where, const std::string& next) {
+  if (!report.copy.empty()) (line.json ? std::cerr : std::cout) << "Copy " << report.copy << "\n\n";
   Table table({{"SHARD"}, {"ENTRIES", true}});
   json::array shards;
   for (const BackupReport::Shard& shard : report.shards) {
@@ -36,26 +43,41 @@ void print_report(const CommandLine& line, const BackupReport& report, const std
 
 void add_backup_commands(Command app, CommandLine& line) {
   const auto place = std::make_shared<std::string>();
+  const auto options = std::make_shared<BackupOptions>();
   Command backup = add_command(
       app, "backup", "Back up a data directory and verify the copy. The node may be running or stopped.", line);
+  backup.example("tally backup --automatic /media/ada/disk/tally").example("tally backup");
   backup.example("tally backup --to /mnt/backups/2026-01-05");
-  backup.add_option("--to", *place, "Destination directory. The directory must be empty or not exist yet.").required();
-  backup.callback([place, current = add_current(backup), &line] {
+  backup.add_option("--automatic", options->automatic, "Folder to which the node backs up by itself from now on, or none");
+  backup.add_option("--to", *place,
+                    "Empty or new directory for a full backup (default: add a copy to the folder of the automatic backups)");
+  backup.add_flag("--incremental", options->incremental, "Add a copy to the existing folder --to, as an automatic backup does");
+  backup.callback([place, options, current = add_current(backup), &line] {
+    if (!options->automatic.empty() && !place->empty()) throw BadRequest("pass either --automatic or --to.");
+    if (options->incremental && place->empty()) throw BadRequest("--incremental needs --to.");
+    if (!options->automatic.empty()) return set_up_automatic_backups(line, options->automatic);
     await_current(*current, line.where, true);
     const DataDirectory data = data_directory(line.where);
     if (data.has_journal() && std::filesystem::exists(cluster_file(data))) open_whole_journal(line.where);   // warns if stale
-    print_report(line, make_backup(data, *place), *place, "");
+    if (place->empty()) return back_up_now(line);
+    print_report(line, options->incremental ? back_up_incrementally(line, *place) : make_backup(data, *place), *place, "");
   });
   Command restore = add_command(
       app, "restore",
       "Restore a backup into a new data directory. The restored node does not belong to the original node's cluster.", line);
   restore.example("tally restore --from /mnt/backups/2026-01-05 --data restored");
   restore.add_option("--from", *place, "Directory that contains the backup").required();
-  restore.callback([place, &line] {
+  restore.add_option("--copy", options->copy, "Automatic backup to use, as --list names it (default: the newest)");
+  restore.add_flag("--list", options->list, "Only list the automatic backups in the folder");
+  restore.add_flag("--verify", options->verify, "Only check that the backup can be restored");
+  restore.callback([place, options, &line] {
+    if (options->list && options->verify) throw BadRequest("pass either --list or --verify.");
+    if (options->list) return list_backup_copies(line, *place);
+    if (options->verify) return print_report(line, verify_backup(*place, options->copy), *place, "");
     const auto target = line.where.data ? DataDirectory{*line.where.data} : service_data_directory();
     if (!target) throw CommandFailed(exit_usage, "--data is required. Specify the new data directory to restore into.");
     const DataDirectory& data = *target;
-    const BackupReport report = restore_backup(*place, data);
+    const BackupReport report = restore_backup(*place, data, options->copy);
     const auto accounts =
         std::count_if(report.shards.begin(), report.shards.end(), [](const auto& shard) { return is_account_shard(shard.name); });
     const std::string start = personal_service(invoking_user()) ? "To run it instead of your service's account: tally service install"
@@ -64,7 +86,10 @@ void add_backup_commands(Command app, CommandLine& line) {
         accounts > 1 ? "The backup has several accounts, which need a cluster. Next: tally cluster init --data " +
                            data.path.string() + " --name NAME --listen HOST:PORT\n"
                      : start + " --data " + shell_word(data.path) + "\n";
-    print_report(line, report, data.path.string(), next);
+    print_report(line, report, data.path.string(),
+                 "To back up the restored account, run `tally backup --automatic FOLDER --data " + shell_word(data.path) + "`.\n" +
+                 next + "The account invests and pays nothing until it agrees with the broker. Once it is connected, `tally "
+                        "reconcile` lists what the backup lacks.\n");
   });
 }
 

@@ -8,9 +8,11 @@
 #include <iomanip>
 #include <iostream>
 
+#include "actors/host/live/time_authority.hpp"
 #include "app/commands/account_notice.hpp"
 #include "files/time_text.hpp"
 #include "app/installation/installed_service.hpp"
+#include "app/noun_count.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
@@ -70,6 +72,26 @@ void print_protection_status(const HostedHealth& hosted) {
   print_status_rows("Stops", stops, stops.size());
 }
 
+std::string backup_age_text(std::int64_t at) {
+  if (at == 0) return "none yet";
+  const auto minutes = static_cast<std::size_t>(std::max<std::int64_t>(0, wall_clock().ns - at) / (60 * ns_per_s));
+  const std::size_t hours = minutes / 60;
+  if (minutes == 0) return "just now";
+  return (hours == 0   ? noun_count(minutes, "minute")
+          : hours < 48 ? noun_count(hours, "hour")
+                       : noun_count(hours / 24, "day")) +
+         " ago";
+}
+
+void print_backup_status(const NodeHealth& health) {
+  std::vector<std::string> rows;
+  for (const BackupHealth& row : health.backups)
+    rows.push_back((health.cluster.empty() ? "" : row.node + ": ") + backup_age_text(row.at) +
+                   (row.folder.empty() ? ", not automatic" : ", to " + row.folder) +
+                   (row.same_disk ? " (not on a separate disk)" : "") + (row.failure.empty() ? "" : ", FAILING"));
+  print_status_rows("Backup", rows);
+}
+
 void print_account_summary(const NodeHealth& health, const AccountHealth& account) {
   const HostedHealth& hosted = account.hosted;
   std::vector<std::string> prices, strategies, positions, processes;
@@ -94,6 +116,7 @@ void print_account_summary(const NodeHealth& health, const AccountHealth& accoun
   print_status_rows("Strategies", strategies);
   print_status_rows("Mismatches", positions);
   print_protection_status(hosted);
+  print_backup_status(health);
 }
 
 // Indents the continuation lines of a problem's text, which may end with a traceback.

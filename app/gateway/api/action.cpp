@@ -16,8 +16,9 @@ namespace tally {
 const std::vector<Action>& actions() {
   static const std::vector<Action> all = [] {
     std::vector<Action> rows;
-    for (auto part : {user_actions, audit_actions, command_actions, webhook_actions, stop_actions, node_actions, run_actions,
-                      report_actions, lifecycle_actions, config_actions, chart_actions, notifier_actions, plan_actions})
+    for (auto part :
+         {user_actions, audit_actions, command_actions, webhook_actions, stop_actions, node_actions, run_actions, report_actions,
+          lifecycle_actions, config_actions, chart_actions, notifier_actions, plan_actions, backup_actions})
       for (Action& action : part()) rows.push_back(std::move(action));
     return rows;
   }();

@@ -67,6 +67,7 @@ std::vector<Action> node_actions();
 std::vector<Action> run_actions();
 std::vector<Action> lifecycle_actions();
 std::vector<Action> report_actions();
+std::vector<Action> backup_actions();
 std::vector<Action> chart_actions();
 std::vector<Action> notifier_actions();
 

@@ -5,6 +5,7 @@
 #include "app/gateway/charts/chart_rows.hpp"
 #include "app/gateway/charts/charts.hpp"
 #include "app/gateway/reads/target.hpp"
+#include "node/views/investor_in_books.hpp"
 
 namespace tally {
 namespace {
@@ -32,9 +33,7 @@ ChartScope chart_scope(const RequestContext& context, Symbol account) {
   ChartScope scope;
   scope.stale = context.mirrors.require_loaded(account) != Freshness::current;
   context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-    if (name && may_see(context.who, {Role::investor, *name}))
-      for (const auto& [investor, flows] : mirror.books().flows)
-        if (investor.text() == *name) scope.investor = investor;
+    if (name && may_see(context.who, {Role::investor, *name})) scope.investor = investor_in_books(mirror.books(), *name);
     if (charts_everything(context)) {
       for (const auto& [product, defined] : mirror.books().products) scope.products.push_back(product);
       return;

@@ -1,6 +1,7 @@
 // Endpoints that submit commands to an account. They use the same commands, idempotency keys, responses and denials as the CLI.
 #include <boost/json.hpp>
 
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -136,6 +137,8 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
     if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
   }
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
+    if (context.who.role == Role::investor && withdrawal->payee.starts_with(paper_payee_prefix))
+      throw BadRequest("$.payee: only an operator can fund another investor's deposit. Name a bank account");
     if (withdraws_as_investor(context, account)) withdrawal->by = OperatorId(context.who.of);
     if (takes_idle_cash || context.who.role == Role::investor)
       return json_response(release_and_withdraw(context, account, *withdrawal));
@@ -298,8 +301,15 @@ std::vector<Action> command_actions() {
   using api::type_of;
   const api::TypePtr any = type_of<json::value>();
   return {
-      {"POST", "/v1/accounts/{account}/commands", "Submit a command (see `tally schema NAME` for its fields)",
-       Access::operators_and_owners, any, type_of<CommandTold>(), command},
+      {"POST",
+       "/v1/accounts/{account}/commands",
+       "Submit a command (see `tally schema NAME` for its fields)",
+       Access::operators_and_owners,
+       any,
+       type_of<CommandTold>(),
+       command,
+       {{"another", "true: the payment is a separate one, although it resembles a booked one"},
+        {"keep_cash", "true: no plan invests the deposit"}}},
       {"POST", "/v1/commands", "Submit a command, with the account named in the body", Access::operators_and_owners, any,
        type_of<CommandTold>(), submit_with_account_in_body},
       {"POST", "/v1/accounts/{account}/signals", "Send a signal (the body has the fields of SendSignal)",

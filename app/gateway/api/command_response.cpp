@@ -80,7 +80,8 @@ CommandTold submit_command(const RequestContext& context, Symbol account, Messag
   const auto node = access_running_node(context.data, std::string(account.text()));
   const bool has_own_key =
       !context.request.idempotency_key.empty() || (context.body.is_object() && context.body.get_object().contains("key"));
-  const PaymentFlags flags{caller.by_token && has_own_key ? PaymentOrigin::script : PaymentOrigin::person};
+  const PaymentFlags flags{caller.by_token && has_own_key ? PaymentOrigin::script : PaymentOrigin::person,
+                           context.named.flag("another"), context.named.flag("keep_cash")};
   const CommandResult result = submit_payment(*node, command, flags, "console:" + caller.name);
   const CommandAnswer& answer = result.answer;
   require_booked_for(caller, answer, command);

@@ -62,6 +62,17 @@ struct OrderResolution {
 };
 BOOST_DESCRIBE_STRUCT(OrderResolution, (), (order, reason))
 
+// See CrashReport.
+struct CrashResult {
+  Offset snapshot = 0;
+  std::uint64_t entries_read = 0;
+  std::uint64_t events_replayed = 0;
+  std::uint64_t duration_us = 0;
+  std::uint64_t state_bytes = 0;
+  bool state_equal = false;
+};
+BOOST_DESCRIBE_STRUCT(CrashResult, (), (snapshot, entries_read, events_replayed, duration_us, state_bytes, state_equal))
+
 struct AccountClock {
   AccountId account;
   std::string mode;  // live, backtest (the time of the bars) or replay
@@ -106,7 +117,10 @@ HttpAnswer cluster_status_response(RequestContext& context) {
     return json_answer(context.mirrors.journal().ask({{"op", "cluster_status"}}));
   } catch (const BadRequest&) {  // a standalone node does not support this operation
     const json::object node = context.mirrors.journal().ask({{"op", "ping"}});
-    return json_answer(json::object{{"alone", true}, {"accounts", node.at("accounts")}, {"pid", node.at("pid")}});
+    return json_answer(json::object{{"alone", true},
+                                    {"accounts", node.at("accounts")},
+                                    {"pid", node.at("pid")},
+                                    {"embedded_venue", !node.at("venue").as_string().empty()}});
   }
 }
 
@@ -115,6 +129,15 @@ HttpAnswer leadership_transfer_response(RequestContext& context) {
   const auto transfer = parse_body<HandOver>(context);
   return json_answer(context.mirrors.journal().ask({{"op", "cluster_transfer"}, {"to", transfer.to}, {"all", !transfer.account}},
                                                    transfer.account));
+}
+
+HttpAnswer crash_test_response(RequestContext& context) {
+  const std::string entity = context.named.text("kind") + '/' + context.named.text("key");
+  const json::object report = context.mirrors.journal().ask({{"op", "crash"}, {"entity", entity}, {"by", context.who.name}},
+                                                            std::string(account_from_path(context).text()));
+  const auto number = [&](const char* name) { return report.at(name).to_number<std::uint64_t>(); };
+  return json_response(CrashResult{number("snapshot"), number("entries_read"), number("events_replayed"), number("duration_us"),
+                                   number("state_bytes"), report.at("state_equal").as_bool()});
 }
 
 HttpAnswer switch_strategy(RequestContext& context) {
@@ -181,6 +204,8 @@ std::vector<Action> node_actions() {
        any, cluster_status_response},
       {"POST", "/v1/cluster/leader", "Transfer leadership of one account or all accounts", Access::operators, type_of<HandOver>(),
        any, leadership_transfer_response},
+      {"POST", "/v1/accounts/{account}/actors/{kind}/{key}/crash", "Crash and rebuild an actor of a paper account",
+       Access::operators, nullptr, type_of<CrashResult>(), crash_test_response},
       {"POST", "/v1/accounts/{account}/strategies/{strategy}", "Enable or disable a strategy", Access::operators,
        type_of<SwitchAsked>(), any, switch_strategy},
       {"POST", "/v1/accounts/{account}/strategies", "Reload the strategy files", Access::operators, nullptr, any,

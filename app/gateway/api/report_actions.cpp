@@ -136,11 +136,14 @@ HttpAnswer statement_response(RequestContext& context) {
 HttpAnswer gains_response(RequestContext& context) {
   const auto investor = reported_investor(context);
   const std::string& file = context.named.text("file");
-  if (file != "gains.csv" && file != "income.csv" && file != "export.json")
-    throw NotFound("no such file. Request gains.csv, income.csv or export.json");
+  const auto csv = file == "gains.csv"       ? gains_csv
+                   : file == "income.csv"    ? income_csv
+                   : file == "dividends.csv" ? dividends_csv
+                                             : nullptr;
+  if (!csv && file != "export.json") throw NotFound("no such file. Request gains.csv, income.csv, dividends.csv or export.json");
   const YearlyExport year = yearly_export(RunningReport(context).source(), investor, context.named.text("period"));
-  if (file == "export.json") return json_response(year);
-  return download_of("text/csv", file == "gains.csv" ? gains_csv(year) : income_csv(year), download_name(context));
+  if (!csv) return json_response(year);
+  return download_of("text/csv", csv(year), download_name(context));
 }
 
 HttpAnswer verifier_response(RequestContext& /*context*/) {
@@ -182,11 +185,12 @@ std::vector<Action> report_actions() {
       {"GET", investor + "/statements/{period}/{file}",
        "Download statement.html, statement.csv, statement.txt, or a closed period's proof.json (investors: their own)",
        Access::any_user, nullptr, file, statement_response},
-      {"GET", account + "/gains/{period}/{file}", "Download gains.csv, income.csv or export.json for all investors",
-       Access::operators_and_auditors, nullptr, file, gains_response},
+      {"GET", account + "/gains/{period}/{file}",
+       "Download gains.csv, income.csv, dividends.csv or export.json for all investors", Access::operators_and_auditors, nullptr,
+       file, gains_response},
       {"GET", investor + "/gains/{period}/{file}",
-       "Download one investor's gains.csv, income.csv or export.json (investors: their own)", Access::any_user, nullptr, file,
-       gains_response},
+       "Download one investor's gains.csv, income.csv, dividends.csv or export.json (investors: their own)", Access::any_user,
+       nullptr, file, gains_response},
       {"GET", "/v1/verify_statement.py", "Download the script that checks a statement against its proof", Access::any_user,
        nullptr, file, verifier_response},
       {"POST", account + "/periods", "Close a period and publish the root hash of its statements", Access::operators,

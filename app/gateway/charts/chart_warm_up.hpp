@@ -1,5 +1,7 @@
 // Loads the bars on which a strategy version warmed up. They are not journaled, so a chart fetches them again from the same
 // sources. Not thread-safe.
+//
+// They are missing while the broker is unreachable, and differ if the broker has revised them.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,9 @@
 // The data for the console's charts. It is computed on first use, with its own connections and threads, and then updated
 // incrementally. Thread-safe.
+//
+// While the venue is unreachable, positions are valued at the prices in the account's journal. A past moment has the returns of
+// the preceding chart point. A source's track record omits the cash in a group's pool, and income earned without a position.
+// Late bookings restate it, except fees and delivered shares.
 #pragma once
 
 #include <filesystem>

@@ -1,8 +1,22 @@
 #include "app/gateway/metrics/health_metrics.hpp"
 
+#include <algorithm>
 #include <map>
 
+#include "actors/host/live/time_authority.hpp"
+
 namespace tally {
+namespace {
+
+// Without a backup, the age counts from 1970, so that every threshold is exceeded.
+MetricFamilyOf backup_age_metric(const NodeHealth& health) {
+  MetricFamilyOf age{"tally_backup_age_seconds", "Age of this node's last verified backup", MetricFamilyOf::Kind::gauge, {}};
+  for (const BackupHealth& row : health.backups)
+    if (row.node == health.node) age.samples.push_back({{}, static_cast<double>(wall_clock().ns - row.at) / ns_per_s});
+  return age;
+}
+
+}  // namespace
 
 std::vector<MetricFamilyOf> health_metrics(const NodeHealth& health) {
   constexpr auto gauge = MetricFamilyOf::Kind::gauge;
@@ -33,7 +47,7 @@ std::vector<MetricFamilyOf> health_metrics(const NodeHealth& health) {
     add(mismatches, hosted.mismatch_counts.pending, {{"status", "pending"}});
     add(mismatches, hosted.mismatch_counts.missed, {{"status", "missed"}});
   }
-  return {ok, problems, prices, step, warm_up, mismatches};
+  return {ok, problems, prices, step, warm_up, mismatches, backup_age_metric(health)};
 }
 
 }  // namespace tally

@@ -8,7 +8,7 @@
 
 namespace tally {
 
-BOOST_DESCRIBE_STRUCT(RecentActivity::Life, (), (version, last_input, restarts, last))
+BOOST_DESCRIBE_STRUCT(RecentActivity::Life, (), (version, last_input, restarts, last, decision_entry, decision_event))
 
 namespace {
 

@@ -9,9 +9,13 @@ class RecentActivity::EventApplier {
   EventApplier(RecentActivity& activity, const Entry& entry, std::uint32_t number)
       : activity_(activity), entry_(entry), event_index_(number) {}
 
-  // These three events register actors, so that an actor is listed before it has emitted anything.
+  // These four events register actors, so that an actor is listed before it has emitted anything.
   void operator()(const SubscriptionUpdated& updated) {
     activity_.actor_histories_[{EntityKind::subscription, updated.subscription.symbol()}];
+  }
+  void operator()(const CashAttributed& attributed) {  // a fee's recipient may never make a deposit
+    for (const CashRow& row : attributed.rows)
+      if (row.subscription.empty()) activity_.actor_histories_[{EntityKind::investor, row.investor.symbol()}];
   }
   void operator()(const ProductDefined& defined) {
     for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book})
@@ -81,6 +85,10 @@ void RecentActivity::fold(const Entry& entry) {
       Life& actor_history = actor_histories_[event.stream];
       actor_history.version = event.stream_sequence;
       actor_history.last_input = entry.causation;
+      if (!std::holds_alternative<DeadlineSet>(event.body) && !std::holds_alternative<AlertTriggered>(event.body)) {
+        actor_history.decision_entry = entry.offset;
+        actor_history.decision_event = number;
+      }
     }
     fold_open_alerts(open_alerts_, event.body, entry.offset);
     visit_message(EventApplier(*this, entry, number), event.body);

@@ -21,6 +21,8 @@ class RecentActivity {
     Offset last_input = 0;
     std::uint64_t restarts = 0;
     std::vector<RestartRow> last;  // the latest restarts, newest last
+    Offset decision_entry = 0;     // these two locate its last event that is neither a timer nor an alert; 0: none
+    std::uint32_t decision_event = 0;
   };
   using Decisions = std::map<std::pair<SignalSourceId, std::string>, DecisionRow>;  // by strategy and role
 

@@ -8,6 +8,7 @@
 #include "app/gateway/reads/read.hpp"
 #include "node/core/health.hpp"
 #include "node/core/risk_text.hpp"
+#include "node/views/former_investors.hpp"
 #include "node/views/risk_usage.hpp"
 
 namespace tally {
@@ -27,8 +28,8 @@ struct Overview {
   Money worth;  // total equity
   Money deposits;
   Money withdrawals;
-  Money result;  // total P&L
-  std::uint32_t investors = 0;
+  Money result;                 // total P&L
+  std::uint32_t investors = 0;  // without those who have left
   Money cash;
   std::uint32_t working_orders = 0;
   std::uint32_t open_positions = 0;  // the number of products with a position
@@ -153,7 +154,8 @@ Keyed<Overview> overview(QueryContext& query) {
   row.deposits = all.totals.deposits;
   row.withdrawals = all.totals.withdrawals;
   row.result = all.totals.result;
-  row.investors = static_cast<std::uint32_t>(all.investors.size());
+  for (const InvestorStatement& one : all.investors)
+    if (!is_former_investor(query.account.states().state<Treasury>(query.account.account()), one.investor)) ++row.investors;
   row.cash = all.conservation.account_cash;
   query.account.orders().for_each([&](const OrderView& order) {
     row.working_orders += is_working(order) ? 1 : 0;

@@ -10,6 +10,7 @@
 #include "app/gateway/reads/reader_text.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
+#include "node/views/paper_payer.hpp"
 #include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/protection.hpp"
@@ -53,10 +54,15 @@ struct TransferRow {
   std::optional<Time> expires_at;
   std::string note;
   std::string supplement_period{};  // for a later payout to a closed investor, the period of the supplementary statement
+  std::optional<Time> booked_at{};  // the time of the same payment in `payments`, while its booking can be undone
+  // If set, the deposit can be funded by this investor's WithdrawFunds to this payee.
+  std::optional<InvestorId> paper_payer{};
+  std::optional<std::string> paper_payee{};
 };
 BOOST_DESCRIBE_STRUCT(TransferRow, (),
                       (number, kind, status, open, awaits_approval, investor, amount, payee, reference, description, requested_by,
-                       requested_at, approval_reason, approved_by, expires_at, note, supplement_period))
+                       requested_at, approval_reason, approved_by, expires_at, note, supplement_period, booked_at, paper_payer,
+                       paper_payee))
 
 struct ClosedPeriodRow {
   std::string period;
@@ -166,10 +172,17 @@ Keyed<TransferRow> listed_transfers(QueryContext& query) {
   // Sort by time, because automatic transfers have their own sequence of numbers.
   std::ranges::stable_sort(transfers, {}, &Transfer::requested_at);
   const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
+  std::map<std::uint64_t, Time> booked_at;
+  for (const auto& [serial, booking] : query.account.states().state<Treasury>(query.account.account()).bookings.kept)
+    booked_at[booking.transfer] = booking.at;
   for (const Transfer& transfer : std::views::reverse(transfers)) {
     if (!may_see_transfer(query.who, transfer)) continue;
     TransferRow row = transfer_row_of(redacted_for(query.who, transfer));
+    if (booked_at.contains(transfer.number)) row.booked_at = booked_at.at(transfer.number);
     row.supplement_period = supplement_period(query.account.books(), state, transfer);
+    if (query.sees_all())
+      row.paper_payer = paper_payer(state, query.account.states().state<Treasury>(query.account.account()), transfer);
+    if (row.paper_payer) row.paper_payee = paper_payee(transfer.investor);
     rows.emplace_back(std::to_string(transfer.number), std::move(row));
   }
   std::ranges::stable_partition(rows, [](const auto& row) { return row.second.open; });

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/programs.hpp"
 #include "app/gateway/reads/history_query.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "messages/catalog.hpp"
@@ -18,13 +19,14 @@ struct HistoryRow {
   Offset offset = 0;
   std::uint32_t number = 0;
   Time at;
-  bool said = false;  // the actor emitted the message; otherwise it received it
+  bool said = false;  // the actor emitted the message
   std::string message;
   std::string topic;
   boost::json::value body;
   std::string cursor;
+  bool delivered = false;  // the actor received it; the same journal entry can hold messages for others
 };
-BOOST_DESCRIBE_STRUCT(HistoryRow, (), (offset, number, at, said, message, topic, body, cursor))
+BOOST_DESCRIBE_STRUCT(HistoryRow, (), (offset, number, at, said, message, topic, body, cursor, delivered))
 
 // An event of one of the investor's actors, or a change of their ledger. The message "Fill" has a FillRow as its body, and
 // "LedgerChange" a LedgerChangeRow.
@@ -116,16 +118,19 @@ std::vector<Offset> entries_of_actor(const HistoryRequest& request, const Entity
 // only happen to be in the same journal entry.
 std::vector<HistoryRow> all_messages(const HistoryRequest& request, const EntityRef& entity, std::size_t count) {
   std::vector<HistoryRow> rows;
+  const auto routing = account_program().routing(request.account);
+  std::vector<Delivery> deliveries;
   for (EventRange range(request); range.entries.first <= range.entries.last;) {
     const std::vector<Offset> offsets = entries_of_actor(request, entity, range.entries, count + 1);
     for (const Offset offset : offsets) {
       const EntryPtr entry = request.context.node.read(request.account, offset, 1).at(0);
+      routing->deliveries_of(*entry, entity, deliveries);
       for (std::uint32_t number = range.first_event(*entry); number < entry->events.size(); ++number) {
         const Event& event = entry->events[number];
         if (event.stream != entity && event.stream.kind == entity.kind) continue;
         rows.push_back({offset, number, entry->at, event.stream == entity, std::string(row_of(event.body).name),
                         std::string(topic_of(event.body)), to_json(redacted_for(request.context.who, event.body)),
-                        RowPosition{offset, number}.cursor()});
+                        RowPosition{offset, number}.cursor(), std::ranges::count(deliveries, number, &Delivery::event) > 0});
         if (rows.size() == count) return rows;
       }
     }

@@ -4,7 +4,10 @@
 #include "app/gateway/reads/read.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "app/gateway/reads/tree_reads.hpp"
+#include "messages/catalog.hpp"
 #include "messages/event_line.hpp"
+#include "messages/json.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {
@@ -23,14 +26,24 @@ struct ActorRow {
 };
 BOOST_DESCRIBE_STRUCT(ActorRow, (), (entity, kind, key, state, restarts, version, mailbox, last_input, waiting))
 
+struct ActorDecision {
+  Offset offset = 0;
+  Time at;
+  std::string message;
+  boost::json::value body;
+  std::string trigger{};  // the input that began its cascade. Empty for investors, because it may be another investor's
+};
+BOOST_DESCRIBE_STRUCT(ActorDecision, (), (offset, at, message, body, trigger))
+
 struct ActorState {
   EntityRef entity;
   boost::json::value state;
   bool stopped = false;              // the actor waits for an operator
   std::vector<Offset> waiting;       // the journal entries queued since it stopped
   std::vector<RestartRow> restarts;  // newest last
+  std::optional<ActorDecision> last_decision{};
 };
-BOOST_DESCRIBE_STRUCT(ActorState, (), (entity, state, stopped, waiting, restarts))
+BOOST_DESCRIBE_STRUCT(ActorState, (), (entity, state, stopped, waiting, restarts, last_decision))
 
 // Adds the states and mailboxes that only the leader knows. Without a leader, the states stay unknown.
 void add_live_states(Keyed<ActorRow>& rows, const RemoteJournal& node, const std::string& account) {
@@ -78,16 +91,35 @@ Keyed<ActorRow> actors(QueryContext& query) {
   return rows;
 }
 
+// Empty while the node is down, so that the last known state can still be read.
+std::optional<ActorDecision> last_decision_of(const QueryContext& query, Symbol account, const RecentActivity::Life& life) {
+  if (life.decision_entry == 0 || life.decision_entry > query.node.end(account)) return std::nullopt;
+  try {
+    const EntryPtr entry = query.node.read(account, life.decision_entry, 1).at(0);
+    const Event& event = entry->events.at(life.decision_event);
+    if (!may_see_own_event(query.who, event)) return std::nullopt;
+    ActorDecision decision{entry->offset, entry->at, std::string(row_of(event.body).name),
+                           to_json(redacted_for(query.who, event.body))};
+    if (query.sees_all())
+      decision.trigger = row_of(query.node.read(account, entry->correlation, 1).at(0)->events.back().body).name;
+    return decision;
+  } catch (const Unreachable&) {
+    return std::nullopt;
+  }
+}
+
 Keyed<ActorState> state(QueryContext& query) {
   const EntityRef entity =
       visible_actor(query.who, query.account, query.parameters.text("kind") + '/' + query.parameters.text("key"));
   const std::vector<Offset>* waiting = entries_queued_for(query, entity);
-  std::vector<RestartRow> restarts;
-  for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)
-    restarts.push_back(redacted_for(query.who, restart));
-  return {{"",
-           {entity, query.account.states().state_json_of(entity), waiting != nullptr, waiting ? *waiting : std::vector<Offset>{},
-            std::move(restarts)}}};
+  const RecentActivity::Life life = query.account.happenings().lives().at(entity);
+  const Symbol account = query.account.account();
+  ActorState row{entity, query.account.states().state_json_of(entity), waiting != nullptr, {}, {}};
+  if (waiting) row.waiting = *waiting;
+  for (const RestartRow& restart : life.last) row.restarts.push_back(redacted_for(query.who, restart));
+  if (query.release) query.release();
+  row.last_decision = last_decision_of(query, account, life);
+  return {{"", std::move(row)}};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "app/gateway/charts/chart_rows.hpp"
 #include "app/gateway/charts/charts.hpp"
 #include "app/gateway/reads/read.hpp"
+#include "node/views/investor_in_books.hpp"
 #include "node/views/statement_sums.hpp"
 
 namespace tally {
@@ -24,8 +25,7 @@ BOOST_DESCRIBE_STRUCT(SourcePnlRow, (SourcePnl), (strategy))
 Keyed<WorthRow> equity_curve(QueryContext& query) {
   EquityQuery wanted;
   if (const auto name = query.investor()) {
-    for (const auto& [investor, flows] : query.account.books().flows)
-      if (investor.text() == *name) wanted.investor = investor;
+    wanted.investor = investor_in_books(query.account.books(), *name);
     if (!wanted.investor) return {};
   }
   if (!query.now) wanted.to = query.account.at();

@@ -5,6 +5,8 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "node/views/former_investors.hpp"
+#include "node/views/holdings_sum.hpp"
 #include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 
@@ -37,16 +39,18 @@ struct InvestorRow {
   Money invested{};                       // the gross market value of the positions
   std::optional<Ratio> invested_share{};  // `invested` as a fraction of equity, if there is any equity
   Money awaiting_investment{};            // deposits that the plan has still to invest
+  bool closed = false;                    // the investor has left
 };
 BOOST_DESCRIBE_STRUCT(InvestorRow, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, name, income, receivable, payable, other_pnl, fee_income, plan,
-                       differs_from_plan, invested, invested_share, awaiting_investment))
+                       differs_from_plan, invested, invested_share, awaiting_investment, closed))
 
 struct StatementRow : InvestorStatement {
   std::string currency;
+  HoldingsSum holdings;
 };
-BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency))
+BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, holdings))
 
 // The last signal that a subscription received.
 struct HeardRow {
@@ -122,8 +126,8 @@ void add_investment(InvestorRow& row, const InvestorStatement& statement, Accoun
 Keyed<InvestorRow> investors(QueryContext& query) {
   Keyed<InvestorRow> rows;
   std::map<InvestorId, Money> awaiting;
-  for (const WaitingInvestment& waiting : query.account.states().state<Treasury>(query.account.account()).plans.waiting)
-    awaiting[waiting.investor] += waiting.deposit();
+  const TreasuryState& treasury = query.account.states().state<Treasury>(query.account.account());
+  for (const WaitingInvestment& waiting : treasury.plans.waiting) awaiting[waiting.investor] += waiting.deposit();
   const auto selected_investor = query.investor();
   for (const InvestorStatement& one : query.account.statement().investors) {
     if (selected_investor && *selected_investor != one.investor.text()) continue;
@@ -135,6 +139,7 @@ Keyed<InvestorRow> investors(QueryContext& query) {
           one.virtual_capital, one.withdrawable, one.result, static_cast<std::uint32_t>(one.subscriptions.size()), one.name,
           income, one.receivable, one.payable, income + one.fx_effect, one.fee_income}});
     rows.back().second.awaiting_investment = awaiting[one.investor];
+    rows.back().second.closed = is_former_investor(treasury, one.investor);
     add_investment(rows.back().second, one, query.account);
   }
   return rows;
@@ -146,7 +151,7 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
   if (one == all.investors.end())
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
-  StatementRow row{*one, all.currency};
+  StatementRow row{*one, all.currency, holdings_sum(*one, all.minimum_unit)};
   if (!row.withdrawal_hold.empty())
     row.withdrawal_hold_reason = redacted_reason(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
   return {{"", std::move(row)}};

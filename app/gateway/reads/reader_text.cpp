@@ -1,5 +1,7 @@
 // Access filters for API responses: which entities and events a user may see, and the redaction of free text that was written for
 // operators and may reveal other investors' data.
+//
+// Investors and providers get no command-line advice, fact numbers, fee recipients or operators' notes.
 #include "app/gateway/reads/reader_text.hpp"
 
 #include <algorithm>
@@ -123,7 +125,7 @@ IntentRow redacted_for(const Principal& who, IntentRow intent) {
 }
 
 RestartRow redacted_for(const Principal& who, RestartRow restart) {
-  if (!sees_everything(who)) restart.cause = "internal error";
+  if (!sees_everything(who)) restart.cause = restart.attempt == 0 ? "crash test by an operator" : "internal error";
   return restart;
 }
 

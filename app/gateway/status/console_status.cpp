@@ -170,6 +170,11 @@ ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
   for (const Symbol account : mirrors.accounts())  // the router's own query has no user
     if (who.name.empty() || may_access(who, account.text()))
       status.accounts.push_back(account_status(mirrors, node, account, who));
+  if (!sees_everything(who)) return status;
+  status.backups.emplace();
+  for (const BackupHealth& row : node.health->backups)
+    status.backups->push_back(
+        {row.node, !row.folder.empty(), time_if_known(row.at), row.same_disk, row.running, !row.failure.empty()});
   return status;
 }
 

@@ -57,13 +57,25 @@ BOOST_DESCRIBE_STRUCT(AccountStatus, (),
                       (account, leader, current, age_ms, broker, clock, prices_at, halted, problems, mode, catch_up, strategies,
                        mismatches, tasks, ended_causes, alerts_checked_through))
 
+// BackupHealth without its paths.
+struct BackupStatus {
+  std::string node;
+  bool automatic = false;
+  std::optional<Time> at{};
+  bool same_disk = false;
+  bool running = false;
+  bool failing = false;
+};
+BOOST_DESCRIBE_STRUCT(BackupStatus, (), (node, automatic, at, same_disk, running, failing))
+
 struct ConsoleStatus {
   std::string node;
   bool clustered = false;
   std::vector<ClusterNodeRow> nodes{};
   std::vector<AccountStatus> accounts{};
+  std::optional<std::vector<BackupStatus>> backups{};  // only for operators and auditors
 };
-BOOST_DESCRIBE_STRUCT(ConsoleStatus, (), (node, clustered, nodes, accounts))
+BOOST_DESCRIBE_STRUCT(ConsoleStatus, (), (node, clustered, nodes, accounts, backups))
 
 ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who);
 

@@ -96,6 +96,7 @@ ConfigResult ConfigSnapshot::apply(const ConfigEdit& edit) const {
   boost::json::object request{{"op", "config_apply"}, {"from_api", true},      {"by", context_.who.name},
                               {"base", version()},    {"reason", edit.reason}, {"staged_files", staged.name()}};
   if (!context_.request.idempotency_key.empty()) request["key"] = context_.request.idempotency_key;
+  if (edit.sets_up_alerts) request["sets_up_alerts"] = true;
   if (edit.dry_run) request["dry_run"] = true;
   return config_view<ConfigResult>(context_.mirrors.journal().ask(request, account_));
 }

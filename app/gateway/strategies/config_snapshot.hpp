@@ -19,6 +19,7 @@ struct ConfigEdit {
   std::map<std::string, std::string> files{};  // new contents, by name
   std::string reason{};
   bool dry_run = false;
+  bool sets_up_alerts = false;  // allows the edits of node/account/bundle/alert_change.hpp
 };
 
 class ConfigSnapshot {
@@ -35,6 +36,7 @@ class ConfigSnapshot {
   ConfiguredStrategy strategy(const std::string& name) const;
 
   const BundleFile* file(const std::string& name) const;  // null if there is none
+  std::string content(const std::string& name) const;
   // This node's copy of a file, in the version that is in force.
   std::filesystem::path path_of(const std::string& name) const;
   // A name such as strategies/trend.yaml that no file has yet.
@@ -45,8 +47,6 @@ class ConfigSnapshot {
   ConfigResult apply(const ConfigEdit& edit) const;
 
  private:
-  std::string content(const std::string& name) const;
-
   const RequestContext& context_;
   std::string account_;
   ConfigListing listing_;

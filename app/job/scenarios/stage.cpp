@@ -24,7 +24,7 @@ void Stage::restart() {
   begin_anew(0);
 }
 
-void Stage::restore(Offset upto) {
+void Stage::restore(Offset upto, bool is_marked) {
   auto copy = std::make_unique<MemoryJournal>();
   bool whole = false;
   for_each_entry(*journal_, shard_, 1, journal_->end(shard_), [&](const Entry& entry) {
@@ -33,15 +33,15 @@ void Stage::restore(Offset upto) {
   });
   host_.reset();
   journal_ = std::move(copy);
-  begin_anew(1);
+  begin_anew(1, is_marked);
 }
 
-void Stage::begin_anew(std::uint64_t generation) {
+void Stage::begin_anew(std::uint64_t generation, bool from_copy) {
   to_venue.clear();
   gate_ = EffectGate(0, journal_->end(shard_));
   host_ = make_host();
   host_->recover();
-  submit(ShardStarted{"node", "test", now, generation, newest_rules});
+  submit(ShardStarted{"node", "test", now, generation, newest_rules, false, 0, from_copy});
 }
 
 void Stage::advance(std::int64_t ns) {

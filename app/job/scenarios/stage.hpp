@@ -39,7 +39,8 @@ class Stage {
   // the gate had released and the venue had not yet taken is lost. The new host records that it started.
   void restart();
   // The same with a copy of the journal that ends with a cascade of before: what came later is lost, and the venue knows of it.
-  void restore(Offset upto);
+  // Without `is_marked`, the account is not put on hold, as before rules version 10.
+  void restore(Offset upto, bool is_marked = false);
   // Moves time on; deadlines that fall due come in at their own time, each with its prices.
   void advance(std::int64_t ns);
 
@@ -72,7 +73,7 @@ class Stage {
  private:
   std::unique_ptr<DeterministicHost> make_host();
   void put_snapshots();
-  void begin_anew(std::uint64_t generation);
+  void begin_anew(std::uint64_t generation, bool from_copy = false);
   std::vector<Message> captured_for(const Message& message) const;
   void capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const;
   void capture(ProductId product, std::vector<Message>& captured) const;

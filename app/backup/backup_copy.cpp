@@ -1,0 +1,218 @@
+#include "app/backup/backup_copy.hpp"
+
+#include <spdlog/fmt/fmt.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <charconv>
+#include <functional>
+
+#include "app/backup/summed_files.hpp"
+#include "files/time_text.hpp"
+#include "messages/json_text.hpp"
+#include "node/account/bundle/bundle.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/entry_mark.hpp"
+#include "persistence/export.hpp"
+#include "persistence/line_file.hpp"
+#include "persistence/replication/recovery.hpp"
+#include "persistence/rocksdb_journal.hpp"
+
+namespace tally {
+namespace {
+
+namespace fs = std::filesystem;
+namespace json = boost::json;
+
+constexpr int backup_format = 1;
+
+// The other files are checked by a restore.
+void read_copy_note(BackupCopy& copy) {
+  const std::string text = read_if_there(copy.directory() / BackupNote::file_name).value_or("");
+  const std::string sums = read_if_there(copy.directory() / SummedFiles::list_name).value_or("");
+  copy.is_damaged = sums.find(SummedFiles::line_of(BackupNote::file_name, content_hash(text))) == std::string::npos;
+  if (!copy.is_damaged) copy.note = backup_note_in(text);
+}
+
+Damaged damaged_copy(const BackupCopy& copy, const fs::path& file, const std::function<bool(const BackupCopy&)>& is_spared) {
+  std::string advice = "Every copy beside it needs that file, so use another backup";
+  for (const BackupCopy& other : copies_of_series(copy.series))
+    if (!other.is_damaged && is_spared(other)) advice = "Try --copy " + other.name() + ", of " + iso_time(other.note.at);
+  return Damaged{
+      fmt::format("the copy {} is damaged: {} is missing or does not match its checksum. {}. If the account still "
+                  "exists, delete that file and run `tally backup`.",
+                  copy.name(), file.string(), advice)};
+}
+
+void join_export_pieces(const BackupCopy& copy, Symbol shard, const fs::path& to) {
+  const Offset end = copy.note.committed.at(shard);
+  Offset next = 1;
+  const auto damaged = [&](const ExportPiece& piece) {
+    return damaged_copy(copy, piece.file, [&](const BackupCopy& other) {
+      return !other.note.committed.contains(shard) || other.note.committed.at(shard) < piece.first;
+    });
+  };
+  fs::create_directories(to.parent_path());
+  LineWriter joined(to);
+  for (const ExportPiece& piece : copy.pieces(shard)) {
+    if (piece.first > next) throw damaged(export_piece(copy.export_of(shard), next, piece.first - 1));
+    if (!piece.is_intact()) throw damaged(piece);
+    read_lines(piece.file, [&](std::string_view line) {
+      if (next++ <= end) joined.line(line);
+    });
+  }
+  if (next <= end) throw damaged(export_piece(copy.export_of(shard), next, end));
+  joined.close();
+}
+
+// Null if the copy lacks it, or if its piece is damaged.
+EntryPtr entry_of_copy(const BackupCopy& copy, Symbol shard, Offset offset) {
+  if (!copy.note.committed.contains(shard) || copy.note.committed.at(shard) < offset) return nullptr;
+  const std::vector<ExportPiece> pieces = copy.pieces(shard);
+  const auto piece = std::ranges::lower_bound(pieces, offset, {}, &ExportPiece::last);
+  return piece == pieces.end() ? nullptr : piece->entry(offset);
+}
+
+bool supersedes_copy(const BackupCopy& copy, const BackupCopy& other) {
+  return &copy != &other && !other.is_damaged && std::ranges::all_of(other.note.committed, [&](const auto& shard) {
+    const auto& [name, end] = shard;
+    if (!is_account_shard(name)) return true;
+    const EntryPtr ours = entry_of_copy(copy, name, end), theirs = entry_of_copy(other, name, end);
+    return ours && theirs && place_mark(*ours) == place_mark(*theirs);
+  });
+}
+
+// Two cluster nodes may each supersede the other, so a copy is dropped only in favour of one that remains.
+void drop_superseded(std::vector<BackupCopy>& newest) {
+  std::ranges::sort(newest, {}, [](const BackupCopy& copy) { return copy.note.at; });
+  for (auto copy = newest.begin(); copy != newest.end();) {
+    const auto contains_it = [&](const BackupCopy& other) { return supersedes_copy(other, *copy); };
+    copy = std::ranges::any_of(newest, contains_it) ? newest.erase(copy) : copy + 1;
+  }
+}
+
+}  // namespace
+
+std::string backup_note_text(const BackupNote& note) {
+  json::object shards;
+  for (const auto& [shard, offset] : note.committed) shards[shard.text()] = offset;
+  return json::serialize(json::object{{"format", backup_format}, {"at", iso_time(note.at)}, {"committed", std::move(shards)}}) +
+         '\n';
+}
+
+BackupNote backup_note_in(const std::string& text) {
+  const json::value parsed = parse_json_text(text);
+  if (parsed.at("format").to_number<int>() != backup_format)
+    throw Damaged("this version of tally cannot read the backup's format. Use the version that created the backup.");
+  BackupNote note{time_of_iso(parsed.at("at").as_string())};
+  for (const auto& [shard, offset] : parsed.at("committed").as_object())
+    note.committed[Symbol(shard)] = offset.to_number<Offset>();
+  return note;
+}
+
+std::string BackupCopy::name() const {
+  return series.filename().string().substr(std::string_view(backup_series_prefix).size()) + '/' + std::to_string(number);
+}
+
+std::string BackupCopy::accounts() const {
+  std::string text;
+  for (const auto& [shard, end] : note.committed)
+    if (is_account_shard(shard)) text += fmt::format("{}{} ({} entries)", text.empty() ? "" : ", ", shard.text(), end);
+  return is_damaged ? "DAMAGED" : text;
+}
+
+fs::path BackupCopy::directory() const { return series / fmt::format("{:08}", number); }
+
+fs::path BackupCopy::export_of(Symbol shard) const { return series / backup_export_name / directory_name(shard); }
+
+std::vector<ExportPiece> BackupCopy::pieces(Symbol shard) const {
+  std::vector<ExportPiece> all = export_pieces_in(export_of(shard)).needed;
+  std::erase_if(all, [&](const ExportPiece& piece) { return piece.first > note.committed.at(shard); });
+  return all;
+}
+
+std::vector<fs::path> backup_series_in(const fs::path& folder) {
+  const auto is_series = [](const fs::path& path) {
+    std::error_code closed;  // reading it reports this
+    return path.filename().string().starts_with(backup_series_prefix) &&
+           (fs::is_directory(path / backup_export_name, closed) || closed == std::errc::permission_denied);
+  };
+  if (!fs::is_directory(folder)) return {};
+  for (const fs::path& series : {fs::canonical(folder), fs::canonical(folder).parent_path()})
+    if (is_series(series)) return {series};
+  std::vector<fs::path> found;
+  for (const fs::directory_entry& inside : fs::directory_iterator(folder))
+    if (is_series(inside.path())) found.push_back(inside.path());
+  std::ranges::sort(found);
+  return found;
+}
+
+std::vector<std::uint64_t> copy_numbers_in(const fs::path& series) {
+  if (::access(series.c_str(), R_OK) != 0 && errno == EACCES)
+    throw Failure(series.string() +
+                  " belongs to another user. If it is your backup, run `sudo chown -R $USER` on it. Otherwise " +
+                  "name your own subfolder.");
+  std::vector<std::uint64_t> numbers;
+  for (const fs::directory_entry& file : fs::directory_iterator(series)) {
+    const std::string name = file.path().filename();
+    BackupCopy copy{.series = series};
+    std::from_chars(name.data(), name.data() + name.size(), copy.number);
+    if (copy.directory() == file.path()) numbers.push_back(copy.number);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+std::vector<BackupCopy> copies_of_series(const fs::path& series) {
+  std::vector<BackupCopy> copies;
+  for (const std::uint64_t number : copy_numbers_in(series))
+    if (const BackupCopy copy{series, number}; fs::exists(copy.directory() / SummedFiles::list_name))
+      read_copy_note(copies.emplace_back(copy));
+  return copies;
+}
+
+BackupCopy chosen_copy(const fs::path& folder, const std::string& name) {
+  std::vector<BackupCopy> found;
+  for (const fs::path& series : backup_series_in(folder)) {
+    const std::vector<BackupCopy> copies = copies_of_series(series);
+    const auto is_chosen = [&](const BackupCopy& copy) {
+      if (!name.empty()) return copy.name() == name;
+      return fs::canonical(folder).parent_path() == series ? fs::equivalent(folder, copy.directory()) : &copy == &copies.back();
+    };
+    std::ranges::copy_if(copies, std::back_inserter(found), is_chosen);
+  }
+  if (found.empty())
+    throw NotFound(name.empty() ? "no complete backup in " + folder.string() + ". Check --from."
+                                : "no copy '" + name + "' in " + folder.string() + ". --list shows their names.");
+  drop_superseded(found);
+  if (found.size() > 1) {
+    std::string choices;
+    for (const BackupCopy& copy : found)
+      choices +=
+          fmt::format("\n  --copy {}  {}  {}", copy.name(), copy.is_damaged ? "" : iso_time(copy.note.at), copy.accounts());
+    throw BadRequest(folder.string() + " holds different books, such as two accounts or a trial restore. Choose one:" + choices);
+  }
+  if (found.front().is_damaged)
+    throw damaged_copy(found.front(), found.front().directory() / BackupNote::file_name, [](const BackupCopy&) { return true; });
+  return found.front();
+}
+
+void import_copy(const BackupCopy& copy, const fs::path& directory) {
+  const fs::path exported = directory / backup_export_name, journal = DataDirectory{directory}.journal();
+  for (const auto& [shard, end] : copy.note.committed)
+    join_export_pieces(copy, shard, exported / directory_name(shard) / "entries.jsonl.zst");
+  {
+    RocksDbOptions options;
+    options.disk_reserve_bytes = 0;
+    RocksDbJournal imported(journal, options);
+    import_journal(exported, imported);
+  }
+  replication::recover_alone(journal);  // a new generation, so that no order id repeats
+  fs::remove_all(exported);
+}
+
+}  // namespace tally

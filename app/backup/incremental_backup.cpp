@@ -1,0 +1,309 @@
+#include "app/backup/incremental_backup.hpp"
+
+#include <fcntl.h>
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <span>
+
+#include "app/backup/backup_folder.hpp"
+#include "app/backup/summed_files.hpp"
+#include "files/time_text.hpp"
+#include "node/account/access/node_access.hpp"
+#include "node/account/bundle/bundle.hpp"
+#include "node/config/cluster_settings.hpp"
+#include "node/core/failure.hpp"
+#include "node/views/topics/topic_files.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/entry_mark.hpp"
+#include "persistence/export.hpp"
+#include "persistence/open_file.hpp"
+#include "persistence/replication/identity.hpp"
+
+namespace tally {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct RetentionPeriod {
+  std::size_t date_length;  // of the prefix of an ISO date that names it
+  std::size_t kept;
+
+  std::string of(Time time) const { return iso_date(time).substr(0, date_length); }
+};
+constexpr RetentionPeriod retention_periods[] = {{7, 12}, {10, 7}};  // months, days
+
+constexpr std::uint64_t reread_bytes_daily = 16U << 20U, reread_bytes_otherwise = 256U << 10U;
+// Small pieces are merged up to each of these sizes. So an entry is written three times, and the pieces stay few.
+constexpr std::uint64_t merged_piece_bytes[] = {32U << 10U, 256U << 10U};
+constexpr const char* unfinished_piece = "new.zst";
+
+std::vector<const BackupCopy*> first_of_each(const RetentionPeriod& period, const std::vector<BackupCopy>& copies) {
+  std::set<std::string> seen;
+  std::vector<const BackupCopy*> firsts;
+  for (const BackupCopy& copy : copies)
+    if (!copy.is_damaged && seen.insert(period.of(copy.note.at)).second) firsts.push_back(&copy);
+  return firsts;
+}
+
+const BackupCopy* newest_intact(const std::vector<BackupCopy>& copies) {
+  const auto found = std::find_if(copies.rbegin(), copies.rend(), [](const BackupCopy& copy) { return !copy.is_damaged; });
+  return found == copies.rend() ? nullptr : &*found;
+}
+
+bool is_on_disk(const fs::path& file, const std::string& content) try {
+  ::posix_fadvise(OpenFile(file, O_RDONLY).number(), 0, 0, POSIX_FADV_DONTNEED);
+  return read_file(file) == content;
+} catch (const std::system_error&) {
+  return false;
+}
+
+Damaged unverified_file(const fs::path& file) { return Damaged{file.string() + " failed verification. Replace that disk."}; }
+
+// chmod fails on the FAT file system of most USB disks, but mkdir ignores the mode there.
+void make_backup_directory(const fs::path& directory) {
+  if (::mkdir(directory.c_str(), 0700) == 0) return sync_directory(directory.parent_path());
+  if (errno != EEXIST) throw std::system_error(errno, std::generic_category(), directory.string());
+}
+
+// The first run of pieces that are each smaller than `bytes`, and together reach it.
+std::span<const ExportPiece> pieces_to_merge(const std::vector<ExportPiece>& pieces, std::uint64_t bytes) {
+  std::uint64_t total = 0;
+  for (std::size_t first = 0, at = 0; at < pieces.size(); ++at) {
+    const std::uint64_t size = fs::file_size(pieces[at].file);
+    total = size < bytes ? total + size : 0;
+    if (size >= bytes) first = at + 1;
+    if (total >= bytes) return std::span(pieces).subspan(first, at + 1 - first);
+  }
+  return {};
+}
+
+class CopyWriter {
+ public:
+  CopyWriter(const DataDirectory& data, const std::function<void()>& progress)
+      : data_(data),
+        progress_(progress),
+        cursors_(read_if_there(cursors_file(data))),
+        journal_(open_whole_journal({data.path, {}}).journal) {}
+
+  BackupReport write(const fs::path& first_series, Time now) {
+    for (int attempt = 1; !open_series(first_series.string() + (attempt == 1 ? "" : '-' + std::to_string(attempt)));) ++attempt;
+    copy_.note.at = Time{now.ns - now.ns % ns_per_s};
+    remove_unfinished();  // of an interrupted backup
+    try {
+      for (const Symbol shard : journal_->shards()) write_shard(shard);
+      if (copy_.note.committed.empty()) throw NotFound("the journal is empty. Start tallyd first.");
+      write_files();
+    } catch (const std::exception&) {
+      remove_unfinished();
+      throw;
+    }
+    remove_expired_copies();
+    return report_;
+  }
+
+ private:
+  // A copied or rolled-back data directory has the same node id as the original, but may lack entries that the series has.
+  bool open_series(const fs::path& series) {
+    make_backup_directory(series);
+    make_backup_directory(series / backup_export_name);
+    lock_ = OpenFile(series / "lock", O_RDWR | O_CREAT);
+    if (!lock_.try_lock())
+      throw Unreachable("another backup to " + series.string() + " is in progress. Retry when it has finished.");
+    const std::vector<BackupCopy> copies = copies_of_series(series);
+    const BackupCopy* const newest = newest_intact(copies);
+    copy_ = {series, copies.empty() ? 1 : copies.back().number + 1};
+    previous_ = newest ? *newest : BackupCopy{series};
+    std::map<Symbol, Offset> ends = previous_.note.committed;
+    for (const Symbol shard : journal_->shards())
+      if (const std::vector<ExportPiece> pieces = pieces_of(shard); !pieces.empty())
+        ends[shard] = std::max(ends[shard], pieces.back().last);
+    if (std::ranges::all_of(ends, [&](const auto& shard) { return shard.second <= journal_->committed(shard.first); }))
+      return std::ranges::all_of(ends, [&](const auto& shard) { return continues_export(shard.first); });
+    if (fs::exists(cluster_file(data_)))
+      throw TryAgain("this node has not caught up with its cluster. Check `tally cluster status`.");
+    return false;
+  }
+
+  std::vector<ExportPiece> pieces_of(Symbol shard) const { return export_pieces_in(copy_.export_of(shard)).needed; }
+
+  bool continues_export(Symbol shard) const {
+    const std::vector<ExportPiece> pieces = pieces_of(shard);
+    for (auto piece = pieces.rbegin(); piece != pieces.rend(); ++piece)
+      if (const EntryPtr last = piece->entry(piece->last))
+        return place_mark(*last) == place_mark(*journal_->read(shard, piece->last, 1).at(0));
+    return true;
+  }
+
+  void write_shard(Symbol shard) {
+    const Offset end = journal_->committed(shard);
+    if (end == 0) return;
+    make_backup_directory(copy_.export_of(shard));
+    remove_redundant_pieces(shard);
+    reread_some_pieces(shard);
+    Offset next = 1;
+    for (const ExportPiece& piece : pieces_of(shard)) {
+      if (next < piece.first) repair(shard, export_piece(copy_.export_of(shard), next, piece.first - 1));
+      next = piece.last + 1;
+    }
+    for (const std::uint64_t bytes : merged_piece_bytes) merge_pieces(shard, bytes);
+    export_range(shard, next, end);
+    copy_.note.committed[shard] = end;
+    report_.shards.push_back({shard, end});
+  }
+
+  // Rereads the last piece, and a bounded share of the others from a random start, so that successive backups cover them all.
+  void reread_some_pieces(Symbol shard) {
+    const std::vector<ExportPiece> pieces = pieces_of(shard);
+    const std::uint64_t start = replication::fresh_number() / 2;
+    std::uint64_t bytes_left =
+        iso_date(previous_.note.at) == iso_date(copy_.note.at) ? reread_bytes_otherwise : reread_bytes_daily;
+    for (std::size_t i = 0; i < pieces.size(); ++i) {
+      const ExportPiece& piece = pieces[(start + i) % pieces.size()];
+      const std::uint64_t bytes = fs::file_size(piece.file);
+      if (bytes > bytes_left && &piece != &pieces.back()) continue;
+      bytes_left -= std::min(bytes, bytes_left);
+      if (!piece.is_intact()) repair(shard, piece);
+    }
+  }
+
+  // The entries may need several pieces. The damaged one stays until they are all written.
+  void repair(Symbol shard, const ExportPiece& lost) {
+    spdlog::warn("{} is damaged or missing, and is written again. Check that disk", lost.file.string());
+    export_range(shard, lost.first, lost.last);
+    if (!lost.is_intact()) fs::remove(lost.file);
+  }
+
+  void merge_pieces(Symbol shard, std::uint64_t bytes) {
+    const std::vector<ExportPiece> pieces = pieces_of(shard);
+    const std::span<const ExportPiece> run = pieces_to_merge(pieces, bytes);
+    if (run.empty()) return;
+    std::string content;
+    for (const ExportPiece& piece : run) {
+      if (!piece.is_intact()) return repair(shard, piece);
+      content += read_file(piece.file);
+    }
+    OpenFile(begin_piece(), O_WRONLY | O_CREAT | O_EXCL).write(content);
+    finish_piece(export_piece(copy_.export_of(shard), run.front().first, run.back().last));
+    remove_redundant_pieces(shard);
+  }
+
+  void remove_redundant_pieces(Symbol shard) const {
+    for (const ExportPiece& piece : export_pieces_in(copy_.export_of(shard)).redundant) fs::remove(piece.file);
+  }
+
+  void export_range(Symbol shard, Offset first, Offset end) {
+    while (first <= end) {
+      const Offset last = export_entries(*journal_, shard, first, end, begin_piece());
+      finish_piece(export_piece(copy_.export_of(shard), first, last));
+      first = last + 1;
+    }
+  }
+
+  fs::path begin_piece() const {
+    require_backup_room(data_, copy_.series);
+    return copy_.series / unfinished_piece;
+  }
+
+  // A piece gets its name only after it was read back, because it then replaces those that it contains.
+  void finish_piece(const ExportPiece& piece) {
+    const FileReplacement replacement{copy_.series / unfinished_piece, piece.file};
+    OpenFile(replacement.staged, O_RDONLY).sync();
+    if (!ExportPiece{replacement.staged, piece.first, piece.last}.is_intact()) throw unverified_file(piece.file);
+    replace_files({&replacement, 1});
+    count_written(piece.file);
+  }
+
+  void write_files() {
+    require_backup_room(data_, copy_.series);
+    make_backup_directory(copy_.directory());
+    std::string sums;
+    const auto add = [&](const fs::path& name, const std::string& content) {
+      write_file(name, content);
+      sums += SummedFiles::line_of(name, content_hash(content));
+    };
+    if (cursors_) add(cursors_file(data_).lexically_relative(data_.path), *cursors_);
+    for (const fs::path& file : files_beside_journal(data_, journal_->shards()))
+      if (fs::exists(file)) add(file.lexically_relative(data_.path), read_file(file));
+    add(BackupNote::file_name, backup_note_text(copy_.note));
+    write_file(SummedFiles::list_name, sums);  // from now on, the copy exists
+  }
+
+  // An unchanged file is a hard link to the previous copy's, if the file system has those.
+  void write_file(const fs::path& name, const std::string& content) {
+    fs::path file = copy_.directory();
+    for (const fs::path& part : name.parent_path()) make_backup_directory(file /= part);
+    file /= name.filename();
+    const fs::path earlier = previous_.directory() / name;
+    if (is_on_disk(earlier, content) && ::link(earlier.c_str(), file.c_str()) == 0) return sync_directory(file.parent_path());
+    write_private_file_atomically(file, content);
+    if (!is_on_disk(file, content)) throw unverified_file(file);
+    count_written(file);
+  }
+
+  void count_written(const fs::path& file) {
+    ++report_.files;
+    report_.bytes += fs::file_size(file);
+    progress_();
+  }
+
+  // It ignores errors, so that they do not hide the one that ended the backup.
+  void remove_unfinished() const {
+    std::error_code ignored;
+    fs::remove(copy_.series / unfinished_piece, ignored);
+    remove_copy(copy_, ignored);
+  }
+
+  // Without its list, a half-removed copy is not mistaken for a damaged one.
+  static void remove_copy(const BackupCopy& copy, std::error_code& error) {
+    fs::remove(copy.directory() / SummedFiles::list_name, error);
+    if (!error) fs::remove_all(copy.directory(), error);
+  }
+
+  void remove_expired_copies() const {
+    const std::set<std::uint64_t> retained = retained_copies(copies_of_series(copy_.series));
+    if (!retained.contains(copy_.number)) throw unverified_file(copy_.directory());
+    for (const std::uint64_t number : copy_numbers_in(copy_.series)) {
+      std::error_code error;
+      if (!retained.contains(number)) remove_copy({copy_.series, number}, error);
+      if (error) throw std::system_error(error);
+    }
+  }
+
+  const DataDirectory& data_;
+  const std::function<void()>& progress_;
+  const std::optional<std::string> cursors_;  // read before the journal, so that no cursor is ahead of it
+  const std::shared_ptr<const Journal> journal_;
+  OpenFile lock_;
+  BackupCopy previous_;  // the newest intact copy. If there is none, it has the number 0 and no files
+  BackupCopy copy_;
+  BackupReport report_;
+};
+
+}  // namespace
+
+std::set<std::uint64_t> retained_copies(const std::vector<BackupCopy>& copies) {
+  std::set<std::uint64_t> retained;
+  if (const BackupCopy* newest = newest_intact(copies)) retained.insert(newest->number);
+  for (const RetentionPeriod& period : retention_periods) {
+    const auto firsts = first_of_each(period, copies);
+    for (std::size_t i = firsts.size() - std::min(firsts.size(), period.kept); i < firsts.size(); ++i)
+      retained.insert(firsts[i]->number);
+  }
+  return retained;
+}
+
+BackupReport add_backup_copy(const DataDirectory& data, const fs::path& folder, Time now,
+                             const std::function<void()>& progress) try {
+  if (!data.has_journal()) throw NotFound("no journal in " + data.path.string() + ". Check --data.");
+  require_backup_disk(data, folder);
+  BackupReport report = CopyWriter(data, progress).write(first_backup_series(data, folder), now);
+  write_backup_record(data, folder, {now, is_lost_with_machine(data, folder)});
+  return report;
+} catch (const std::system_error& error) {
+  throw_backup_error(error, folder);
+}
+
+}  // namespace tally
