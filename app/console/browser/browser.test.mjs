@@ -7,6 +7,7 @@ import { chart_tests } from './charts.cases.mjs';
 import { figure_tests } from './figures.cases.mjs';
 import { confirm, eventually, visit } from './fixture.mjs';
 import { history_tests } from './history.cases.mjs';
+import { inspector_tests } from './inspector.cases.mjs';
 import { role_tests } from './roles.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
 import { strategy_tests } from './strategies.cases.mjs';
@@ -201,7 +202,7 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   assert.ok(await page.getByRole('button', { name: 'Confirm', exact: true }).isDisabled());
   await page.getByRole('button', { name: 'Back', exact: true }).click();
   await page.getByRole('button', { name: 'Review…' }).click();
-  await page.getByRole('list', { name: 'Preview' }).getByText('Reversed deposit').waitFor();
+  await page.getByRole('list', { name: 'Preview' }).getByText('Reversed the deposit of 690.00 by bob').waitFor();
   assert.notEqual(deposits(), before);
   await page.getByRole('button', { name: 'Confirm', exact: true }).click();
   await page.locator('dialog [role=status] > button.main').click();
@@ -215,5 +216,6 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   await statement.getByText('Closing equity').first().waitFor();
 });
 
+inspector_tests(world);
 task_tests(world);
 strategy_tests(world);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
 import { Cluster } from './cluster.mjs';
-import { eventually, shows, visit } from './fixture.mjs';
+import { eventually, press, shows, visit } from './fixture.mjs';
 
 const cluster = new Cluster();
 const limit = { timeout: 300_000 };
@@ -64,6 +64,16 @@ test('When the leader dies, an investor sees their actors move, and can continue
   await at_leader.locator('.large', { hasText: '10,777.00' }).waitFor();
 });
 
+test('A standby node draws the leader and each lag, and forwards a crash test', limit, async () => {
+  const leader = cluster.leader();
+  const page = await cluster.page(cluster.others(leader)[0], 'ada');
+  await visit(page, 'cluster');
+  await shows(page.getByRole('figure'), new RegExp(`^${leader} Leader At entry \\S+( \\w Standby Lag: 0 entries){2}`));
+  await visit(page, 'actors?actor=investor/ann');
+  await press(page, 'Crash this actor');
+  await page.getByText('The state is equal').waitFor();
+});
+
 test('Without a quorum no role sees a healthy account, and an operator can still log in', limit, async () => {
   const survivor = cluster.leader();
   const pages = [await cluster.page(survivor, 'ann'), await cluster.page(survivor, 'pat')];
@@ -79,6 +89,8 @@ test('Without a quorum no role sees a healthy account, and an operator can still
   }
   await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
   assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Up to date|Trading is enabled|actors are running/i);
+  await visit(operator, 'cluster');
+  await shows(operator.getByRole('figure'), /^No leader (.*Unreachable Lag unknown){2}/);
   await visit(operator, 'actors');
   await header_shows(operator, /Node \w Leader none/);
   const running = operator.locator('.tree tr', { hasText: 'running' });

@@ -27,7 +27,7 @@ export function figure_tests(world) {
         'section[aria-label=Equity]': [ann.virtual_capital, ann_return],
         '.holding.rest > .right': [ann.unallotted],
         '[aria-label="Open positions"]': [held.average_price, held.mark, held.unrealized],
-        '.holding.open': [held.result, held.lots[0].unrealized],
+        '.holding.open': [held.virtual_capital, held.lots[0].unrealized],
       },
       risk: {
         '.room-left': [risk.usage.gross_exposure, risk.usage.drawdown, risk.usage.daily_loss],
@@ -43,7 +43,8 @@ export function figure_tests(world) {
       return (await page.request.get(url)).json();
     };
     const paths = ['trades/open', 'investors/ann/trades', `sources/${held.source}/trades`, `sources/${held.source}/statistics`];
-    const served = [(await read('investors/ann/statement')).row.withdrawable_without_sales];
+    const { withdrawable_without_sales, holdings } = (await read('investors/ann/statement')).row;
+    const served = [withdrawable_without_sales, holdings];
     for (const path of ['positions', 'investors', 'performance/sources', ...paths]) served.push(await read(path));
     const record = world.json('returns', '--source', held.source);
     const printed = new Set(leaves([statement, returns, risk, history, monthly, record, served]).map(unsigned));

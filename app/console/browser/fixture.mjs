@@ -65,6 +65,8 @@ export async function confirm(page, fields) {
   await fill(dialog, fields);
   await dialog.getByRole('button', { name: 'Review…' }).click();
   await dialog.getByRole('button', { name: /^Confirm/ }).click();
+  const result = await dialog.locator('[role=status]:has(> button.main)').innerText();
+  if (/ --\w|\btally \w/.test(result)) throw new Error(`the dialog shows terminal text: ${result}`);
   await dialog.locator('[role=status] > button.main').click();
 }
 

@@ -23,9 +23,9 @@ export function history_tests(world) {
     world.add_user(world.data, 'ivy', 'investor', 'ivy');
     const page = await world.page('ivy');
     await page.getByRole('link', { name: 'Activity' }).click();
-    const newest = await column(page, 'Cash movements', 3, (cells) => cells.length === 20);
+    const newest = await column(page, 'Deposits and withdrawals', 3, (cells) => cells.length === 20);
     await page.getByRole('button', { name: 'Older' }).click();
-    const oldest = await column(page, 'Cash movements', 3, (cells) => cells.length === 5);
+    const oldest = await column(page, 'Deposits and withdrawals', 3, (cells) => cells.length === 5);
     assert.deepEqual([...newest, ...oldest].map(Number).reverse(), amounts);
     assert.ok(await page.getByRole('button', { name: 'Older' }).isDisabled());
 

@@ -1,4 +1,4 @@
-// Takes the screenshots for the docs, from the demo account and from a cluster: run.sh BINARY_DIR pictures.mjs FOLDER
+// Takes the screenshots for the docs, from `tally demo --year` and from a cluster: run.sh BINARY_DIR pictures.mjs FOLDER
 import { join } from 'node:path';
 import { Cluster } from './cluster.mjs';
 import { press, visit } from './fixture.mjs';
@@ -15,18 +15,19 @@ async function photograph(page, name, path, settle_ms = 1500) {
 
 const world = new World();
 try {
-  await world.begin('2400');
-  const names = { ann: 'Ann Smith', bob: 'Bob Okafor', cid: 'Cid Patel', dot: 'Dot Weber', eve: 'Eve Liu', fay: 'Fay Lindqvist' };
-  for (const [investor, name] of Object.entries(names)) world.tally('investor', 'name', investor, name);
+  await world.begin('--year');
   const page = await world.page('ada');
-  const acknowledge = page.getByRole('button', { name: /^Acknowledge/ }); // the demo provokes alerts
-  await acknowledge.first().waitFor();
-  for (const button of await acknowledge.elementHandles()) await button.click();
-  const screens = { now: 'now', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
+  const screens = {
+    now: 'now',
+    actors: 'actors/ann?actor=subscription/ann-trend-QQQ',
+    why: 'why/ann-trend-QQQ%231',
+    risk: 'risk',
+    prices: 'charts',
+  };
   for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);
   world.add_user(world.data, 'fay', 'investor', 'fay');
   await photograph(await world.page('fay'), 'investor', 'investors');
-  world.add_user(world.data, 'pat', 'provider', 'crossing');
+  world.add_user(world.data, 'pat', 'provider', 'gold-desk');
   await photograph(await world.page('pat'), 'provider', 'signals');
 
   await visit(page, 'drills');
@@ -44,7 +45,6 @@ try {
   for (const investor of ['ann', 'bob']) cluster.add_investor(investor);
   cluster.add_user('a', 'ada', 'operator');
   const page = await cluster.page('a', 'ada');
-  await photograph(page, 'actors', 'actors/ann');
   for (const node of cluster.others('a')) await cluster.crash(node);
   await photograph(page, 'no-leader', 'investors/ann', 12_000);
 } finally {

@@ -18,4 +18,4 @@ TALLY_PROFILE=$here/../../../cfg/default.yaml
 export TALLY_BINARY_DIR TALLY_CHROMIUM TALLY_PROFILE TALLY_IGNORE_SERVICE=1
 shift
 [ $# -eq 0 ] || { script=$built/$1; shift; exec node --test-name-pattern="${TALLY_CASE:-.}" "$script" "$@"; }
-exec node --test --test-concurrency=1 --test-name-pattern="${TALLY_CASE:-.}" "$built"/*.test.mjs
+exec node --test --test-reporter="$built/reporter.mjs" --test-concurrency=1 --test-name-pattern="${TALLY_CASE:-.}" "$built"/*.test.mjs

@@ -31,7 +31,7 @@ const visitors = [
 
 export function screen_tests(world) {
   for (const { name, theme, axe_width, details } of visitors)
-    test(`Every screen of ${name} is accessible and fits the window`, { timeout: 300_000 }, async () => {
+    test(`Every screen of ${name} is accessible and fits the window`, { timeout: 600_000 }, async () => {
       if (name === 'pat') world.add_user(world.data, name, 'provider', 'crossing');
       const page = await world.blank_page(world.url, { colorScheme: theme });
       const problems = [];

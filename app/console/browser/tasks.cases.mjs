@@ -1,7 +1,7 @@
 // Browser tests of the operator's task list and the back-office dialogs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { confirm, fill, visit } from './fixture.mjs';
+import { confirm, eventually, fill, visit } from './fixture.mjs';
 
 const limit = { timeout: 300_000 };
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
@@ -18,6 +18,18 @@ async function send_from_list(page, hasText) {
 }
 
 export function task_tests(world) {
+  test('An operator sees the last backup, and makes another', limit, async () => {
+    const folder = `${world.folder}/disk`;
+    world.tally('backup', '--automatic', folder);
+    const page = await world.page('ada');
+    await page.getByText(/Last backup .* ago/).waitFor();
+    const newest = () => world.json('restore', '--from', folder, '--list').at(-1).copy;
+    const before = newest();
+    await press(page, 'Back up now');
+    await eventually(() => (newest() === before ? before : ''), 'a new copy');
+    world.tally('backup', '--automatic', 'none');
+  });
+
   test('An operator imports an investor and their deposits, sends their withdrawal, and closes them', limit, async () => {
     const page = await world.page('ada');
     const equity = () => world.json('statement', 'ida').investors[0].virtual_capital;
@@ -87,6 +99,9 @@ export function task_tests(world) {
 
     world.tally('investor', 'close', 'jo', '--yes');
     world.tally('fact', 'charge', '-12', '--investor', 'jo', '--yes');
+    const latest = page.getByRole('region', { name: 'Latest deposits and withdrawals' }).getByRole('listitem');
+    await latest.getByText('12.00 by jo').waitFor();
+    assert.equal(await latest.filter({ hasText: '800.00' }).count(), 1);
     const opened = page.context().waitForEvent('page');
     await page.getByRole('link', { name: 'Supplement to the final statement' }).click();
     await (await opened).getByText('a further payout of 12.00').waitFor();

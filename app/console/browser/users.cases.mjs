@@ -99,6 +99,12 @@ export function user_tests(world) {
     await visit(page, 'audit?log=configuration');
     await shows(page.locator('main table'), /applied/);
     await visit(page, 'alerts');
+    await press(page, 'Set up phone…');
+    await dialog.getByLabel('Topic').fill('short');
+    await press(dialog, 'Review…');
+    await press(dialog, 'Test and save');
+    await shows(dialog, /20 to 64 random letters/);
+    await page.keyboard.press('Escape');
     await press(page, 'Test notifier…');
     await press(dialog, 'Send test message');
     await shows(dialog, /no notifier/);

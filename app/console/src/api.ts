@@ -76,6 +76,14 @@ export interface AccountsHere {
   rows: AccountHere[];
 }
 
+export interface ActorDecision {
+  offset: Whole;
+  at: Instant;
+  message: string;
+  body: unknown;
+  trigger: string;
+}
+
 export interface ActorRow {
   entity: string;
   kind: EntityKind;
@@ -94,6 +102,7 @@ export interface ActorState {
   stopped: boolean;
   waiting: Whole[];
   restarts: RestartRow[];
+  last_decision?: ActorDecision;
 }
 
 export interface AlertRow {
@@ -131,6 +140,15 @@ export interface AuditRow {
   text: string;
   applied: boolean;
   cursor: string;
+}
+
+export interface BackupStatus {
+  node: string;
+  automatic: boolean;
+  at?: Instant;
+  same_disk: boolean;
+  running: boolean;
+  failing: boolean;
 }
 
 export type BookingKind = "deposit" | "withdrawal" | "fact" | "drift" | "fee" | "opening";
@@ -390,6 +408,16 @@ export interface ConsoleStatus {
   clustered: boolean;
   nodes: ClusterNodeRow[];
   accounts: AccountStatus[];
+  backups?: BackupStatus[];
+}
+
+export interface CrashResult {
+  snapshot: Whole;
+  entries_read: Whole;
+  events_replayed: Whole;
+  duration_us: Whole;
+  state_bytes: Whole;
+  state_equal: boolean;
 }
 
 export interface CurrencyAmount {
@@ -715,6 +743,12 @@ export interface HistoryRow {
   topic: string;
   body: unknown;
   cursor: string;
+  delivered: boolean;
+}
+
+export interface HoldingAmounts {
+  equity: Decimal;
+  pnl: Decimal;
 }
 
 export interface HoldingRow {
@@ -739,6 +773,15 @@ export interface HoldingRow {
   auto_convert: boolean;
   reason: string;
   needs_attention: boolean;
+}
+
+export interface HoldingsSum {
+  subscriptions: SubscriptionAmounts[];
+  cash: Decimal;
+  fees: HoldingAmounts;
+  income: HoldingAmounts;
+  rounding: HoldingAmounts;
+  total: HoldingAmounts;
 }
 
 export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion" | "protective_stop" | "rebalance";
@@ -845,6 +888,7 @@ export interface InvestorRow {
   invested: Decimal;
   invested_share?: Decimal;
   awaiting_investment: Decimal;
+  closed: boolean;
 }
 
 export interface InvestorToClose {
@@ -988,6 +1032,18 @@ export interface NewSecondFactor {
   key: string;
   code: string;
   current_code?: string;
+}
+
+export interface NotifierChange {
+  base: string;
+  service: string;
+  secret: string;
+  recipient?: string;
+}
+
+export interface NotifierSummary {
+  has_destination: boolean;
+  has_dead_mans_switch: boolean;
 }
 
 export interface NotifierTest {
@@ -1462,6 +1518,9 @@ export interface RecentBooking {
   key: string;
   reversed: boolean;
   investor: string;
+  amount: Decimal;
+  currency: string;
+  transfer: Whole;
 }
 
 export interface ReconciliationReport {
@@ -1490,6 +1549,7 @@ export interface ReturnsReport {
   minimum_unit: Decimal;
   account?: PeriodReturns;
   investors: InvestorReturns[];
+  days_closed: boolean;
 }
 
 export interface RiskRow {
@@ -1718,6 +1778,7 @@ export interface StatementRow {
   fee_income: Decimal;
   withdrawable_without_sales: Decimal;
   currency: string;
+  holdings: HoldingsSum;
 }
 
 export interface StatusProblem {
@@ -1796,6 +1857,12 @@ export interface StrategySource {
   version: Whole;
   taken: boolean;
   fired: FiredRow[];
+}
+
+export interface SubscriptionAmounts {
+  subscription: string;
+  equity: Decimal;
+  pnl: Decimal;
 }
 
 export interface SubscriptionStatement {
@@ -1959,6 +2026,9 @@ export interface TransferRow {
   expires_at?: Instant;
   note: string;
   supplement_period: string;
+  booked_at?: Instant;
+  paper_payer?: string;
+  paper_payee?: string;
 }
 
 export type TransferStatus = "announced" | "requested" | "approved" | "collected" | "sent" | "confirmed" | "cancelled" | "expired" | "failed" | "reversed";

@@ -154,7 +154,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   // Plans
   PlanFollowed: ({ plan }) => (plan.name ? `Follows the plan ${plan.name}` : 'Follows no plan'),
   CashKept: ({ by }) => `${by} kept a deposit as cash`,
-  PaymentDeclared: ({ keep_cash }) => (keep_cash ? 'Marked a deposit to stay in cash' : 'Marked a payment as a separate one'),
+  PaymentDeclared: ({ keep_cash }) => (keep_cash ? 'Marked a deposit to stay in cash' : 'Noted the details of a payment'),
   LotMoveProposed: ({ move }) => `Proposed to move ${move_text(move)}`,
   LotMoveAccepted: ({ move }) => `Agreed to move ${move_text(move)}`,
   LotsMoved: ({ move }) => `Moved ${move_text(move)} without a trade`,

@@ -3,8 +3,9 @@ import { useState } from 'react';
 import type { FlattenTold } from './api';
 import { post_to_account, useRequest } from './request';
 import { Quantity } from './parts/figures';
+import { useSubscriptionTitles } from './parts/investor_name';
+import { ServerLines } from './parts/server_text';
 import { ErrorNotice } from './parts/shown';
-import { with_console_steps } from './tasks';
 
 type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
 
@@ -27,14 +28,15 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
 }
 
 export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTold }): JSX.Element {
+  const title_of = useSubscriptionTitles();
   return (
     <div role="status">
       <p>{positions.length ? 'The following positions are being closed at the market price:' : 'There are no open positions.'}</p>
       <ul className="plain">
-        {positions.map(({ subscription, product, held, left, closed }) => (
+        {positions.map(({ subscription, held, left, closed }) => (
           <li key={subscription}>
             <span>
-              {subscription}: <Quantity of={held} with_sign /> {product}
+              {title_of(subscription)}: <Quantity of={held} with_sign />
             </span>
             <span className="muted">
               {!closed ? (
@@ -48,11 +50,7 @@ export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTo
           </li>
         ))}
       </ul>
-      {remarks.map((remark) => (
-        <p key={remark} className="muted">
-          {with_console_steps(remark)}
-        </p>
-      ))}
+      <ServerLines of={remarks} className="muted" />
     </div>
   );
 }

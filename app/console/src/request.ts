@@ -69,7 +69,7 @@ export type RequestState<Result, Args extends unknown[]> = {
 export function useRequest<Result, Args extends unknown[]>(
   send: (key: string, ...args: Args) => Promise<Result>,
 ): RequestState<Result, Args> {
-  const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem; args?: string }>({ busy: false });
+  const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem }>({ busy: false });
   const unresolved = useRef<{ key: string; args: string }>();
   const latest = useRef(send);
   latest.current = send;
@@ -86,17 +86,35 @@ export function useRequest<Result, Args extends unknown[]>(
     } catch (thrown) {
       const problem = thrown as Problem;
       if (problem.kind === undefined) unresolved.current = undefined;
-      set_state({ busy: false, problem, args: args_json });
+      set_state({ busy: false, problem });
       return undefined;
     }
   }, []);
   const forget = useCallback(() => set_state({ busy: false }), []);
-  const { busy, answer, problem, args = '' } = state;
-  const mark_as_another = (): void => {
-    unresolved.current = { key: `tally:another:${new_key()}`, args };
+  return { run, busy: state.busy, answer: state.answer, problem: state.problem, forget };
+}
+
+/** Like useRequest, for a command that may book a payment. `pay` sends it with the payment's flags. */
+export function usePayment<Result, Args extends unknown[]>(
+  send: (key: string, pay: (body: Command, keep_cash?: boolean) => Promise<CommandTold>, ...args: Args) => Promise<Result>,
+): RequestState<Result, Args> {
+  const another = useRef(false);
+  const state = useRequest((key, ...args: Args) => {
+    const pay = (body: Command, keep_cash = false): Promise<CommandTold> => {
+      const flags = another.current || keep_cash ? `?another=${another.current}&keep_cash=${keep_cash}` : '';
+      return post_to_account(`/commands${flags}`, body, key);
+    };
+    return send(key, pay, ...args);
+  });
+  const forget = (): void => {
+    another.current = false;
+    state.forget();
   };
-  const is_duplicate = problem?.rule === 'DEPOSIT_DUPLICATE' || problem?.rule === 'WITHDRAWAL_DUPLICATE';
-  return { run, busy, answer, problem, forget, ...(is_duplicate && { mark_as_another }) };
+  const mark_as_another = (): void => {
+    another.current = true;
+  };
+  const is_duplicate = state.problem?.rule === 'DEPOSIT_DUPLICATE' || state.problem?.rule === 'WITHDRAWAL_DUPLICATE';
+  return { ...state, forget, ...(is_duplicate && { mark_as_another }) };
 }
 
 const outage_retry_ms = 2000;

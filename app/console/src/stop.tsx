@@ -8,6 +8,8 @@ import { is_operator, useMe } from './me';
 import { CheckField } from './parts/command_dialog';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
+import { InvestorNames } from './parts/investor_name';
+import { ServerLines } from './parts/server_text';
 import { ErrorNotice } from './parts/shown';
 import { useRoute } from './route';
 import { useWatch } from './watch';
@@ -50,16 +52,16 @@ export function HaltButton(): JSX.Element | null {
                 </button>
               </>
             )}
-            {stop.answer && <HaltResult answer={stop.answer} />}
+            <InvestorNames>{stop.answer && <HaltResult answer={stop.answer} />}</InvestorNames>
           </div>
           {others.length > 0 && <OtherAccounts accounts={others} />}
           {stop.answer && (
-            <>
+            <InvestorNames>
               <h3>Close positions in {account}</h3>
               <Flatten />
               <h3>Resume trading in {account}</h3>
               <ResumeForm />
-            </>
+            </InvestorNames>
           )}
         </Dialog>
       )}
@@ -132,11 +134,7 @@ function HaltResult({ answer }: { answer: StopTold }): JSX.Element {
           ))}
         </ul>
       )}
-      {[answer.note, ...answer.remarks].filter(Boolean).map((line) => (
-        <p key={line} className="muted">
-          {line}
-        </p>
-      ))}
+      <ServerLines of={[answer.note, ...answer.remarks]} className="muted" />
     </>
   );
 }
@@ -156,11 +154,7 @@ function ResumeForm({ done }: { done?: () => void }): JSX.Element {
     return (
       <div role="status">
         <p>Trading resumed.</p>
-        {rearm.answer.remarks.map((remark) => (
-          <p key={remark} className="muted">
-            {remark}
-          </p>
-        ))}
+        <ServerLines of={rearm.answer.remarks} className="muted" />
       </div>
     );
   return (

@@ -37,7 +37,10 @@ export function rebalance_in({ remedy = '' }: StatusProblem): RebalanceScope | u
 const console_steps: [RegExp, string][] = [
   [/run `tally transfer sent [^`]*`/g, 'mark it as sent'],
   [/run `tally transfer confirm \d+ --amount ([\d.]+)[^`]*`/g, 'mark it as seen at the broker, with the amount $1'],
+  [/run `tally transfer confirm (\d+) (\d+)[^`]*`/g, 'mark it as sent, and then transfers $1 and $2 as seen at the broker'],
   [/run `tally transfer confirm [^`]*`/g, 'mark it as seen at the broker'],
+  [/ with `tally transfer fund [^`]*`/g, ''],
+  [/run `tally investor deposit (\S+) ([\d.]+)[^`]*`/g, 'record a deposit of $2 on the page of $1'],
   [/run `tally transfer cancel [^`]*`/g, 'cancel this transfer'],
   [/run `tally transfer reverse [^`]*`/g, 'reverse the transfer'],
   [/run `tally undo deposit [^`]*`/g, 'undo the deposit on the Money screen'],

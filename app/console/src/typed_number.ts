@@ -39,11 +39,12 @@ export function read_number(typed: string, { places = 9, sign = 'positive' }: Nu
       plain === undefined ? [] : fits(plain) ? plain : trimmed(plain),
     );
     return refuse(
-      `“${text}” is ambiguous, so type the number with a decimal point and no thousands separator.`,
+      `“${text}” is ambiguous, so type the number with a decimal point and no thousands separator, such as 1000.50.`,
       readings.filter(fits),
     );
   }
-  if (with_point === undefined) return refuse(`“${text}” is not a number, so type digits with an optional decimal point.`);
+  if (text.endsWith('%')) return refuse('Type a plain number without a percent sign, such as 2 or 1000.50.');
+  if (with_point === undefined) return refuse(`“${text}” is not a number, so type digits and a decimal point, such as 2.5.`);
   if (!fits(trimmed(with_point)))
     return refuse(places === 0 ? 'Enter a whole number.' : `Enter a number with at most ${places} decimal places.`);
   const zero = !/[1-9]/.test(with_point);

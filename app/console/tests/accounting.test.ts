@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransferRow } from '../src/api';
 import { fact_request } from '../src/fact_forms';
-import { is_period, period_title, periods_covering, recent_periods } from '../src/periods';
+import { is_period, next_periods, period_title, periods_covering, skipped_months } from '../src/periods';
 import { steps_of, with_plain_status } from '../src/transfer_steps';
 
 test('A fact form sends percentages as fractions and costs as negative amounts', () => {
@@ -44,10 +44,12 @@ test('A recorded deposit can be confirmed or reversed, but not cancelled', () =>
   assert.deepEqual(steps_of(deposit, { name: 'ann', role: 'investor' }), []);
 });
 
-test('The offered periods count back across the new year, and all are valid', () => {
-  const periods = recent_periods('2026-02-03T00:00:00Z');
-  assert.deepEqual(periods.slice(0, 3), ['2026-02', '2026-01', '2025-12']);
-  assert.ok(periods.every(is_period));
+test('A closing proposes the oldest open period, and knows which months another one would skip', () => {
+  assert.deepEqual(next_periods('2025-11'), ['2025-11', '2025-Q4', '2025']);
+  assert.deepEqual(next_periods('2025-11', '2025-11'), ['2025-12']);
+  assert.deepEqual(next_periods('2025-11', '2025-Q4'), ['2026-Q1', '2026-01', '2026']);
+  assert.deepEqual(skipped_months('2025-11', '2026-02'), ['2025-11', '2025-12', '2026-01']);
+  for (const period of ['2025-11', '2025-Q4', '2025', '2026-', 'all']) assert.deepEqual(skipped_months('2025-11', period), []);
   assert.ok(!is_period('2026-13'));
 });
 

@@ -63,6 +63,8 @@ test('A cash task keeps its own remedy, without commands', () => {
     shown('If it is a fee, run `tally fact charge 25 --investor ann --data d`. Run `tally reconcile`.'),
     'If it is a fee, book a charge of 25 for ann on the Money screen. Reconcile.',
   );
+  assert.equal(shown('So run `tally investor deposit ann 7.42 --data d`.'), 'So record a deposit of 7.42 on the page of ann.');
+  assert.match(shown('So run `tally transfer confirm 3 1000005`.'), /transfers 3 and 1000005 as seen at the broker\.$/);
   assert.match(shown('Run `tally something`.'), /^Compare/);
 });
 

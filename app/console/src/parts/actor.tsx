@@ -1,30 +1,21 @@
-// The side panel for one actor: its state (live, or at the time bar's position), its inputs and events, and its restarts.
+// The actor inspector, a side panel: one actor's summary, state, restarts and events, live or at the time bar's position.
 // The URL parameter ?actor=KIND/KEY opens it on any screen.
 import { useEffect, useRef } from 'react';
-import { event_text } from '../event_text';
+import { actor_description } from '../actor_summary';
+import type { RestartRow } from '../api';
 import { navigate, current_route, useRoute, format_route } from '../route';
+import { capitalized } from '../rules';
 import { useWatch } from '../watch';
+import './actor.css';
+import { ActorEvents } from './actor_events';
+import { ActorOverview } from './actor_overview';
+import { CrashActor } from './crash_actor';
+import { Disclosure } from './disclosure';
 import { EntryLink } from './entry_link';
-import { Paged, usePaged } from './paged';
 import { WhenLoaded } from './shown';
 import { SteerActor } from './steer_actor';
 import { State } from './state';
 import { When } from './when';
-
-/** A description of each kind of actor, for display. */
-const actor_descriptions: Record<string, string> = {
-  signal: 'forwards trading signals to the investors who follow them',
-  subscription: 'turns each trading signal into a position size for one investor',
-  investor: 'holds one investor’s unallocated cash',
-  netting_book: 'combines the investors’ trades into one net order and divides the fills among them',
-  risk_authority: 'checks each order against the risk limits before it is sent',
-  broker_session: 'sends orders to the broker and tracks their status',
-  reconciliation: 'compares the account’s positions and cash with the broker’s records',
-  treasury: 'allocates income, costs and fees, and checks that no withdrawal takes another investor’s money',
-  transfers: 'tracks deposits, withdrawals and approvals',
-};
-export const actor_description = (entity: string): string =>
-  actor_descriptions[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
 
 /** Returns the URL that opens an actor's panel on the current screen. */
 export function actor_panel_url(entity: string): string {
@@ -56,7 +47,6 @@ function Panel({ entity }: { entity: string }): JSX.Element {
   const [kind = '', ...key] = entity.split('/');
   const params = { kind, key: key.join('/') };
   const view = useWatch('actors/{kind}/{key}', params);
-  const history = usePaged('actors/{kind}/{key}/history', params, 50);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus(), []);
   return (
@@ -68,52 +58,45 @@ function Panel({ entity }: { entity: string }): JSX.Element {
         </button>
       </header>
       <p className="muted">
-        {kind.replace(/_/g, ' ')}: {actor_description(entity)}
+        {capitalized(kind.replace(/_/g, ' '))}: {actor_description(entity)}
       </p>
       <WhenLoaded watch={view} empty="The component did not exist yet at the selected time. Select a later time in the time bar.">
         {({ row }) =>
           row && (
             <>
               <SteerActor actor={row} />
-              <h3>{at ? 'State at the selected time' : 'Current state'}</h3>
-              <State of={row.state} />
-              <h3>Restarts</h3>
-              {row.restarts.length === 0 && <p className="muted">No restarts.</p>}
-              <ul className="plain">
-                {row.restarts.map((restart) => (
-                  <li key={`${restart.offset}/${restart.attempt}`}>
-                    <span>
-                      {restart.cause}, <EntryLink entry={restart.input} />
-                      {restart.stopped && <span className="loss"> (the component stopped)</span>}
-                    </span>
-                    <span className="muted">
-                      <When at={restart.at} date />
-                    </span>
-                  </li>
-                ))}
-              </ul>
+              <ActorOverview name={params} actor={row} />
+              {!row.stopped && <CrashActor name={params} />}
+              <Disclosure title={at ? 'Full state at the selected time' : 'Full state'}>
+                <State of={row.state} folded />
+              </Disclosure>
+              {row.restarts.length > 0 && (
+                <Disclosure title={`Recent restarts (${row.restarts.length})`}>
+                  <Restarts rows={row.restarts} />
+                </Disclosure>
+              )}
             </>
           )
         }
       </WhenLoaded>
-      <h3>Message history</h3>
-      <Paged of={history} empty="No messages yet.">
-        {({ rows }) => (
-          <ol className="said">
-            {rows.map((entry) => (
-              <li key={`${entry.offset}/${entry.number}`} className={entry.said ? 'said-it' : ''}>
-                <When at={entry.at} date entry={entry.offset} />
-                <span>
-                  <strong>
-                    {entry.said ? 'emitted' : 'received'} <EntryLink entry={entry.offset}>{entry.message}</EntryLink>
-                  </strong>{' '}
-                  {event_text(entry.message, entry.body)}
-                </span>
-              </li>
-            ))}
-          </ol>
-        )}
-      </Paged>
+      <h3>Events (select one to see what it changed)</h3>
+      <ActorEvents name={params} />
     </aside>
   );
 }
+
+const Restarts = ({ rows }: { rows: RestartRow[] }): JSX.Element => (
+  <ul className="plain">
+    {[...rows].reverse().map((restart) => (
+      <li key={`${restart.offset}/${restart.attempt}`}>
+        <span>
+          {capitalized(restart.cause)}, <EntryLink entry={restart.input} />
+          {restart.stopped && <span className="loss"> (the component stopped)</span>}
+        </span>
+        <span className="muted">
+          <When at={restart.at} date />
+        </span>
+      </li>
+    ))}
+  </ul>
+);

@@ -1,9 +1,8 @@
 // The preview of a command's result, which the server computes on a copy of the account.
 import type { BookingPreview, InvestorPreview, PlanPreview } from '../api';
-import { capitalized, sentence } from '../rules';
 import type { Problem } from '../wire';
-import { DatedText } from './calendar';
 import { PlannedTrades } from './plan_preview';
+import { ServerText } from './server_text';
 import { ErrorNotice } from './shown';
 
 export type Previewed = BookingPreview | InvestorPreview | PlanPreview;
@@ -17,14 +16,16 @@ export function Preview({ answer, problem }: { answer?: Previewed; problem?: Pro
     <>
       {answer.questions.map((question) => (
         <p key={question} role="alert">
-          <strong>{sentence(capitalized(question))}</strong>
+          <strong>
+            <ServerText of={question} />
+          </strong>
         </p>
       ))}
       <p className="muted">Nothing is recorded yet. The result would be:</p>
       <ul className="plain" aria-label="Preview">
-        {answer.lines.map((line) => (
+        {answer.lines.filter((line) => !line.startsWith('Next step: ')).map((line) => (
           <li key={line}>
-            <DatedText of={line} />
+            <ServerText of={line} />
           </li>
         ))}
       </ul>

@@ -1,15 +1,11 @@
 // A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
 import { useId, type ReactNode } from 'react';
-import { with_names } from '../names';
 import { command, useRequest, type Command, type RequestState } from '../request';
-import { capitalized, sentence } from '../rules';
-import { with_console_steps } from '../tasks';
-import { with_plain_status } from '../transfer_steps';
 import type { Previewed, PreviewRequest } from './booking_preview';
-import { DatedText } from './calendar';
 import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
-import { useNames } from './investor_name';
+import { useSubscriptionTitles } from './investor_name';
+import { ServerLines, ServerText } from './server_text';
 
 /** `said` holds the sentences that describe the outcome, and `remarks` holds warnings and notes. */
 export type Outcome = { said: string[]; remarks: string[] };
@@ -38,19 +34,13 @@ export function CommandDialog({
   children?: ReactNode;
 }): JSX.Element {
   const { answer } = request;
-  const name_of = useNames();
-  const lines = answer && [...(done ? [done] : []), ...answer.remarks.map(capitalized), ...answer.said];
+  useSubscriptionTitles(); // so that they are loaded when the result arrives
+  const lines = answer && [...(done ? [done] : []), ...answer.remarks, ...answer.said];
   return (
     <Dialog title={title} close={close}>
       {lines ? (
         <div className="fields" role="status">
-          {(lines.length ? lines : ['Done'])
-            .filter((line) => !line.startsWith('Next step: ')) // this hint is meant for the command line
-            .map((line) => (
-              <p key={line}>
-                <DatedText of={sentence(with_names(with_plain_status(with_console_steps(line)), name_of))} />
-              </p>
-            ))}
+          <ServerLines of={lines.length ? lines : ['Done']} />
           {afterwards}
           <button className="main" onClick={close}>
             Close
@@ -71,7 +61,8 @@ type QuestionProps = { title: string; question: string; sends: Command; close: (
 export function ConfirmCommand({ title, question, sends, close }: QuestionProps): JSX.Element {
   const request = useRequest((key) => command(sends, key));
   const send = (): void => void request.run();
-  return <CommandDialog title={title} summary={question} confirm="Confirm" request={request} send={send} close={close} />;
+  const summary = <ServerText of={question} />;
+  return <CommandDialog title={title} summary={summary} confirm="Confirm" request={request} send={send} close={close} />;
 }
 
 type FieldProps = { value: string; set: (value: string) => void; children: ReactNode };

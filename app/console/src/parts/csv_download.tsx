@@ -2,12 +2,12 @@
 // columns, so the file matches the screen.
 import { createContext, useContext, useEffect, useRef, useState, type ReactNode } from 'react';
 import { createPortal } from 'react-dom';
-import { download_csv, fields_of, type Field } from '../csv';
+import { cells_of, download_csv, in_columns, type Cell } from '../csv';
 import type { Problem } from '../wire';
 import { ErrorNotice } from './shown';
 
-type CsvColumn<Row> = { head: ReactNode; cell: (row: Row) => ReactNode; figure?: boolean };
-type Job<Row> = { rows: Row[]; done: number; lines: Field[][]; body: HTMLTableSectionElement };
+type CsvColumn<Row> = { head: ReactNode; cell: (row: Row) => ReactNode; exported?: (row: Row) => ReactNode; figure?: boolean };
+type Job<Row> = { rows: Row[]; done: number; lines: Cell[][]; body: HTMLTableSectionElement };
 
 const rows_at_once = 1000;
 
@@ -70,14 +70,15 @@ export function CsvOfRows<Row>({
   useEffect(() => {
     if (!job) return undefined;
     const step = setTimeout(() => {
-      const lines = job.lines.concat([...job.body.rows].map(fields_of));
+      const lines = job.lines.concat([...job.body.rows].map(cells_of));
       const done = job.done + rows_at_once;
       if (done < job.rows.length) return set_job({ ...job, done, lines });
+      const fields = in_columns(lines, true);
       // A column without a heading and without text holds only buttons or bars.
-      const used = lines[0]?.map((_, column) => lines.some((line) => line[column] !== '')) ?? [];
+      const used = fields[0]?.map((_, column) => fields.some((line) => line[column] !== '')) ?? [];
       download_csv(
         label,
-        lines.map((line) => line.filter((_, column) => used[column])),
+        fields.map((line) => line.filter((_, column) => used[column])),
       );
       set_job(undefined);
     });
@@ -98,7 +99,7 @@ export function CsvOfRows<Row>({
           <>
             {job.done === 0 && <tr>{cells(({ head }) => head)}</tr>}
             {job.rows.slice(job.done, job.done + rows_at_once).map((row, index) => (
-              <tr key={job.done + index}>{cells(({ cell }) => cell(row))}</tr>
+              <tr key={job.done + index}>{cells(({ cell, exported = cell }) => exported(row))}</tr>
             ))}
           </>,
           job.body,

@@ -5,6 +5,7 @@ import { useStrategies } from '../request_strategy';
 import { holding_source } from '../sources';
 import { useWatch } from '../watch';
 import { ChoiceField, TextField } from './command_dialog';
+import { useNames } from './investor_name';
 
 type Props = {
   value: string;
@@ -50,7 +51,8 @@ function NameField({
 export function InvestorField({ also = [], ...props }: Props & { also?: string[] }): JSX.Element {
   const { rows } = useWatch('investors', {}, 'now');
   const options = new Map(also.map((id) => [id, id]));
-  for (const { investor, name } of rows) options.set(investor, name ? `${name} (${investor})` : investor);
+  const name_of = useNames();
+  for (const { investor, closed } of rows) options.set(investor, name_of(investor) + (closed ? ' (has left)' : ''));
   return <NameField {...props} options={options} />;
 }
 

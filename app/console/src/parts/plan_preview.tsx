@@ -1,10 +1,11 @@
 // The trades and moved lots that a first deposit or a rebalance would cause, as the server computes them.
 import type { PlanPreview, PreviewedGain, PreviewedMove, PreviewedOrder } from '../api';
 import { sign } from '../decimal';
-import { sentence } from '../rules';
-import { DatedText } from './calendar';
+import { source_label } from '../sources';
+import { useWatch } from '../watch';
 import { Amount, Gain, Money, Quantity } from './figures';
 import { useNames } from './investor_name';
+import { ServerLines } from './server_text';
 import { PlainTable } from './table';
 
 const trades_shown_max = 200;
@@ -13,6 +14,9 @@ const shown_of = ({ length }: unknown[]): string => (length > trades_shown_max ?
 
 function Trades({ label, rows }: { label: string; rows: (PreviewedOrder & Partial<PreviewedMove>)[] }): JSX.Element {
   const name_of = useNames();
+  const subscribed = useWatch(rows.some(({ from }) => from) && 'subscriptions', {}, 'now').rows;
+  const source_of = (id?: string): string | undefined =>
+    subscribed.filter(({ subscription }) => subscription === id).map(({ source }) => source_label(source))[0];
   return (
     <PlainTable label={label}>
       <thead>
@@ -31,7 +35,9 @@ function Trades({ label, rows }: { label: string; rows: (PreviewedOrder & Partia
           <tr key={index}>
             <td className="planned-trade">
               {investor && <bdi>{name_of(investor)}:</bdi>}{' '}
-              {from ? `${product} from ${from} to ${to}` : `${sign(quantity) < 0 ? 'Sell' : 'Buy'} ${product}`}
+              {from
+                ? `${product} from ${source_of(from) ?? 'another part'} to ${source_of(to) ?? 'a new part'}`
+                : `${sign(quantity) < 0 ? 'Sell' : 'Buy'} ${product}`}
             </td>
             <td className="right">
               <Quantity of={quantity} with_sign={!from} />
@@ -99,11 +105,7 @@ export function PlannedTrades({ of: preview }: { of: PlanPreview }): JSX.Element
           Unpaid fees to collect: <Amount of={fees_paid} />
         </p>
       )}
-      {notes.map((note) => (
-        <p key={note} className="muted">
-          <DatedText of={sentence(note)} />
-        </p>
-      ))}
+      <ServerLines of={notes} className="muted" />
     </>
   );
 }

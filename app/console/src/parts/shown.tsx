@@ -1,8 +1,8 @@
 // The shared placeholders of a screen without data: loading, error, disconnected and empty.
 import type { ReactNode } from 'react';
-import { capitalized } from '../rules';
 import type { Watch } from '../watch';
 import type { Problem } from '../wire';
+import { ServerText } from './server_text';
 
 const no_data = 'The connection to the server is down. The data will load as soon as the page reconnects.';
 
@@ -54,16 +54,15 @@ export const Loading = (): JSX.Element => (
   </div>
 );
 
-/** The detail as a sentence. A denial starts with its rule code and a colon, which are left out. */
-function detail_sentence({ detail, rule }: Problem): string {
+/** A denial starts with its rule code and a colon, which are left out. */
+function without_code({ detail, rule }: Problem): string {
   const code_at = rule ? detail.indexOf(`${rule}: `) : -1;
-  const plain = code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
-  return `${capitalized(plain)}${/[.!?]$/.test(plain) ? '' : '.'}`;
+  return code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
 }
 
 export const ErrorNotice = ({ problem }: { problem: Problem }): JSX.Element => (
   <div className="refused" role="alert">
     <strong>{problem.status === 503 && problem.kind === 'again' ? 'Temporarily unavailable' : problem.title}.</strong>{' '}
-    {detail_sentence(problem)}
+    <ServerText of={without_code(problem)} />
   </div>
 );

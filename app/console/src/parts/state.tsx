@@ -2,38 +2,46 @@
 // nothing.
 import { grouped, is_number } from '../decimal';
 import { field_title, is_nanoseconds } from '../message_text';
+import { is_empty, is_fields, type Json } from '../state_fields';
 import { moment } from '../time';
+import { Disclosure } from './disclosure';
 import { PlainTable } from './table';
 
-export type Json = null | boolean | number | string | Json[] | Fields;
-type Fields = { [name: string]: Json };
-const is_fields = (value: Json): value is Fields => value !== null && typeof value === 'object' && !Array.isArray(value);
+/** `of` is any parsed JSON value. With `folded`, the empty fields of each object are behind a disclosure. */
+export const State = ({ of, folded = false }: { of: unknown; folded?: boolean }): JSX.Element => (
+  <JsonValue of={of as Json} folded={folded} />
+);
 
-/** `of` is any parsed JSON value. */
-export const State = ({ of }: { of: unknown }): JSX.Element => <JsonValue of={of as Json} />;
-
-function JsonValue({ of }: { of: Json }): JSX.Element {
+function JsonValue({ of, folded = false }: { of: Json; folded?: boolean }): JSX.Element {
   if (Array.isArray(of)) return <JsonArray of={of} />;
   if (!is_fields(of)) return <JsonScalar of={of} />;
-  const names = Object.keys(of);
-  if (!names.length) return <span className="faint">none</span>;
+  const fields = Object.entries(of);
+  if (!fields.length) return <span className="faint">none</span>;
+  const empty = fields.filter(([, value]) => folded && is_empty(value));
   return (
-    <dl className="state">
-      {names.map((name) => {
-        const value = of[name] ?? null;
-        const deep = typeof value === 'object' && value !== null && Object.keys(value).length > 0;
-        return (
-          <div key={name} className={deep ? 'deep' : ''}>
-            <dt>{field_title(name)}</dt>
-            <dd>
-              <JsonValue of={value} />
-            </dd>
-          </div>
-        );
-      })}
-    </dl>
+    <>
+      <FieldList fields={fields.filter(([, value]) => !folded || !is_empty(value))} folded={folded} />
+      {empty.length > 0 && (
+        <Disclosure title={`Empty fields (${empty.length})`}>
+          <FieldList fields={empty} folded={false} />
+        </Disclosure>
+      )}
+    </>
   );
 }
+
+const FieldList = ({ fields, folded }: { fields: [string, Json][]; folded: boolean }): JSX.Element => (
+  <dl className="state">
+    {fields.map(([name, value]) => (
+      <div key={name} className={typeof value === 'object' && value !== null && Object.keys(value).length > 0 ? 'deep' : ''}>
+        <dt>{field_title(name)}</dt>
+        <dd>
+          <JsonValue of={value} folded={folded} />
+        </dd>
+      </div>
+    ))}
+  </dl>
+);
 
 function JsonArray({ of }: { of: Json[] }): JSX.Element {
   const first = of[0];
@@ -49,7 +57,7 @@ function JsonArray({ of }: { of: Json[] }): JSX.Element {
         ))}
       </>
     );
-  const names = Object.keys(first).slice(0, 5);
+  const names = [...new Set(of.filter(is_fields).flatMap(Object.keys))];
   return (
     <PlainTable label="State">
       <thead>

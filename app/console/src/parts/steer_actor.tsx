@@ -7,6 +7,7 @@ import { useRoute } from '../route';
 import { sentence } from '../rules';
 import { Dialog } from './dialog';
 import { EntryLink } from './entry_link';
+import { ServerLines } from './server_text';
 import { ErrorNotice } from './shown';
 
 export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null {
@@ -57,11 +58,7 @@ const waiting_text = (count: number): string =>
 
 const CommandResults = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
   <div role="status">
-    {by
-      .flatMap(({ answer }) => (answer ? [...answer.said, ...answer.remarks] : []))
-      .map((line) => (
-        <p key={line}>{sentence(line)}</p>
-      ))}
+    <ServerLines of={by.flatMap(({ answer }) => (answer ? [...answer.said, ...answer.remarks] : []))} />
   </div>
 );
 

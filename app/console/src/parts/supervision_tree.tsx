@@ -1,10 +1,11 @@
 // The supervision tree: cluster, node, account, supervisor, actor. Selecting an actor opens it beside the screen.
 import { useMemo, useState } from 'react';
+import { actor_description } from '../actor_summary';
 import type { SupervisionRow } from '../api';
 import { useRoute } from '../route';
 import { tree_lines, is_unhealthy, type TreeLine } from '../tree';
 import { useConnection, useWatch } from '../watch';
-import { actor_panel_url, actor_description, state_label } from './actor';
+import { actor_panel_url, state_label } from './actor';
 import { EntryLink } from './entry_link';
 import { Empty, WhenLoaded } from './shown';
 import { Table, type Column } from './table';

@@ -1,7 +1,7 @@
 // A virtualized table, which renders only the visible rows. The table is a single Tab stop. The arrow keys (or j and k), Page Up,
 // Page Down, Home and End move between rows, and Enter opens a row.
 import { memo, useEffect, useLayoutEffect, useRef, useState, type KeyboardEvent, type MouseEvent, type ReactNode } from 'react';
-import { download_csv, fields_of } from '../csv';
+import { cells_of, download_csv, in_columns } from '../csv';
 import { CsvButton, CsvOfRows } from './csv_download';
 import './table.css';
 
@@ -12,12 +12,14 @@ export type Column<Row> = {
   wide?: boolean; // hidden on a phone
   grow?: boolean; // takes the remaining width
   title?: string; // the heading's tooltip
+  exported?: (row: Row) => ReactNode; // replaces `cell` in the download
 };
 
 type Props<Row> = {
   label: string;
   rows: Row[];
   columns: Column<Row>[];
+  export_columns?: Column<Row>[]; // added to the download, for figures that the screen shows within a text
   id: (row: Row) => string;
   href?: (row: Row) => string | undefined; // the row's link target
   chosen?: (row: Row) => boolean;
@@ -27,7 +29,7 @@ type Props<Row> = {
 const full_render_max = 120; // shorter tables are rendered in full
 const overscan_rows = 12;
 
-export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Props<Row>): JSX.Element {
+export function Table<Row>({ label, rows, columns, export_columns = [], id, href, chosen, all }: Props<Row>): JSX.Element {
   const body = useRef<HTMLTableSectionElement>(null);
   const [height, set_height] = useState(33);
   const [current, set_current] = useState(0);
@@ -83,7 +85,7 @@ export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Prop
 
   return (
     <div className="table">
-      <CsvOfRows label={label} columns={columns} all={all ?? (async () => rows)} />
+      <CsvOfRows label={label} columns={[...columns, ...export_columns]} all={all ?? (async () => rows)} />
       <Overflow label={label}>
         <table aria-label={label} aria-rowcount={rows.length + 1} onKeyDown={on_key_down} className={href ? 'leads' : undefined}>
           <thead>
@@ -136,6 +138,8 @@ export function PlainTable({
   children: ReactNode;
 }): JSX.Element {
   const table = useRef<HTMLTableElement>(null);
+  const download = (): void =>
+    download_csv(label, in_columns([...(table.current?.rows ?? [])].map(cells_of), Boolean(table.current?.tHead)));
   return (
     <div className="table plain">
       <Overflow label={label}>
@@ -143,7 +147,7 @@ export function PlainTable({
           {children}
         </table>
       </Overflow>
-      <CsvButton label={label} download={() => download_csv(label, [...(table.current?.rows ?? [])].map(fields_of))} />
+      <CsvButton label={label} download={download} />
     </div>
   );
 }

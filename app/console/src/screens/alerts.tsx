@@ -1,4 +1,4 @@
-// The Alerts screen: unacknowledged alerts, followed by the account's full alert history.
+// The Alerts screen: open alerts, the phone's setup, and the account's full alert history.
 import { is_operator, useMe } from '../me';
 import { with_names } from '../names';
 import { Ended } from '../parts/alert_ended';
@@ -7,12 +7,15 @@ import { useNames } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
+import { useRoute } from '../route';
 import { useWatch } from '../watch';
+import { NotifierSetup } from './notifier_setup';
 import { TestNotifierButton } from './notifier_test';
 import { OpenAlerts } from './open_alerts';
 
 export function Alerts(): JSX.Element {
   const me = useMe();
+  const { at } = useRoute();
   const recent = useWatch('alerts').rows;
   const name_of = useNames();
   const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
@@ -24,6 +27,7 @@ export function Alerts(): JSX.Element {
         {is_operator(me) && <TestNotifierButton />}
       </header>
       <OpenAlerts />
+      {is_operator(me) && !at && <NotifierSetup />}
       <section className="wrapping">
         <h2>History</h2>
         {filters.form}

@@ -7,7 +7,7 @@ import { compare, signed, sum } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Currency, Price } from '../parts/figures';
-import { useNames } from '../parts/investor_name';
+import { useNames, useSubscriptionTitles } from '../parts/investor_name';
 import { NumberField, useNumber } from '../parts/number_field';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
@@ -30,6 +30,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const candidates = useWatch('subscriptions').rows.filter(({ product }) => !drift.product || product === drift.product);
   const difference = drift_text(drift, useContext(Currency));
   const name_of = useNames();
+  const title_of = useSubscriptionTitles();
   const is_cash = drift.kind === 'cash';
   const [bearer, set_bearer] = useState('');
   const [reason, set_reason] = useState('');
@@ -62,8 +63,10 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   };
   const complete =
     bearer !== '' && reason.trim() !== '' && (is_cash || price.value !== undefined) && (!in_shares || shares_valid);
-  const one = single.investor ? free_cash_of + name_of(single.investor) : bearer;
-  const bearers = in_shares ? shares.map(({ subscription, value }) => `${subscription} (${signed(value)})`).join(', ') : one;
+  const one = single.investor ? free_cash_of + name_of(single.investor) : title_of(bearer);
+  const bearers = in_shares
+    ? shares.map(({ subscription, value }) => `${title_of(subscription)} (${signed(value)})`).join(', ')
+    : one;
   const summary = complete && (
     <>
       Book <strong>{difference}</strong>
@@ -87,9 +90,9 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
             {[...(drift.product ? Object.keys(pro_rata) : []), by_shares].map((choice) => (
               <option key={choice}>{choice}</option>
             ))}
-            {candidates.map(({ subscription, investor, position }) => (
+            {candidates.map(({ subscription, position }) => (
               <option key={subscription} value={subscription}>
-                {name_of(investor)}: {subscription}, position {signed(position)}
+                {title_of(subscription)}, position {signed(position)}
               </option>
             ))}
             {investors.map(({ investor }) => (
@@ -103,7 +106,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
           <>
             {inputs.map(({ subscription, position, input }) => (
               <NumberField key={subscription} of={input}>
-                Share of {subscription} (position {signed(position)})
+                Share of {title_of(subscription)} (position {signed(position)})
               </NumberField>
             ))}
             <p className={shares_valid ? 'muted' : 'loss'} role="status">

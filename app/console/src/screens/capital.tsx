@@ -1,7 +1,7 @@
 // Dialogs that move an investor's cash into a subscription and back, and that add a subscription.
 import { useEffect, useState } from 'react';
 import type { CommandTold } from '../api';
-import { InvestorName, useNames } from '../parts/investor_name';
+import { InvestorName, useNames, useSubscriptionTitles } from '../parts/investor_name';
 import { command, useRequest } from '../request';
 import { useStrategies } from '../request_strategy';
 import { useProducts } from '../configuration';
@@ -18,6 +18,7 @@ import { AmountDialog } from './pay';
 type Props = { investor: string; free: string; close: () => void };
 
 export function AllocateCapital({ investor, free, subscriptions, close }: Props & { subscriptions: string[] }): JSX.Element {
+  const title_of = useSubscriptionTitles();
   const [subscription, choose] = useState(subscriptions[0] ?? '');
   const pay = useRequest((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
   return (
@@ -25,7 +26,7 @@ export function AllocateCapital({ investor, free, subscriptions, close }: Props 
       title="Allocate capital"
       summary={(amount) => (
         <>
-          Allocate {amount} of the cash of <InvestorName of={investor} /> for trading in subscription {subscription}?
+          Allocate {amount} of free cash to {title_of(subscription)}?
         </>
       )}
       confirm="Confirm allocation"
@@ -40,7 +41,9 @@ export function AllocateCapital({ investor, free, subscriptions, close }: Props 
         Subscription
         <select value={subscription} onChange={(event) => choose(event.target.value)}>
           {subscriptions.map((each) => (
-            <option key={each}>{each}</option>
+            <option key={each} value={each}>
+              {title_of(each)}
+            </option>
           ))}
         </select>
       </label>
@@ -57,13 +60,14 @@ export function ReleaseCapital({
   subscription: string;
   close: () => void;
 }): JSX.Element {
+  const title_of = useSubscriptionTitles();
   const pay = useRequest((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
     <AmountDialog
-      title={`Release capital from ${subscription}`}
+      title="Release capital"
       summary={(amount) => (
         <>
-          Move {amount} from subscription {subscription} back to the free cash of <InvestorName of={investor} />?
+          Move {amount} from {title_of(subscription)} back to free cash?
         </>
       )}
       confirm="Confirm release"

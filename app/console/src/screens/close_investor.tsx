@@ -8,6 +8,7 @@ import { Dialog } from '../parts/dialog';
 import { Amount, MoneyPlaces } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
 import { InvestorField } from '../parts/name_fields';
+import { ServerText } from '../parts/server_text';
 import { ErrorNotice } from '../parts/shown';
 import { to } from '../route';
 import { useWatch } from '../watch';
@@ -59,7 +60,9 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
   if (!closed)
     return (
       <>
-        <p>The closing has started, and continues if you leave this dialog. It is waiting: {pending}.</p>
+        <p>
+          The closing has started, and continues if you leave this dialog. <ServerText of={`It is waiting: ${pending}`} />
+        </p>
         <p>When it ends, the overview lists the payout as money to send.</p>
       </>
     );
@@ -77,7 +80,7 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
       )}
       {unsent.map((payout) => (
         <p key={payout.transfer}>
-          A later payout of <Amount of={payout.amount} /> is not marked as sent yet. It is transfer {payout.transfer}.
+          A later payout of <Amount of={payout.amount} /> is not marked as sent yet.
         </p>
       ))}
       <a className="link" href={to('statements', period)}>

@@ -29,7 +29,7 @@ function Confirmation({ line, close }: { line: SubscriptionStatement; close: () 
   const path = `/subscriptions/${encodeURIComponent(line.subscription)}/close`;
   const request = useRequest((key) => post_to_account<FlattenTold>(path, { confirm: true }, key));
   return (
-    <Dialog title={`Close the position of ${line.subscription}`} close={close}>
+    <Dialog title={`Close the position in ${line.product}`} close={close}>
       {request.answer ? (
         <>
           <ClosingPositions of={request.answer} />

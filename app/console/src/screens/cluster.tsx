@@ -2,10 +2,11 @@
 import { useState, type FormEvent } from 'react';
 import { request, useRequest, useFetched } from '../request';
 import { is_operator, useMe } from '../me';
+import { ClusterDrawing } from '../parts/cluster_drawing';
 import { Dialog } from '../parts/dialog';
-import { Polled, Empty, ErrorNotice } from '../parts/shown';
+import { Polled, ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
-import { useRoute } from '../route';
+import { to as link_to, useRoute } from '../route';
 import { format_duration } from '../time';
 
 /** A node in the format of `tally cluster status --json`, as seen by the node that serves this page. */
@@ -30,7 +31,7 @@ type Group = {
   parked: string; // the reason, if no node hosts the account
   members: { id: string; name: string; duty: string; match: number; suspect: boolean }[];
 };
-type StandaloneStatus = { alone: true; accounts: string[]; pid: number };
+type StandaloneStatus = { alone: true; accounts: string[]; pid: number; embedded_venue: boolean };
 type ClusterStatus = {
   alone?: undefined;
   cluster: string;
@@ -47,25 +48,44 @@ export function Cluster(): JSX.Element {
   return (
     <>
       <Polled of={cluster}>
-        {(answer) =>
-          answer.alone ? (
-            <>
-              <h1>Cluster</h1>
-              <Empty>
-                Account {answer.accounts.join(', ')} runs on a single node (server). If the only server fails, trading stops. A
-                cluster of three servers keeps trading if any one server fails. To create a cluster, run{' '}
-                <code>tally cluster init</code>.
-              </Empty>
-            </>
-          ) : (
-            <Nodes of={answer} reload={cluster.reload} />
-          )
-        }
+        {(answer) => (answer.alone ? <SingleNode of={answer} /> : <Nodes of={answer} reload={cluster.reload} />)}
       </Polled>
       {at && <p className="muted">The Cluster screen always shows the present state, even if an earlier time is selected.</p>}
     </>
   );
 }
+
+const SingleNode = ({ of: { accounts, embedded_venue } }: { of: StandaloneStatus }): JSX.Element => (
+  <>
+    <h1>Cluster</h1>
+    <p className="lead">
+      Account {accounts.join(', ')} runs on a single node (server). If it fails, trading stops. A cluster of three nodes keeps
+      trading if any one fails. To watch a failover, <a href={link_to('drills')}>start a drill</a>.
+    </p>
+    <ClusterDrawing />
+    <AddNode embedded_venue={embedded_venue} />
+  </>
+);
+
+const AddNode = ({ embedded_venue = false }: { embedded_venue?: boolean }): JSX.Element => (
+  <section className="steps">
+    <h2>Add a node</h2>
+    <ol>
+      {embedded_venue && (
+        <li>
+          Create and start another account with <code>tally init</code>. This one cannot have more nodes, because its simulated
+          exchange runs inside its node.
+        </li>
+      )}
+      <li>
+        On a machine that runs the account, run <code>tally cluster invite</code>. It prints a token.
+      </li>
+      <li>
+        On the new machine, run <code>tally cluster join TOKEN</code>, and then <code>tallyd</code>.
+      </li>
+    </ol>
+  </section>
+);
 
 function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void }): JSX.Element {
   const me = useMe();
@@ -110,6 +130,7 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
         )}
         {cluster.unfit && <li className="bad">{cluster.unfit}</li>}
       </ul>
+      <ClusterDrawing />
       <section>
         <h2>Leaders</h2>
         <Table
@@ -172,6 +193,7 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
           ]}
         />
       </section>
+      <AddNode />
       {open !== undefined && (
         <TransferLeadership
           account={open}

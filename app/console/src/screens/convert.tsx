@@ -14,11 +14,11 @@ export function Convert({ line, holding: { investor, subscription }, close }: Pr
   const { value } = amount;
   const convert = useRequest((key, fields: object) => command({ message: 'ConvertCash', investor, subscription, ...fields }, key));
   const summary = value
-    ? sign(value) !== 0 && `${sign(value) > 0 ? 'Buy' : 'Sell'} ${size(value)} ${currency} for ${subscription} at the market?`
-    : !amount.problem && `Bring the ${currency} balance of ${subscription} to zero at the market?`;
+    ? sign(value) !== 0 && `${sign(value) > 0 ? 'Buy' : 'Sell'} ${size(value)} ${currency} for ${line.product} at the market?`
+    : !amount.problem && `Bring the ${currency} balance for ${line.product} to zero at the market?`;
   return (
     <CommandDialog
-      title={`Convert cash in ${subscription}`}
+      title={`Convert cash for ${line.product}`}
       summary={summary}
       confirm="Confirm conversion"
       request={convert}

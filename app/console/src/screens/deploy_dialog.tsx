@@ -5,6 +5,7 @@ import { line_diff } from '../backtest_result';
 import { account_path, reload_notice } from '../configuration';
 import { TextField } from '../parts/command_dialog';
 import { Dialog } from '../parts/dialog';
+import { ServerLines } from '../parts/server_text';
 import { Loading, ErrorNotice } from '../parts/shown';
 import { post_to_account, request, useRequest } from '../request';
 import { useRoute } from '../route';
@@ -79,11 +80,7 @@ function Effects({ strategy, of: { result, before, after } }: { strategy: string
       )}
       {before && after && <p>This version takes over when it has warmed up. Open positions are kept.</p>}
       {result.reloads && <p>{reload_notice}</p>}
-      {result.notes.map((note) => (
-        <p key={note} className="muted">
-          {note}
-        </p>
-      ))}
+      <ServerLines of={result.notes} className="muted" />
     </>
   );
 }

@@ -5,6 +5,7 @@ import { differences_of, no_differences } from '../differences';
 import { post_to_account, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { Currency, MoneyPlaces } from '../parts/figures';
+import { ServerLines } from '../parts/server_text';
 import { ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
@@ -52,11 +53,7 @@ export function Reconciliation(): JSX.Element {
       </div>
       {compare.problem && <ErrorNotice problem={compare.problem} />}
       <div role="status">
-        {compare.answer?.lines.map((line) => (
-          <p key={line} className="lead">
-            {line}
-          </p>
-        ))}
+        <ServerLines of={compare.answer?.lines ?? []} className="lead" />
       </div>
       {open.length > 0 && <Drifts open={open} />}
     </section>

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { DrillOffered, Run, RunChoices } from '../api';
 import { useFetched } from '../request';
 import { is_operator, useMe } from '../me';
+import { Disclosure } from '../parts/disclosure';
 import { useFilter } from '../parts/filter';
 import { Loading, ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
@@ -27,6 +28,15 @@ const groups: { title: string; of: RegExp }[] = [
 ];
 const group_of = ({ name }: DrillOffered): string => groups.find(({ of }) => of.test(name))!.title;
 
+/** The drills that the page leads with: one for each kind of failure, with the question that it answers. */
+const featured: Record<string, string> = {
+  'leader-killed': 'The node that trades crashes. Does trading continue, with no order lost or sent twice?',
+  'leader-cut-off': 'The leader loses its network to the other nodes. Does it stop trading before another one starts?',
+  'venue-killed': 'The exchange crashes with orders in flight. Is every fill booked exactly once?',
+  'disk-wiped': 'A standby node loses its disk. Does it get the whole journal back from the others?',
+  poison: 'One command crashes an actor again and again. Does the rest of the account keep running?',
+};
+
 function DrillList(): JSX.Element {
   const me = useMe();
   const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
@@ -34,11 +44,21 @@ function DrillList(): JSX.Element {
   const start = useStart('drills');
   const [nodes, set_nodes] = useState(3);
   const all = choices?.drills ?? [];
-  const available = all.filter(({ missing }) => missing === '');
-  const [found, filter] = useFilter(available, (drill) => `${drill.name} ${drill.what} ${group_of(drill)}`);
   const active_runs = runs.filter((run) => !has_finished(run)).reverse();
   const start_drill = ({ name, nodes: nodes_min }: DrillOffered): void =>
     void start.run({ kind: 'drill', drill: name, nodes: Math.max(nodes_min, nodes) });
+  const row = (drill: DrillOffered): JSX.Element => (
+    <Row
+      key={drill.name}
+      of={drill}
+      last={runs.find((run) => run.title === drill.name && has_finished(run))}
+      start={is_operator(me) ? start_drill : undefined}
+      busy={start.busy}
+    />
+  );
+  const leading = Object.entries(featured).flatMap(([name, what]) =>
+    all.filter((drill) => drill.name === name && drill.missing === '').map((drill) => ({ ...drill, what })),
+  );
   return (
     <>
       <h1>Drills</h1>
@@ -69,6 +89,7 @@ function DrillList(): JSX.Element {
       )}
       {choices && (
         <div className="drills-head">
+          <h2>Start with these</h2>
           {is_operator(me) && (
             <label>
               Cluster size
@@ -79,25 +100,30 @@ function DrillList(): JSX.Element {
               </select>
             </label>
           )}
-          {filter}
         </div>
       )}
+      <ul className="featured-drills">{leading.map(row)}</ul>
+      {choices && (
+        <Disclosure title={`All drills (${all.length})`}>
+          <AllDrills all={all} row={row} />
+        </Disclosure>
+      )}
+    </>
+  );
+}
+
+function AllDrills({ all, row }: { all: DrillOffered[]; row: (drill: DrillOffered) => JSX.Element }): JSX.Element {
+  const available = all.filter(({ missing }) => missing === '');
+  const [found, filter] = useFilter(available, (drill) => `${drill.name} ${drill.what} ${group_of(drill)}`);
+  return (
+    <>
+      <div className="drills-head">{filter}</div>
       {[...groups.slice(2), ...groups.slice(0, 2)].map(({ title }) => {
         const drills = found.filter((drill) => group_of(drill) === title);
         return drills.length === 0 ? null : (
           <section key={title}>
             <h2>{title}</h2>
-            <ul className="drills">
-              {drills.map((drill) => (
-                <Row
-                  key={drill.name}
-                  of={drill}
-                  last={runs.find((run) => run.title === drill.name && has_finished(run))}
-                  start={is_operator(me) ? start_drill : undefined}
-                  busy={start.busy}
-                />
-              ))}
-            </ul>
+            <ul className="drills">{drills.map(row)}</ul>
           </section>
         );
       })}

@@ -44,6 +44,13 @@ export function Facts({ facts }: { facts: Page<FactListRow> }): JSX.Element {
               { head: 'Status', cell: (row) => row.status },
               { head: 'Details', cell: (row) => <DatedText of={row.details} />, grow: true, wide: true },
             ]}
+            export_columns={[
+              { head: 'Per unit', cell: (row) => row.fact.per_unit, figure: true },
+              { head: 'Broker amount', cell: (row) => row.fact.broker_amount, figure: true },
+              { head: 'Broker tax', cell: (row) => row.fact.broker_tax, figure: true },
+              { head: 'Broker fee', cell: (row) => row.fact.broker_fee, figure: true },
+              { head: 'Currency', cell: (row) => row.fact.currency },
+            ]}
           />
         )}
       </Paged>

@@ -1,6 +1,7 @@
 // One subscription of an investor. When it is opened, it shows its chart, P&L, terms and the record of its source.
 import type { HoldingRow as Holding, SubscriptionStatement } from '../api';
 import { negative, sign, size } from '../decimal';
+import { fee_kinds } from '../fact_forms';
 import { useMe } from '../me';
 import { Gain, Money, Price, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
@@ -16,9 +17,9 @@ import { trace_address } from './intent_timeline';
 import { TermsOf } from './terms';
 import { SourceRecord } from './track_record';
 
-type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
+type Props = { line: SubscriptionStatement; pnl?: string; holding: Holding | undefined; investor: string; open: boolean };
 
-export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
+export function HoldingRow({ line, pnl, holding, investor, open }: Props): JSX.Element {
   const direction = sign(line.position);
   const shows_reason = holding?.reason && (open || holding.needs_attention || !direction);
   return (
@@ -45,7 +46,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
-        <Gain of={line.result} />
+        <Gain of={line.result && pnl} />
       </div>
       {open && holding && <HoldingDetails line={line} holding={holding} />}
     </article>
@@ -56,6 +57,7 @@ function HoldingDetails({ line, holding }: { line: SubscriptionStatement; holdin
   const me = useMe();
   const { at } = useRoute();
   const fills = useWatch('fills', { subscription: line.subscription, limit: '12' });
+  const income = line.income.filter(({ key }) => !fee_kinds.some((kind) => kind === key));
   return (
     <div className="behind">
       <section className="whole-row">
@@ -63,7 +65,7 @@ function HoldingDetails({ line, holding }: { line: SubscriptionStatement; holdin
         {sign(line.position) !== 0 && <OpenPositions investor={holding.investor} subscription={line.subscription} />}
       </section>
       <section>
-        <h4>P&amp;L of this subscription</h4>
+        <h4>P&amp;L of this subscription, before fees</h4>
         <PlainTable label={`P&L of ${line.subscription}`} className="sum">
           <tbody>
             <tr>
@@ -84,7 +86,7 @@ function HoldingDetails({ line, holding }: { line: SubscriptionStatement; holdin
                 <Gain of={negative(line.fees)} currency={line.currency} />
               </td>
             </tr>
-            {line.income.map(({ key, label, amount }) => (
+            {income.map(({ key, label, amount }) => (
               <tr key={key}>
                 <th scope="row">{label}</th>
                 <td className="right">

@@ -109,20 +109,18 @@ export function Rebalance({ of: scope, close }: { of: RebalanceScope; close: () 
   );
 }
 
-/** The option to leave a deposit uninvested. Call `send` with the deposit's idempotency key before the command that books it. */
+/** The option to leave a deposit uninvested. */
 export function useKeepCash(investor: string) {
   const plan = useInvestor(investor)?.plan;
   const [keeps, set_keeps] = useState(false);
   return {
     plan,
+    keeps,
     field: (
       <CheckField on={keeps} set={set_keeps}>
         Keep as cash
       </CheckField>
     ),
-    outcome: keeps ? ` It stays free cash${plan ? ' until the next rebalance' : ''}.` : plan && ` It will be invested in the plan ${plan}.`,
-    send: async (key: string, deposit = key): Promise<void> => {
-      if (keeps) await command({ message: 'KeepCash', investor, deposit }, `keep-${key}`);
-    },
+    outcome: keeps ? ` It stays free cash${plan ? ' until the next rebalance' : ''}.` : plan && ` It goes to the plan ${plan}.`,
   };
 }

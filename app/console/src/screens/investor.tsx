@@ -1,10 +1,10 @@
 // One investor's page: equity, holdings, transfers and statements. Tabs hold the details.
 import { useState } from 'react';
-import type { StatementRow, SubscriptionStatement } from '../api';
+import type { HoldingAmounts, StatementRow, SubscriptionStatement } from '../api';
 import { sign } from '../decimal';
 import { is_operator, is_staff, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
-import { Money } from '../parts/figures';
+import { Gain, Money } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
 import { WhenLoaded } from '../parts/shown';
 import { useChoice } from '../parts/tabs';
@@ -24,7 +24,6 @@ import { DepositDialog, WithdrawalDialog } from './pay';
 import { Performance, PortfolioSummary } from './portfolio';
 import { Ceiling, WithdrawalNotices } from './solvency';
 import { LatestStatements } from './statements';
-import { InvestorTransfers, PendingTransfers } from './transfers';
 
 const views = { summary: 'Summary', performance: 'Performance', activity: 'Activity', terms: 'Terms' };
 
@@ -82,9 +81,8 @@ const Summary = ({ of: portfolio, as_of }: { of: StatementRow; as_of?: string })
     <Holdings of={portfolio} />
     <Groups investor={portfolio.investor} />
     <div className="two">
-      <section aria-label="Latest transfers">
-        <h2>Latest transfers</h2>
-        <PendingTransfers investor={portfolio.investor} />
+      <section aria-label="Latest deposits and withdrawals">
+        <h2>Latest deposits and withdrawals</h2>
         <LatestPayments investor={portfolio.investor} />
         <PaymentInstructionsText />
       </section>
@@ -104,7 +102,6 @@ const Terms = ({ of: portfolio }: { of: StatementRow }): JSX.Element => (
 
 const Activity = ({ investor }: { investor: string }): JSX.Element => (
   <>
-    <InvestorTransfers investor={investor} />
     <Payments investor={investor} />
     <section>
       <h2>Income, costs and corporate actions</h2>
@@ -113,8 +110,23 @@ const Activity = ({ investor }: { investor: string }): JSX.Element => (
   </>
 );
 
+/** A row below the subscriptions. It is left out if both amounts are zero. */
+const SumRow = ({ title, note, of }: { title: string; note?: string; of: HoldingAmounts }): JSX.Element | null =>
+  sign(of.equity) === 0 && sign(of.pnl) === 0 ? null : (
+    <div className="holding rest">
+      <div>
+        <h3>{title}</h3>
+        {note && <p className="muted">{note}</p>}
+      </div>
+      <div className="right">
+        <Money of={of.equity} />
+        <Gain of={of.pnl} />
+      </div>
+    </div>
+  );
+
 function Holdings({ of: portfolio }: { of: StatementRow }): JSX.Element {
-  const { investor, subscriptions, unallotted: free } = portfolio;
+  const { investor, subscriptions, unallotted: free, holdings: sum } = portfolio;
   const me = useMe();
   const { rest, at } = useRoute();
   const holdings = useWatch('subscriptions', { investor }).rows;
@@ -123,8 +135,9 @@ function Holdings({ of: portfolio }: { of: StatementRow }): JSX.Element {
   const open = rest[1];
   // A group may have hundreds of members. Those without a signal so far are only counted under the group.
   const idle = new Set(holdings.filter((row) => row.group && !row.heard).map(({ subscription }) => subscription));
-  const listed = ({ subscription, position }: SubscriptionStatement): boolean =>
-    subscription === open || sign(position) !== 0 || !idle.has(subscription);
+  const listed = ({ subscription, position, virtual_capital, result = '0' }: SubscriptionStatement): boolean =>
+    subscription === open || !idle.has(subscription) || [position, virtual_capital, result].some((one) => sign(one) !== 0);
+  const pnl = new Map(sum.subscriptions.map((line) => [line.subscription, line.pnl]));
   return (
     <section aria-label="Holdings">
       <div className="section-head">
@@ -137,6 +150,7 @@ function Holdings({ of: portfolio }: { of: StatementRow }): JSX.Element {
           <HoldingRow
             key={line.subscription}
             line={line}
+            pnl={pnl.get(line.subscription)}
             investor={investor}
             open={open === line.subscription}
             holding={holdings.find(({ subscription }) => subscription === line.subscription)}
@@ -153,6 +167,10 @@ function Holdings({ of: portfolio }: { of: StatementRow }): JSX.Element {
             <Money of={free} />
           </div>
         </div>
+        <SumRow title="Fees" note="Equity: unpaid outside the subscriptions. P&L: all fees so far." of={sum.fees} />
+        <SumRow title={sign(portfolio.fee_income) === 0 ? 'Interest and other' : 'Fees received and other'} of={sum.income} />
+        <SumRow title="Rounding" of={sum.rounding} />
+        <SumRow title="Total" of={sum.total} />
       </div>
       {is_operator(me) && !at && (
         <div className="row">

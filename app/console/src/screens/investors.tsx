@@ -30,7 +30,6 @@ function InvestorList(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const investors = useWatch('investors');
-  const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
   const [dialog, set_dialog] = useState<'new' | 'deposits' | 'plan' | 'opening' | 'closing'>();
   const close = (): void => set_dialog(undefined);
   return (
@@ -58,33 +57,48 @@ function InvestorList(): JSX.Element {
         empty="No investors yet. To add an investor, an operator records the investor’s first deposit."
       >
         {({ rows }) => (
-          <Table
-            label="Investors"
-            rows={rows}
-            id={(row) => row.investor}
-            href={(row) => to('investors', row.investor)}
-            columns={[
-              { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
-              ...(rows.some(({ plan }) => plan) ? [plan_column] : []),
-              { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
-              {
-                head: 'P&L',
-                cell: (row) => <Gain of={row.result} />,
-                figure: true,
-                title: 'Equity minus deposits plus withdrawals',
-              },
-              {
-                head: 'Return',
-                title: 'Time-weighted, so deposits, withdrawals and fees received do not change it',
-                cell: (row) => <Percentage of={returns.get(row.investor)} />,
-                figure: true,
-              },
-              { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
-              { head: 'Withdrawals', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
-            ]}
-          />
+          <>
+            <InvestorTable label="Investors" rows={rows.filter(({ closed }) => !closed)} />
+            {rows.some(({ closed }) => closed) && (
+              <section>
+                <h2>Former investors</h2>
+                <InvestorTable label="Former investors" rows={rows.filter(({ closed }) => closed)} />
+              </section>
+            )}
+          </>
         )}
       </WhenLoaded>
     </>
+  );
+}
+
+function InvestorTable({ label, rows }: { label: string; rows: InvestorRow[] }): JSX.Element {
+  const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
+  return (
+    <Table
+      label={label}
+      rows={rows}
+      id={(row) => row.investor}
+      href={(row) => to('investors', row.investor)}
+      columns={[
+        { head: 'Investor', cell: (row) => <InvestorName of={row.investor} /> },
+        ...(rows.some(({ plan }) => plan) ? [plan_column] : []),
+        { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
+        {
+          head: 'P&L',
+          cell: (row) => <Gain of={row.result} />,
+          figure: true,
+          title: 'Equity minus deposits plus withdrawals',
+        },
+        {
+          head: 'Return',
+          title: 'Time-weighted, so deposits, withdrawals and fees received do not change it',
+          cell: (row) => <Percentage of={returns.get(row.investor)} />,
+          figure: true,
+        },
+        { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
+        { head: 'Withdrawals', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
+      ]}
+    />
   );
 }

@@ -6,6 +6,7 @@ import { command, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Quantity } from '../parts/figures';
+import { ServerText } from '../parts/server_text';
 import { ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
@@ -46,7 +47,7 @@ export function Mismatches(): JSX.Element {
               { head: 'Product', cell: (row) => row.product },
               { head: 'Source', cell: (row) => `${source_label(row.source)}: ${direction_of(row)}`, wide: true },
               { head: 'Position', cell: (row) => <Quantity of={row.position} with_sign />, figure: true, wide: true },
-              { head: 'Reason', cell: reason_of, grow: true },
+              { head: 'Reason', cell: (row) => <ServerText of={reason_of(row)} />, grow: true },
               {
                 head: 'Entry',
                 cell: (row) => (can_enter(row) ? <button onClick={() => set_entering(row)}>Enter now…</button> : row.status),

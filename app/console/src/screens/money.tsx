@@ -36,7 +36,7 @@ export function MoneyScreen(): JSX.Element {
       <Reconciliation />
       <section aria-label="Pending">
         <h2>Pending</h2>
-        <PendingTransfers empty="No transfer is pending." />
+        <PendingTransfers />
         {can_edit && <PendingUserChanges />}
       </section>
       <section className="wrapping">

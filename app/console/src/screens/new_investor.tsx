@@ -1,7 +1,7 @@
 // The dialog that adds an investor, invests their first deposit and invites them. The server derives the id, and refuses a name
 // that exists.
 import { useState, type FormEvent } from 'react';
-import type { UserChange } from '../api';
+import type { TransferRow, UserChange } from '../api';
 import { post_to_account, request, useRequest } from '../request';
 import type { Previewed } from '../parts/booking_preview';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
@@ -9,6 +9,7 @@ import { Amount } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
 import { ErrorNotice } from '../parts/shown';
 import { useWatch } from '../watch';
+import { FundDeposit, FundingOffer } from './fund_deposit';
 import { PlanField } from './investing';
 import { ChangeDetails, scope_of, user_path } from './user_changes';
 
@@ -59,9 +60,12 @@ export function NewInvestor({ close }: { close: () => void }): JSX.Element {
   const plan = chosen ?? (plans.offset !== undefined && plans.rows.length <= 1 ? (plans.row?.name ?? '') : undefined);
   const [invites, set_invites] = useState(true);
   const invitation = useInvitation();
+  const [added, set_added] = useState('');
+  const [funded, fund] = useState<TransferRow>();
   const add = useRequest((key, sent: object) => post_to_account<Outcome>('/investors', sent, key));
   const body = { name: name.trim(), amount: amount.value, investor: id.trim() || undefined, plan: plan || undefined };
   const send = async (preview?: Previewed): Promise<void> => {
+    if (preview && 'investor' in preview) set_added(preview.investor);
     if ((await add.run(body)) && invites && preview && 'investor' in preview) invitation.start(preview.investor);
   };
   const summary = body.name && amount.value && plan !== undefined && (
@@ -70,13 +74,19 @@ export function NewInvestor({ close }: { close: () => void }): JSX.Element {
       {plan ? `, and invest it in the plan ${plan}?` : '? Without a plan, it stays free cash.'}
     </>
   );
+  if (funded) return <FundDeposit of={funded} close={() => fund(undefined)} />;
   return (
     <CommandDialog
       title="Add investor"
       summary={summary}
       preview={{ path: '/investors/preview', body }}
       confirm="Confirm deposit"
-      afterwards={invitation.view}
+      afterwards={
+        <>
+          <FundingOffer investor={added} accept={fund} />
+          {invitation.view}
+        </>
+      }
       request={add}
       send={(preview) => void send(preview)}
       close={close}

@@ -18,6 +18,7 @@ import { useCondition } from '../status';
 import { obstacle_of, trading_obstacle } from '../tasks';
 import { moment } from '../time';
 import { useWatch } from '../watch';
+import { Backups } from './backups';
 import { FirstSteps } from './first_steps';
 import { Mismatches } from './mismatches';
 import { OpenAlerts } from './open_alerts';
@@ -85,6 +86,7 @@ export function OverviewScreen(): JSX.Element {
               <OpenOrders />
               <Alerts />
             </div>
+            {!at && <Backups />}
             <ActorPanel />
           </>
         )
@@ -173,7 +175,8 @@ const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
 const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'center' });
 
 function Positions(): JSX.Element {
-  const positions = useWatch('positions');
+  const all = useWatch('positions');
+  const positions = { ...all, rows: all.rows.filter((row) => row.holders > 0 || row.differs || sign(row.account) !== 0) };
   const route = useRoute();
   const open = route.query.get('position');
   const toggle = (position: string): string =>
@@ -286,7 +289,7 @@ function Alerts(): JSX.Element {
                   <span>
                     <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
                     {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
-                    {with_names(first.text, name_of).replace(/[:\s]+$/, '')}
+                    {with_names(first.text, name_of).replace(/\. Its root hash is \w+|[:\s]+$/g, '')}
                   </span>
                 </li>
               ))}

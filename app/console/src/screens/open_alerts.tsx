@@ -1,7 +1,7 @@
-// Critical alerts that nobody has acknowledged. The notifier repeats each of them until an operator does.
+// Critical alerts that have neither ended nor been acknowledged. The notifier repeats them.
 import { command, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
-import { Ended } from '../parts/alert_ended';
+import { useHasEnded } from '../parts/alert_ended';
 import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
@@ -13,7 +13,8 @@ const clears_itself = 'NO_LEADER'; // without a leader, an acknowledgement canno
 export function OpenAlerts(): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
-  const { rows } = useWatch('alerts/open');
+  const is_history = useHasEnded();
+  const rows = useWatch('alerts/open').rows.filter((row) => !is_history(row));
   if (rows.length === 0) return null;
   return (
     <section className="open-alerts">
@@ -22,7 +23,6 @@ export function OpenAlerts(): JSX.Element | null {
         {rows.map(({ rule, subject, text, at: raised, count }) => (
           <li key={`${rule} ${subject}`}>
             <div>
-              <Ended of={[{ rule, subject, at: raised }]} />
               {sentence(capitalized(text))}
               <p className="muted">
                 {rule} {subject}, {count === '1' ? '' : `${count} times, last `}on {moment(raised)}

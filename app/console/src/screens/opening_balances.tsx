@@ -6,6 +6,7 @@ import { CheckField } from '../parts/command_dialog';
 import { CsvField } from '../parts/csv_field';
 import { Dialog } from '../parts/dialog';
 import { Money, Quantity } from '../parts/figures';
+import { InvestorName } from '../parts/investor_name';
 import { ErrorNotice } from '../parts/shown';
 
 const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
@@ -69,7 +70,7 @@ const Comparison = ({ of: { investors, comparison } }: { of: OpeningPreview }): 
     <ul className="plain">
       {investors.map(({ investor, equity }) => (
         <li key={investor}>
-          {investor} <Money of={equity} />
+          <InvestorName of={investor} /> <Money of={equity} />
         </li>
       ))}
     </ul>

@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 import type { CommandTold, StatementRow } from '../api';
 import { compare, sign } from '../decimal';
 import { InvestorName, useNames } from '../parts/investor_name';
-import { post_to_account, command, useRequest, type RequestState } from '../request';
+import { post_to_account, usePayment, type RequestState } from '../request';
 import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
@@ -37,9 +37,9 @@ export function DepositDialog({ investor, close }: { investor: string; close: ()
   const [date, set_date] = useState('');
   const deposit = date ? { message: 'AmendBooks', kind: 'deposit', date } : { message: 'DepositFunds' };
   const keep = useKeepCash(investor);
-  const pay = useRequest((key, amount: string): Promise<Outcome> =>
+  const pay = usePayment((key, send, amount: string): Promise<Outcome> =>
     is_operator(me)
-      ? keep.send(key).then(() => command({ ...deposit, investor, amount }, key))
+      ? send({ ...deposit, investor, amount }, keep.keeps)
       : post_to_account<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
   );
   return is_operator(me) ? (
@@ -100,10 +100,10 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
   const [typed_payee, set_payee] = useState('');
   const payee = typed_payee.trim();
   const [date, set_date] = useState('');
-  const pay = useRequest(async (key, amount: string) => {
+  const pay = usePayment(async (key, send, amount: string) => {
     if (!date) return post_to_account<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key);
     await post_to_account<object>('/reconciliations', {}, key);
-    return command({ message: 'AmendBooks', kind: 'withdrawal', investor, amount, date }, key);
+    return send({ message: 'AmendBooks', kind: 'withdrawal', investor, amount, date });
   });
   return (
     <AmountDialog
@@ -115,7 +115,7 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
           {date
             ? ` It is recorded as paid on ${date}. Nothing is sold or sent.`
             : consents
-              ? ' If the cash is not enough, positions are reduced at the market price.'
+              ? ' If the cash is not enough, positions are reduced at the market price. Further sales may follow to restore a plan’s weights.'
               : !needs_consent(value) &&
                 compare(value, withdrawable) > 0 &&
                 ' It includes idle cash of the subscriptions, so their next positions are smaller. If the withdrawal is cancelled, the manager must allocate that cash again.'}

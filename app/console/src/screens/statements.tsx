@@ -1,6 +1,6 @@
 // Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
 import { useState, type FormEvent } from 'react';
-import type { InvestorReturns, ReturnsReport } from '../api';
+import type { InvestorReturns, PeriodReturns, ReturnsReport } from '../api';
 import { ExportEntry } from '../parts/csv_download';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { useFetched } from '../request';
@@ -27,11 +27,13 @@ export function Statements(): JSX.Element {
         <h1>{is_staff(me) ? 'Statements' : 'My statements'}</h1>
         {is_operator(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
       </header>
-      {is_operator(me) && query.has('close') && (
-        <ClosePeriod period={/^\d{4}(-\w\w)?$/.test(period) ? period : undefined} close={() => set_closing(false)} />
-      )}
+      {is_operator(me) && query.has('close') && <ClosePeriod close={() => set_closing(false)} />}
       <ChoosePeriod period={period} closed={closed.rows.map((row) => row.period)} />
-      <Report key={`report ${period}`} period={period} sealed={closed.rows.some((row) => row.period === period)} />
+      {closed.state === 'loading' ? (
+        <Loading />
+      ) : (
+        <Report key={`${period} ${closed.rows.length}`} period={period} closed={closed.rows.map((row) => row.period)} />
+      )}
       <section>
         <h2>Closed periods</h2>
         <WhenLoaded
@@ -150,8 +152,17 @@ function ChoosePeriod({ period, closed }: { period: string; closed: string[] }):
   );
 }
 
+/** The same figure as in a statement. */
+const MoneyWeighted = ({ of: { money_weighted, money_weighted_annualized: annual } }: { of: PeriodReturns }): JSX.Element => (
+  <>
+    <Percentage of={annual ?? money_weighted} />
+    {annual !== undefined && <small className="muted"> p.a.</small>}
+  </>
+);
+
 /** A report reads the whole journal, so it is requested once and not watched. */
-function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.Element {
+function Report({ period, closed }: { period: string; closed: string[] }): JSX.Element {
+  const sealed = closed.includes(period);
   const me = useMe();
   const { account } = useRoute();
   const path = (investor: string | undefined, report: string): string =>
@@ -185,17 +196,18 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             [own ? 'P&L after fees' : 'P&L']: <Gain of={total.profit} />,
             'Closing equity': <Money of={total.closing} />,
             'Time-weighted return': <Percentage of={total.time_weighted} />,
-            'Money-weighted return': <Percentage of={total.money_weighted} />,
+            'Money-weighted return': <MoneyWeighted of={total} />,
           }}
         />
       )}
       <p className="lead links">
-        <span className="muted">{sealed ? 'This period is closed.' : 'These figures are provisional.'}</span>
+        <span className="muted">{answer.days_closed ? 'This period is closed.' : 'These figures are provisional.'}</span>
         {own && answer.investors[0] && files(answer.investors[0])}
       </p>
       <ExportEntry>
         {link(own, 'gains', 'gains.csv', 'Realized gains (CSV)')}
         {link(own, 'gains', 'income.csv', 'Income (CSV)')}
+        {link(own, 'gains', 'dividends.csv', 'Dividends (CSV)')}
         {answer.investors.map(({ investor }) =>
           link(investor, 'statements', 'statement.csv', `Statement of ${name_of(investor)} (CSV)`),
         )}
@@ -218,12 +230,16 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             },
             {
               head: 'MWR',
-              title: 'Money-weighted return for the period',
-              cell: (row) => <Percentage of={row.returns.money_weighted} />,
+              title: 'Money-weighted return. It is annualized (p.a.) for a year or more',
+              cell: (row) => <MoneyWeighted of={row.returns} />,
               figure: true,
               wide: true,
+              exported: (row) => <Percentage of={row.returns.money_weighted} />,
             },
             { head: 'Files', cell: files },
+          ]}
+          export_columns={[
+            { head: 'MWR p.a.', cell: (row) => <Percentage of={row.returns.money_weighted_annualized} />, figure: true },
           ]}
         />
       )}

@@ -16,6 +16,7 @@ import { AssignDrift } from './assign_drift';
 import { BrokerDialog, broker_decision } from './broker_dialogs';
 import { CloseInvestor } from './close_investor';
 import { Rebalance } from './investing';
+import { FundDeposit, fund_label, fundable_deposit } from './fund_deposit';
 import { LateEntry, can_enter_late } from './mismatches';
 import { Acknowledge } from './open_alerts';
 import { DepositDialog } from './pay';
@@ -96,6 +97,8 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
   const mismatches = useWatch('mismatches').rows;
   return (task) => {
     const { code, subject = '' } = task;
+    const deposit = task.remedy?.includes('transfer fund') && fundable_deposit(transfers, subject);
+    if (deposit) return [{ label: fund_label, dialog: <FundDeposit of={deposit} close={close} /> }];
     if (is_plan_task(task)) return plan_actions(task, name_of(subject), close);
     const transfer = transfer_codes.includes(code) && transfers.find(({ number }) => number === subject);
     if (transfer)

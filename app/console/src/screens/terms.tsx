@@ -69,7 +69,7 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
       <p className="muted">
         {line.loss_limit ? (
           <>
-            Loss limit: if the equity in {line.subscription} falls below <Money of={line.loss_limit} />, the position is closed
+            Loss limit: if the equity in {line.product} falls below <Money of={line.loss_limit} />, the position is closed
             and the remaining money is withdrawn.
           </>
         ) : (
@@ -117,7 +117,7 @@ function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => vo
     if (ready && (await change.run(edits))) close();
   };
   return (
-    <Dialog title={`Position sizing for ${holding.subscription}`} close={close}>
+    <Dialog title={`Position sizing for ${holding.product}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
         <NumberField of={leverage}>Maximum leverage</NumberField>
@@ -146,14 +146,14 @@ function LossLimit({ line, holding, close }: Props & { close: () => void }): JSX
   };
   const summary = level.value ? (
     <>
-      Close the position and withdraw the remaining money if the equity in {line.subscription} falls below{' '}
+      Close the position and withdraw the remaining money if the equity in {line.product} falls below{' '}
       <Amount of={level.value} />?
     </>
   ) : (
-    !level.problem && line.loss_limit && `Remove the loss limit of ${line.subscription}?`
+    !level.problem && line.loss_limit && `Remove the loss limit for ${line.product}?`
   );
   return (
-    <Dialog title={`Loss limit for ${line.subscription}`} close={close}>
+    <Dialog title={`Loss limit for ${line.product}`} close={close}>
       <ConfirmedForm summary={summary} confirm="Confirm" send={() => void send()} request={change}>
         <NumberField of={level}>
           Withdraw if equity falls below (now <Money of={line.virtual_capital} />)

@@ -1,10 +1,10 @@
 // Deposits, withdrawals and changes that wait for an operator, and the policy on approval by a second operator.
 import { useState } from 'react';
-import type { TransferPolicy, TransferRow } from '../api';
+import type { RecentBooking, TransferPolicy, TransferRow } from '../api';
 import { with_names } from '../names';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { WhenLoaded } from '../parts/shown';
-import { command, useRequest } from '../request';
+import { command, usePayment, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
@@ -13,20 +13,22 @@ import { PageButtons, Paged, usePaged } from '../parts/paged';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
 import { moment, ms_of } from '../time';
-import { status_text, steps_of, type Step } from '../transfer_steps';
+import { is_payment, status_text, steps_of, type Step } from '../transfer_steps';
+import { useWatch } from '../watch';
+import { FundDeposit, fund_label } from './fund_deposit';
 import { useKeepCash } from './investing';
+import { ReverseBooking } from './undo';
 
 /** The list stays mounted while it is empty, because its dialog outlives the row that it settles. */
-export function PendingTransfers({ investor, empty }: { investor?: string; empty?: string }): JSX.Element {
-  const { watch, pager } = usePaged('transfers', { investor, open: 'true' });
+export function PendingTransfers(): JSX.Element {
+  const { watch, pager } = usePaged('transfers', { open: 'true' });
+  const bookings = useWatch(is_operator(useMe()) && watch.rows.length > 0 && 'reversible').rows;
   return (
     <div>
-      {empty && (
-        <WhenLoaded watch={watch} empty={empty}>
-          {() => null}
-        </WhenLoaded>
-      )}
-      <TransferList rows={watch.rows} brief={investor !== undefined} />
+      <WhenLoaded watch={watch} empty="No transfer is pending.">
+        {() => null}
+      </WhenLoaded>
+      <TransferList rows={watch.rows} bookings={bookings} />
       <PageButtons of={pager} />
     </div>
   );
@@ -45,18 +47,6 @@ export function CompletedTransfers({ policy }: { policy: TransferPolicy | undefi
   );
 }
 
-/** One investor's deposits and withdrawals. Nothing is shown if there are none. */
-export function InvestorTransfers({ investor }: { investor: string }): JSX.Element | null {
-  const { watch, pager } = usePaged('transfers', { investor }, 10);
-  return watch.rows.length === 0 && !pager.newer ? null : (
-    <section>
-      <h2>Deposits and withdrawals</h2>
-      <TransferList rows={watch.rows} />
-      <PageButtons of={pager} />
-    </section>
-  );
-}
-
 function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPolicy, 'approval_expiry_ms'> }): JSX.Element {
   if (!enabled)
     return <>Operators’ bookings take effect at once. If the broker reports its cash, they stay open until the money has moved.</>;
@@ -68,7 +58,7 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
       ) : (
         <>
           A second operator must approve withdrawals and charges above <Money of={approval_above} /> in 24 hours, new payees,
-          reversals, and changes to fees, leverage, payment instructions, users and this policy.
+          reversals, and changes to fees, leverage, plans, payment instructions, the phone, users and this policy.
         </>
       )}
     </>
@@ -84,7 +74,7 @@ export const step_labels: Record<Step, string> = {
 };
 
 /** Renders nothing unless the transfer is a later payout to a closed investor. */
-function SupplementLink({ of: { investor, supplement_period } }: { of: TransferRow }): JSX.Element | null {
+export function SupplementLink({ of: { investor, supplement_period } }: { of: TransferRow }): JSX.Element | null {
   const { account } = useRoute();
   const path = ['accounts', account, 'investors', investor, 'statements', supplement_period].map(encodeURIComponent).join('/');
   return supplement_period ? (
@@ -94,11 +84,11 @@ function SupplementLink({ of: { investor, supplement_period } }: { of: TransferR
   ) : null;
 }
 
-const Progress = ({ of: transfer }: { of: TransferRow }): JSX.Element => (
+export const Progress = ({ of: transfer }: { of: TransferRow }): JSX.Element => (
   <>
     {status_text(transfer)}
-    {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number},{' '}
-    {transfer.requested_by ? `requested by ${transfer.requested_by}` : 'recorded'} on {moment(transfer.requested_at)}
+    {transfer.awaits_approval && `, because ${transfer.approval_reason}`}.{' '}
+    {transfer.requested_by ? `Requested by ${transfer.requested_by}` : 'Recorded'} on {moment(transfer.requested_at)}
     {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
     {transfer.reference && transfer.reference !== transfer.description && ` Reference: ${transfer.reference}.`}
     {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
@@ -106,11 +96,16 @@ const Progress = ({ of: transfer }: { of: TransferRow }): JSX.Element => (
   </>
 );
 
-function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean }): JSX.Element {
+type ListProps = { rows: TransferRow[]; brief?: boolean; bookings?: RecentBooking[] };
+
+/** A transfer whose booking is among `bookings` can be undone from its row. */
+export function TransferList({ rows, brief, bookings = [] }: ListProps): JSX.Element {
   const name_of = useNames();
   const me = useMe();
   const { at } = useRoute();
   const [open_step, set_open_step] = useState<{ transfer: TransferRow; step: Step }>();
+  const [undone, set_undone] = useState<RecentBooking>();
+  const [funded, fund] = useState<TransferRow>();
   const ordered = [...rows].sort(
     (a, b) =>
       Number(b.open) - Number(a.open) || ms_of(b.requested_at) - ms_of(a.requested_at) || Number(b.number) - Number(a.number),
@@ -121,21 +116,31 @@ function TransferList({ rows, brief }: { rows: TransferRow[]; brief?: boolean })
         {ordered.map((transfer) => (
           <li key={transfer.number} className={transfer.open ? '' : 'muted'}>
             <div>
-              <strong>{capitalized(with_names(transfer.description, name_of))}</strong>
+              <strong title={`Transfer ${transfer.number}`}>{capitalized(with_names(transfer.description, name_of))}</strong>
               <p className="muted">{brief ? status_text(transfer) : <Progress of={transfer} />}</p>
               <SupplementLink of={transfer} />
             </div>
             <div className="row">
+              {!at && transfer.paper_payer && is_operator(me) && <button onClick={() => fund(transfer)}>{fund_label}…</button>}
               {!at &&
                 steps_of(transfer, me).map((step) => (
                   <button key={step} onClick={() => set_open_step({ transfer, step })}>
                     {step_labels[step]}…
                   </button>
                 ))}
+              {bookings
+                .filter((booking) => !at && !booking.reversed && booking.transfer === transfer.number)
+                .map((booking) => (
+                  <button key={booking.number} onClick={() => set_undone(booking)}>
+                    Undo…
+                  </button>
+                ))}
             </div>
           </li>
         ))}
       </ul>
+      {undone && <ReverseBooking of={undone} close={() => set_undone(undefined)} />}
+      {funded && <FundDeposit of={funded} close={() => fund(undefined)} />}
       {open_step && <TakeStep {...open_step} close={() => set_open_step(undefined)} />}
     </>
   );
@@ -155,13 +160,10 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
   const [note, set_note] = useState('');
   const arrived = useAmount(transfer.amount);
   const keep = useKeepCash(transfer.investor);
-  const request = useRequest(async (key, fields: object) => {
-    await keep.send(key, `transfer:${transfer.number}`);
-    return command(
-      { message: step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer', transfer: Number(transfer.number), ...fields },
-      key,
-    );
-  });
+  const message = step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer';
+  const request = usePayment((_key, send, fields: object) =>
+    send({ message, transfer: Number(transfer.number), ...fields }, keep.keeps),
+  );
   const credits = step === 'confirm' && transfer.status === 'announced';
   // An approval repeats what the operator saw, so that it cannot apply to anything else.
   const approved = step === 'approve' && transfer.kind === 'withdrawal' && { amount: transfer.amount, payee: transfer.payee };
@@ -178,7 +180,7 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
     : (step !== 'reverse' || note.trim() !== '') && `${step_labels[step]}: ${description}?`;
   return (
     <CommandDialog
-      title={`Transfer ${transfer.number}`}
+      title={is_payment(transfer) ? capitalized(transfer.kind) : 'Request'}
       summary={summary}
       confirm="Confirm"
       request={request}

@@ -14,6 +14,7 @@ import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized } from '../rules';
 import { ms_of } from '../time';
+import { useWatch } from '../watch';
 import { CorrectOpening } from './correct_opening';
 
 export function RecentBookings(): JSX.Element {
@@ -21,6 +22,8 @@ export function RecentBookings(): JSX.Element {
   const { at } = useRoute();
   const name_of = useNames();
   const bookings = usePaged('reversible', {}, 20);
+  // A pending payment has its row in the list above.
+  const pending = new Set(useWatch('transfers', { open: 'true' }).rows.map(({ number }) => number));
   const [chosen, set_chosen] = useState<RecentBooking>();
   const [corrected, set_corrected] = useState<string>();
   const buttons = (row: RecentBooking) => (
@@ -36,7 +39,9 @@ export function RecentBookings(): JSX.Element {
         {({ rows, all }) => (
           <Table
             label="Recent bookings"
-            rows={[...rows].sort((a, b) => ms_of(b.at) - ms_of(a.at) || Number(b.number) - Number(a.number))}
+            rows={rows
+              .filter((row) => row.reversed || !pending.has(row.transfer))
+              .sort((a, b) => ms_of(b.at) - ms_of(a.at) || Number(b.number) - Number(a.number))}
             all={all}
             id={(row) => `${row.kind} ${row.number}`}
             columns={[
@@ -44,6 +49,12 @@ export function RecentBookings(): JSX.Element {
               { head: 'Booking', cell: (row) => `${capitalized(row.kind)} ${row.number}` },
               { head: 'Details', cell: (row) => with_names(row.title, name_of), grow: true },
               { head: 'Reversal', cell: action },
+            ]}
+            export_columns={[
+              { head: 'Investor', cell: (row) => name_of(row.investor) },
+              // The posting of accrued interest changes no equity, and a 0 would read as "no interest".
+              { head: 'Amount', cell: (row) => row.amount !== '0' && row.amount, figure: true },
+              { head: 'Currency', cell: (row) => row.currency },
             ]}
           />
         )}
@@ -57,16 +68,17 @@ export function RecentBookings(): JSX.Element {
 type Props = { of: { kind: BookingKind; number: string; title: string }; verb?: string; close: () => void };
 
 export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', close }: Props): JSX.Element {
+  const name_of = useNames();
   const [reason, set_reason] = useState('');
   const [to, set_to] = useState('');
   const [date, set_date] = useState('');
   const reverse = useRequest((key, sent: object) => post_to_account<Outcome>('/reversals', sent, key));
   const body = { kind, number: Number(number), reason: reason.trim(), ...(to && { to }), ...(date && { date }) };
-  const rebooking_text = to || date ? `, and book it${to && ` to ${to}`}${date && ` with the value date ${date}`}` : '';
+  const rebooking_text = to || date ? `, and book it${to && ` to ${name_of(to)}`}${date && ` with the value date ${date}`}` : '';
   return (
     <CommandDialog
-      title={`${verb} ${kind} ${number}`}
-      summary={body.reason && `${verb} ${kind} ${number} (${title})${rebooking_text}?`}
+      title={`${verb} ${kind}`}
+      summary={body.reason && `${verb} this ${kind} (${with_names(title, name_of)})${rebooking_text}?`}
       preview={{ path: '/reversals/preview', body }}
       confirm="Confirm"
       request={reverse}
