@@ -1,6 +1,16 @@
 """The second part of the laptop-lost drill: injects one or two faults with positions open, then triggers the stop-losses.
 
 A "laptop" is one cluster node. The "phone" is a mock receiver of the operator's alerts and of the dead man's switch's pings.
+
+Seeds 1 to 10 take each fault alone, and most later seeds add a second. A node that exits is restarted. A slow network makes no
+laptop faulty, and a lost route alone strikes the leader. Beside the conditions in docs/reference/drills.md, a run requires:
+
+- With at most one faulty laptop, a full disk, a missing package or a power failure sends an alert to the phone.
+- After the repair, all nodes vote.
+- After a wrong date, the journal replays, and the month's statement ends at the broker's balance.
+- With no-broker alone, the exits take at most 45 seconds.
+- With a slow join alone, the new laptop receives at most 1.5 times the size of its journal's entries, counting all packets. The
+  journal is first padded with random text.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 In each failover one product has an order in flight, and the other has a position. Both prices fall through their stop-losses at
 the fault. The drill times the second product's exit, because no order of unknown status delays it.
+
+A lost machine's order is lost, arrives after the failover, or is filled without a response. A frozen leader's order waits between
+the node and its broker process, or is half sent. With the broker `neither`, or with `unique-id` for an unwanted entry, the drill
+expects ORDER_UNKNOWN, and resolves the order unless it can still arrive.
 """
 
 from __future__ import annotations

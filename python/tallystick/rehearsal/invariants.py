@@ -44,7 +44,9 @@ class Observation:
         self.time, self.journal_end = stack.broker.clock.now(), stack.journal_end()
         health = stack.request("health")
         self.problems: list[Json] = health["accounts"][0]["hosted"]["problems"]
-        self.tasks: list[Json] = health["accounts"][0]["hosted"].get("tasks", [])
+        # The mock counts as a paper account, but receives its deposits as a real one does. Nobody needs to fund them.
+        self.tasks: list[Json] = [task for task in health["accounts"][0]["hosted"].get("tasks", [])
+                                  if "tally transfer fund" not in task.get("remedy", "")]
         self.alarms = alarms_in(health)
         hosted = health["accounts"][0]["hosted"]
         self.stops: list[Json] | None = None if hosted.get("more_stops") else hosted.get("stops", [])

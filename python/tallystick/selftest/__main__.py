@@ -24,7 +24,7 @@ def test_broker(setup: Json, printer: Printer) -> None:
     failure = None
     try:
         report, failure = run(broker, preflight(broker), printer)
-        printer.summary(report, setup["data"])
+        printer.summary(report)
         if setup["json"]:
             printer.write(json.dumps(report))
     except AdapterError as error:

@@ -27,8 +27,8 @@ ASSUMPTIONS = [Assumption(*row) for row in [
      "The node keeps repeating cancels, which uses up the rate limit that exits need."),
     ("ended_order", "cancel", "A cancelled order leaves the open list, and is still found by its order id.",
      "The node takes an ended order for open, which delays the next order in its product."),
-    ("reused_id", "cancel", "Repeating an ended order's client id creates no second order.",
-     "After a failover, an order that has already filled may be executed again."),
+    ("reused_id", "cancel", "Repeating a cancelled order's client id creates no second order.",
+     "After a failover, an order that was cancelled may be placed again."),
     ("deadline", "cancel", "An order is not placed after its deadline.",
      "A machine that wakes from sleep may place an order that another node has replaced."),
     ("purchase", "", "A market order of the smallest size fills completely.",
@@ -59,6 +59,8 @@ ASSUMPTIONS = [Assumption(*row) for row in [
      "Trading causes cash breaks, which hold back withdrawals."),
     ("reduce_only", "sale", "A reduce-only sale cannot open a short position.",
      "A stop that outlives its position can open a short position."),
+    ("filled_id", "sale", "Repeating a filled order's client id creates no second order.",
+     "After a lost response or a failover, an order that has already filled is executed again."),
 ]]
 
 # These follow if the product trades in fractional shares.

@@ -33,7 +33,7 @@ def parse_time(text: str) -> float:
 
 
 def new_client_id(protective: bool = False) -> str:
-    """It has the alphabet of the node's ids, because an adapter may recognize a stop by that."""
+    """It has the alphabet of the node's ids, because an adapter may recognize a stop by that. The node recognizes its prefix."""
     digits = b32encode(os.urandom(15)).decode()
     return "T9SELF" + digits[:19] if protective else "SELF" + digits[:12]
 
@@ -182,6 +182,15 @@ class Broker:
             if not (cursor := page.get("next")):
                 return rows
         raise Stopped(FAILED, f"the pages of `{method}` do not end. Test the adapter with `tally broker conformance`")
+
+    def facts(self) -> dict[str, Json]:
+        """Empty if the adapter does not support facts, which the node accepts too."""
+        try:
+            return self.listing("facts")
+        except AdapterError as error:
+            if error.code != "unsupported":
+                raise
+            return {}
 
     def own_fills(self) -> dict[str, Json]:
         ids = {order.order_id for order in self.sent}.union(*(row.get("successor_ids") or [] for row in self.reports.values()))

@@ -62,4 +62,4 @@ def preflight(broker: Broker) -> Start:
     quantity = positive("--quantity", setup["quantity"]) if setup["quantity"] else default
     if quantity < smallest or quantity % market.lot:
         raise Stopped(USAGE, f"--quantity must be a multiple of {plain(market.lot)}, and at least {plain(smallest)}")
-    return Start(market, quantity, holdings, set(broker.listing("facts")))
+    return Start(market, quantity, holdings, set(broker.facts()))

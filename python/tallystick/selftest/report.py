@@ -1,7 +1,6 @@
 """The self-test's output for a person."""
 
 import os
-import shlex
 from contextlib import suppress
 
 from .link import Json
@@ -30,7 +29,7 @@ class Printer:
         if row["result"] != "held" and row["consequence"]:
             self.line(f"{INDENT}{'Consequence' if row['result'] == 'broken' else 'If it is false'}: {row['consequence']}")
 
-    def summary(self, report: Json, data: str) -> None:
+    def summary(self, report: Json) -> None:
         if report["lags"]:
             self.line(f"\n{'LAG':<22}{'AT MOST':>9}{'ALLOWED':>10}")
             for lag in report["lags"]:
@@ -42,15 +41,11 @@ class Printer:
             self.line("The market is closed, so the steps that need a fill were skipped. Run the test again while it is open.")
         if not report["left"]:
             self.line(f"The self-test left no position and no open order in {report['symbol']}.")
-            self.bookkeeping(report, f" --data {shlex.quote(data)}" if data else "")
+            self.cost(report)
 
-    def bookkeeping(self, report: Json, where: str) -> None:
-        """The dust comes first, because its assignment explains a part of the change in cash."""
+    def cost(self, report: Json) -> None:
         if report["dust"]:
-            self.line(f"\nThe fee left {report['dust']}, which is less than one lot and cannot be sold.\n"
-                      "The account denies entries until you assign this dust, so do that first after you start tallyd.\n"
-                      f"`tally status{where}` prints the command.")
+            self.line(f"The fee left {report['dust']}, which is less than one lot and cannot be sold.")
         if report["cash_changes"]:
             changes = " and ".join(f"{amount} {currency}" for currency, amount in report["cash_changes"].items())
-            self.line(f"\nThe broker's cash changed by {changes}. These trades are in no journal.\n"
-                      f"After you start tallyd, `tally status{where}` shows how to book the difference.")
+            self.line(f"The broker's cash changed by {changes}. When tallyd starts, it books this to the first investor.")

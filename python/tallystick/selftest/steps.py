@@ -115,10 +115,17 @@ class Steps:
         doubles = [order for order in self.broker.sent if order.order_id not in known]
         for order in doubles:
             self.withdraw(order)
-        observation = "the broker created a second order" if doubles else str(again.error or "it returned the first order")
+        return self.check_repetition(again, bool(doubles))
+
+    def need_unique_ids(self) -> None:
+        if self.broker.capabilities.get("late_orders") != "unique_id":
+            raise NotNeeded("the node never repeats an id at this broker")
+
+    def check_repetition(self, again: SentOrder, is_doubled: bool) -> str:
+        observation = "the broker created a second order" if is_doubled else str(again.error or "it returned the first order")
         if self.broker.capabilities.get("late_orders") != "unique_id":
             raise NotNeeded(f"the node never repeats an id at this broker. Observed: {observation}")
-        require(not doubles, observation)
+        require(not is_doubled, observation)
         require(not again.error or again.error.code != "rejected", f"the response denies that the order exists: {again.error}")
         return observation
 
@@ -174,8 +181,7 @@ class Steps:
         self.expect(self.bid, "canceled")
 
     def reused_id(self) -> str:
-        if self.broker.capabilities.get("late_orders") != "unique_id":
-            raise NotNeeded("the node never repeats an id at this broker")
+        self.need_unique_ids()
         return self.repeat_bid()
 
     def deadline(self) -> str:
@@ -275,7 +281,7 @@ class Steps:
 
         def check() -> None:
             expected, after = self.books().cash, self.broker.holdings()
-            for key, fact in self.broker.listing("facts").items():
+            for key, fact in self.broker.facts().items():
                 if key not in self.start.fact_ids and fact.get("amount"):
                     expected[fact.get("currency") or home] += number(fact, "amount") - number(fact, "tax")
             for currency, amount in expected.items():
@@ -297,6 +303,17 @@ class Steps:
         report = self.await_end(self.accepted(order))
         require(not number(report, "filled_quantity"), f"the broker sold {report['filled_quantity']} without a position")
         return f"it ended as {report['status']}"
+
+    def filled_id(self) -> str:
+        """It follows the sale, so that a second purchase breaks no other assumption. The cleanup sells that."""
+        self.need_unique_ids()
+        before = self.broker.holdings().position
+        again = self.broker.send("buy", "market", self.start.quantity, client_id=self.entry.client_id)
+        if again.is_refused and again.error and again.error.code != "rejected":
+            self.accepted(again)  # a temporary refusal proves nothing about the id
+        self.broker.pause(self.lags["position"]["seconds"])
+        has_new_id = again.order_id not in (None, self.entry.order_id)
+        return self.check_repetition(again, has_new_id or self.broker.holdings().position > before)
 
     def fraction_purchase(self) -> None:
         if self.broker.filled("sell") != self.broker.filled("buy"):
