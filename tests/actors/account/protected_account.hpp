@@ -14,6 +14,7 @@ class ProtectedAccount {
   ProductId product = pool.product;
   std::deque<Message> reports;
   std::string rejects_stops, rejects_orders;  // rejection messages. If empty, the broker accepts the orders
+  std::optional<Quantity> stop_size_max;
   bool ignores_cancels = false;
   // If true, the broker allows no order on the side opposite to an open stop.
   bool blocks_opposite = false;
@@ -192,7 +193,8 @@ class ProtectedAccount {
 
   void place(const OrderCommanded& order) {
     rig.venue.take(order);
-    const std::string& rejection = order.batch.kind == BatchKind::stop ? rejects_stops : rejects_orders;
+    std::string rejection = order.batch.kind == BatchKind::stop ? rejects_stops : rejects_orders;
+    if (order.batch.kind == BatchKind::stop && stop_size_max && order.quantity > *stop_size_max) rejection = "too many shares";
     reports.emplace_back(rejection.empty() ? rig.venue.accept(order.order, rig.now)
                                            : rig.venue.reject(order.order, rig.now, rejection));
     if (rejection.empty()) accepted_.insert(order.order);

@@ -41,9 +41,7 @@ std::string life_cycle_page() {
     page << "  " << name_of(row.from) << " --> " << (row.to ? name_of(*row.to) : "previous") << " : " << name_of(row.on) << "\n";
   for (std::size_t s = 0; s < order_status_count; ++s)
     if (const auto status = static_cast<OrderStatus>(s); is_closed(status)) page << "  " << name_of(status) << " --> [*]\n";
-  page << "```\n\n| From | Trigger | To |\n|---|---|---|\n";
-  for (const OrderTransition& row : life_cycle::table)
-    page << "| " << name_of(row.from) << " | " << name_of(row.on) << " | " << (row.to ? name_of(*row.to) : "previous") << " |\n";
+  page << "```\n";
   return page.str();
 }
 

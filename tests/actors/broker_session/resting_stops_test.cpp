@@ -90,6 +90,28 @@ TEST_CASE("A restored account cancels its own orphan before it sends a stop or a
   CHECK(has<OrderCommanded>(session.request()));
 }
 
+TEST_CASE("During a restore, an orphan is kept only while the broker's position covers it") {
+  ProtectedSession session;
+  session.start(2);
+  session.take(RestoreBegan{1, session.now});
+  session.take(report(session.id, ExecutionType::canceled));
+  const std::int64_t held = GENERATE(4, 5);
+  session.take(VenueStateRequested{1, "test", AccountId(account)});
+  VenueStateReported reported = venue_state(1);
+  ExecutionReported orphan = report(client_order_id(account, {btc, BatchKind::stop, 9}, 1), ExecutionType::status);
+  orphan.side = Side::sell;
+  orphan.leaves_quantity = lots(5);
+  reported.account = AccountId(account);
+  reported.open_orders = {orphan};
+  reported.positions = {{btc, lots(held)}};
+  CHECK(has<OrderCancelCommanded>(session.take(reported)) == (held == 4));
+  const Said blocked = session.request();
+  CHECK(only<OrderRejected>(blocked).at(0).rule.text() == "ORPHAN_STOP");
+  CHECK_FALSE(has<OrderCancelCommanded>(blocked));
+  session.take(RestoreEnded{2});
+  CHECK(has<OrderCancelCommanded>(session.reconcile({orphan.order})));
+}
+
 TEST_CASE("A stop can fill in the new shares of a split, which counts once") {
   ProtectedSession session;
   BookFact split;

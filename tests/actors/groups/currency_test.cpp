@@ -61,6 +61,19 @@ TEST_CASE("X1: without a conversion the subscription owes the dollars, and only 
   account.check_books();
 }
 
+TEST_CASE("A withdrawal during the exit does not stop the sale of the remaining dollars") {
+  DollarAccount account(true);
+  account.signal("US", 1);
+  account.unfilled = {"US"};
+  account.signal("US", 0);
+  CHECK(account.withdraw("10000", true) == "");
+  account.unfilled.clear();
+  account.settle();
+  CHECK(account.paid() == "10000");
+  CHECK(account.balances() == "10000 EUR, 0 USD");
+  account.check_books();
+}
+
 TEST_CASE("X2: a subscription that converts buys the dollars first, and sells them after the exit") {
   DollarAccount account(true);
   account.unfilled = {"USDEUR"};

@@ -17,9 +17,10 @@ class MultiProductAccount {
   const SignalSourceId source{"source"};
   // The account's entities, journal, clock and mock venue.
   scenario::Stage rig;
-  std::set<std::string> unfilled;  // products whose orders stay open
-  std::set<std::string> rejected;  // products whose orders the broker rejects
-  std::optional<Money> balance;    // the cash balance that the broker reports
+  std::set<std::string> unfilled;    // products whose orders stay open
+  std::set<std::string> rejected;    // products whose orders the broker rejects
+  std::optional<Money> balance;      // the cash balance that the broker reports
+  bool trades_move_balance = false;  // then `balance` is only the sum of the payments
 
   explicit MultiProductAccount(std::int64_t deposit) {
     rig.venue = scenario::HandVenue(0);
@@ -154,6 +155,10 @@ class MultiProductAccount {
     for (const VenuePosition& listed : state.positions) positions[listed.product] = rig.venue.position(listed.product);
     for (const VenuePosition& change : request.adjustments) positions[change.product] += change.quantity;
     state.cash = balance;
+    if (trades_move_balance)
+      for (const ExecutionReported& trade : rig.venue.state({}, rig.now).executions)
+        *state.cash -=
+            notional(trade.last_price, trade.side == Side::buy ? trade.last_quantity : -trade.last_quantity) + trade.fee;
     state.positions.clear();
     for (const auto& [product, quantity] : positions)
       if (quantity != Quantity{}) state.positions.push_back({product, quantity});

@@ -40,6 +40,17 @@ TEST_CASE_METHOD(PlanAccount, "Editing a plan causes no trade, and the next reba
   check_settled();
 }
 
+TEST_CASE_METHOD(PlanAccount, "A removed part that the plan lists again gives up the money above its weight") {
+  add("bob", 10'000);
+  change({part("A", "0.2")});
+  rebalance();
+  REQUIRE(submit(AllotCapital{key(), bob, SubscriptionId("bob-source-B"), Money::whole(8'000)}) == "");
+  change({part("A", "0.6"), part("B", "0.4")});
+  rebalance();
+  CHECK(holds() == "60 A, 40 B, 0 free");
+  check_settled();
+}
+
 TEST_CASE_METHOD(PlanAccount, "An investor's own lower settings and ceilings outlast a plan's edits") {
   change({part("A", "1", 2)});
   for (const char* name : {"bob", "cyd", "dan"}) add(name, 10'000);
@@ -190,7 +201,7 @@ TEST_CASE_METHOD(PlanAccount, "A rebalance raises the cash for unpaid fees, also
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "A foreign part buys its currency first, and sells it after a sale") {
+TEST_CASE_METHOD(PlanAccount, "A foreign part buys its currency first, and sells it after a sale or an exit") {
   ProductDefined pair = share("USDEUR"), us = share("US");
   pair.base_currency = us.currency = "USD";
   us.conversion_pair = pair.product;
@@ -209,9 +220,36 @@ TEST_CASE_METHOD(PlanAccount, "A foreign part buys its currency first, and sells
   CHECK(of("bob-source-US").foreign->cash == Money{});
   foreign.weight = Ratio::parse("0.5");
   change({foreign, part("A", "0.5")});
+  const bool exits_during_sale = GENERATE(false, true);
+  if (exits_during_sale) unfilled = {"US"};
   rebalance();
-  CHECK(holds() == "50 A, 100 US, 0 free");
+  unfilled.clear();
+  if (exits_during_sale) {  // the sale is filled before its cancel, so the rebalance converts right after the exit
+    rig.submit(SendSignal{key(), source, us.product, {0}, {}});
+    rig.to_venue.clear();
+    settle();
+  }
+  CHECK(holds() == (exits_during_sale ? "50 A, 0 free" : "50 A, 100 US, 0 free"));
   CHECK(of("bob-source-US").foreign->cash == Money{});
+  check_settled();
+}
+
+TEST_CASE_METHOD(PlanAccount, "A position whose exit was never filled is sized by its own stop ratio") {
+  PlanPart by_risk = part("A", "1");
+  by_risk.terms.risk_fraction = Ratio::parse("0.1");
+  change({by_risk});
+  add("bob", 10'000);
+  rejected = {"A"};
+  signal("A", GENERATE(std::int8_t{0}, std::int8_t{-1}), "0.5");
+  signal("A", 1, "0.2");
+  rejected.clear();
+  REQUIRE(holds() == "100 A, 0 free");
+  deposit(5'000);
+  CHECK(holds() == "150 A, 0 free");
+  signal("A", 0);
+  signal("A", 1, "0.25");
+  CHECK(holds() == "60 A, 0 free");
+  CHECK(treasury().plans.sources.at({source, ProductId("A")}).stop_ratio_min == Ratio::parse("0.25"));
   check_settled();
 }
 

@@ -1,4 +1,5 @@
 // Tests that distinguish harmless differences at the broker, such as rounding and rewards, from reconciliation breaks.
+#include "actors/rules/drift_facts.hpp"
 #include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
@@ -157,4 +158,25 @@ TEST_CASE("A reconciliation request is merged with one in progress, unless it is
   CHECK(books.give(RequestReconciliation{IdempotencyKey("a"), "operator"}).empty());
   CHECK(only<VenueStateRequested>(books.give(RequestReconciliation{IdempotencyKey("b"), price_jump_cause})).cause ==
         price_jump_cause);
+}
+
+TEST_CASE("A self-test is settled once before the comparison, and only its dust is written off") {
+  for (const auto& [sold, coins, amount, breaks] : {std::tuple{"-2", "100.9", "-92", ""}, {"-1", "101.9", "-2", "1.9 COIN"}}) {
+    CoinAccount books;
+    ProductDefined coin;
+    coin.product = ProductId("COIN");
+    coin.lot = Quantity::whole(1);
+    books.give(coin);
+    for (const char* quantity : {"2.9", sold, sold}) {
+      const VenueFactReported fill{
+          ExecutionId(quantity), {},       coin.product, Quantity::parse(quantity), Price::whole(100), Money::whole(-1), "",
+          selftest_cause,        books.now};
+      CHECK(books.give(fill).empty());
+    }
+    const std::vector<Message> settled = books.compare({});
+    CHECK(only<SelftestSettled>(settled).amount == Money::parse(amount));
+    books.reach(only<DeadlineSet>(settled));
+    CHECK(books.breaks("10000", coins) == breaks);
+    CHECK(books.breaks("10000", "100").empty());  // the exchange has converted the dust
+  }
 }

@@ -3,8 +3,11 @@
 
 #include <functional>
 
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/transfers/in_transit.hpp"
+#include "messages/formats.hpp"
 #include "tests/actors/account/pooled_account.hpp"
+#include "tests/actors/risk_authority/one_entity.hpp"
 
 using namespace tally;
 
@@ -376,4 +379,31 @@ TEST_CASE("The transfers that wait are bounded, and the workflows stay on while 
   CHECK(account.announce("bob", "1") == "TOO_MANY_TRANSFERS");
   CHECK(account.announce("ann", "1").empty());
   CHECK(account.submit(SetTransferPolicy{account.key(), OperatorId("ada"), {}}) == "TRANSFERS_OPEN");
+}
+
+TEST_CASE("Only a paper account funds a deposit from another investor, and only once") {
+  test::OneEntity<Transfers> entity("acct");
+  const InvestorId ann("ann"), bob("bob");
+  const Money amount = Money::whole(500);
+  const auto denial = [&](const char* key, InvestorId payer, Money asked) {
+    const WithdrawFunds withdrawal{IdempotencyKey(key), payer, asked, true, one_cent, OperatorId("ada"), paper_payee(bob)};
+    const auto events = entity.give(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, entity.now});
+    const auto* denied = std::get_if<CommandDenied>(&events.at(0));
+    return denied ? denied->reason : "";
+  };
+  CHECK(denial("a", ann, Money::whole(1)).empty());  // under older rules, the payee means nothing
+  entity.give(ShardStarted{"node", "build", entity.now, 0, newest_rules});
+  CHECK(denial("b", ann, amount).starts_with("the broker has reported no cash"));
+  const PendingTransfer deposit{bob, IdempotencyKey("d"), PendingKind::deposit, amount, entity.now};
+  entity.give(ReconciliationCompleted{.range = CashRange{.pending = {deposit}}});
+  CHECK(denial("b", ann, amount).starts_with("this account has real money"));
+  entity.give(VenueConnected{VenueId("broker"), "", true, entity.now});
+  CHECK(denial("b", bob, amount).starts_with("only another investor's"));
+  CHECK(denial("b", ann, amount + one_cent).starts_with("only another investor's"));
+  CHECK(denial("b", ann, amount).empty());
+  CHECK(denial("c", InvestorId("cy"), amount).starts_with("a withdrawal for this deposit"));
+  const Money paid = GENERATE(Money::whole(500), Money::whole(499));
+  entity.give(WithdrawalSettled{IdempotencyKey("b"), ann, amount, paid, true, entity.now});
+  CHECK(entity.state().find(2)->status == (paid == amount ? Status::confirmed : Status::collected));
+  CHECK(entity.state().open.contains(first_automatic_transfer) == (paid != amount));
 }
