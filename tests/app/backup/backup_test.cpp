@@ -158,6 +158,7 @@ TEST_CASE("A backup of which any file has changed, is missing or is too many is 
   write_file_atomically(backup / "more", "");
   refused();
   fs::remove(backup / "more");
+  for (const char* of_file_manager : {".DS_Store", "desktop.ini"}) write_file_atomically(backup / of_file_manager, "");
   CHECK(code_of([&] { restore_backup(backup, restored); }) == exit_done);
 }
 

@@ -132,7 +132,7 @@ TEST_CASE("A text has the most severe alert first, and counts the alerts that it
   const std::string text = destination.receive(0, 1, "nothing");
   CHECK(text.starts_with("Tallystick (demo): HALT and 11 more\n\n[critical] HALT"));
   CHECK(occurrences(text, "\n[") == 3);
-  CHECK(text.ends_with("\nand 9 more: EXIT, FEE. Run `tally alert list --all`.\n"));
+  CHECK(text.ends_with("\nand 9 more: EXIT, FEE. Run `tally status` and `tally alert list --all`.\n"));
 }
 
 TEST_CASE("Every text is valid UTF-8 within the limit, and shows or counts each alert") {

@@ -163,6 +163,30 @@ TEST_CASE("Low margin never counts as ended if the broker process is too old to 
   CHECK_FALSE(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
 }
 
+TEST_CASE("A subscription to an unbound product is idle, unless its plan already reports that part") {
+  const WatchedAccount a;
+  const std::pair part(SignalSourceId("trend"), ProductId("QQQ"));
+  FollowedSources followed{{{part, SubscriptionId("ann-1")}}};
+  CHECK(idle_subscription_problems(followed, {}, a.observations.strategies).size() == 1);
+  followed.planned.insert(part);
+  CHECK(idle_subscription_problems(followed, {}, a.observations.strategies).empty());
+}
+
+TEST_CASE("An exit is due if it is unfinished, or if a strategy with a position has just missed a bar") {
+  WatchedAccount a;
+  a.observations.bars.interval = "1m";
+  a.observations.started_at = moment(0);
+  const auto is_due_after = [&](int seconds) {
+    a.observations.now = moment(0) + seconds * ns_per_s;
+    return assess_health(a.observations).exit_is_due;
+  };
+  CHECK_FALSE(is_due_after(70));
+  CHECK(is_due_after(100));
+  CHECK_FALSE(is_due_after(30'000));  // the machine has slept
+  a.account.gaps.push_back({.since = moment(0)});
+  CHECK(is_due_after(1));
+}
+
 TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   ProblemTracker tracker;
   const auto alerts_at = [&](int seconds, int stuck) {
@@ -206,6 +230,21 @@ TEST_CASE("A warning that becomes critical raises its alert again, but only once
     for (const AlertTriggered& alert : tracker.update(health, moment(0, ++hour))) raised.push_back(alert.severity);
   }
   CHECK(raised == std::vector{Severity::warning, Severity::critical});
+}
+
+TEST_CASE("A price jump raises a critical alert once it has blocked a watched stop for ten seconds") {
+  const bool is_watched = GENERATE(false, true);
+  ProblemTracker tracker;
+  const auto alerts_at = [&](int seconds) {
+    HostedHealth health;
+    health.problems.push_back(problem_of(Code::PRICE_UNCONFIRMED, critical_if(is_watched), "A jump.", "SPY"));
+    return std::ranges::count(tracker.update(health, moment(0) + seconds * ns_per_s), Severity::critical,
+                              &AlertTriggered::severity);
+  };
+  CHECK(alerts_at(0) == 0);
+  CHECK(alerts_at(9) == 0);
+  CHECK(alerts_at(10) == (is_watched ? 1 : 0));
+  CHECK(alerts_at(99) == 0);
 }
 
 TEST_CASE("Stale prices after a system suspend raise no alert while the account catches up") {
@@ -399,7 +438,7 @@ TEST_CASE("Each command that the status suggests gets only the options that it a
   CHECK(with_options(remedy_for("DRY_RUN", ""), options).find("--by ada") != std::string::npos);
 }
 
-TEST_CASE("An unacknowledged alert is a warning while its cause may be present and is not listed") {
+TEST_CASE("An unacknowledged alert is a task only while its cause may be present and is not listed") {
   AlertGroups open;
   for (const char* rule : {"BROKER_DISCONNECTED", "MARGIN_LOW", "PRODUCT_STUCK"})
     for (const char* subject : {"a", "b"}) open.add({RuleId(rule), Severity::critical, subject, "", moment(0)}, 1);
@@ -409,7 +448,7 @@ TEST_CASE("An unacknowledged alert is a warning while its cause may be present a
   add_alert_tasks(open, health);
   std::string tasks;
   for (const HealthProblem& task : health.tasks) tasks.append(task.severity).append(" ").append(task.code).append(";");
-  CHECK(tasks == "info BROKER_DISCONNECTED;info BROKER_DISCONNECTED;warning MARGIN_LOW;warning MARGIN_LOW;info PRODUCT_STUCK;");
+  CHECK(tasks == "warning MARGIN_LOW;warning MARGIN_LOW;");
 }
 
 TEST_CASE("A later exit does not revive the alert of an earlier one") {
@@ -419,7 +458,7 @@ TEST_CASE("A later exit does not revive the alert of an earlier one") {
     HostedHealth health;
     health.alert_causes = {{"FORCED_FLAT_UNFILLED", "ann", moment(day).ns}};
     add_alert_tasks(open, health);
-    CHECK(health.tasks.at(0).severity == (day == 1 ? "warning" : "info"));
+    CHECK(health.tasks.empty() == (day == 2));
   }
 }
 
@@ -452,9 +491,36 @@ TEST_CASE("The cause of an alert has ended only if a later, complete check does 
   CHECK(ended("FORCED_FLAT_UNFILLED", "bob-1"));
   SECTION("The list is cut off") { account.hosted.problems.assign(rows_per_code_max, {"DRIFT_OPEN", "warning", "", "SPY"}); }
   SECTION("The check failed") { account.hosted.problems.push_back({"STATUS_UNKNOWN", "critical"}); }
-  SECTION("The account is catching up") { account.hosted.catch_up.step = "orders"; }
   SECTION("There is no leader") { account.leader.clear(); }
   CHECK_FALSE(ended("POSITION_DRIFT", "QQQ"));
+}
+
+TEST_CASE("During a catch-up, an ended alert stays ended, and no other one ends") {
+  AlertGroups open;
+  AccountHealth account{"demo", "a"};
+  const auto raise = [&](const char* subject, int hour) {
+    open.add({Code::PRODUCT_STUCK, Severity::critical, subject, "", moment(0, hour)}, 1);
+  };
+  const auto ended_after_check = [&](const char* step, std::vector<HealthProblem> problems) {
+    HostedHealth health{.checked_at = 1, .problems = std::move(problems), .catch_up = {step}};
+    for (const auto& [key, group] : open.groups())
+      health.alerts_checked_through = std::max(health.alerts_checked_through, group.newest.at.ns);
+    keep_alert_causes(open, account.hosted, health);
+    account.hosted = std::move(health);
+    std::string ended;
+    for (const auto& [key, group] : open.groups())
+      if (has_cause_ended({}, account, key.first, key.second, group.newest.at.ns)) ended += key.second;
+    return ended;
+  };
+  raise("a", 1);
+  CHECK(ended_after_check("orders", {}) == "a");  // after a start
+  raise("b", 2);
+  CHECK(ended_after_check("", {problem_of(Code::PRODUCT_STUCK, "Stuck.", "b")}) == "a");
+  CHECK(ended_after_check("orders", {}) == "a");
+  raise("c", 3);
+  CHECK(ended_after_check("bars", {}) == "a");
+  CHECK(ended_after_check("bars", {}) == "a");
+  CHECK(ended_after_check("", {}) == "abc");
 }
 
 TEST_CASE("A period is due for closing at its local end, and is as long as the last closed one") {
@@ -469,6 +535,10 @@ TEST_CASE("A period is due for closing at its local end, and is as long as the l
   CHECK(due("2025-Q4", "2026-03-31T12:00:00Z").empty());
   CHECK(due("2025-Q4", "2026-04-01T12:00:00Z") == "2026-Q1");
   CHECK(due("2025", "2027-01-10T00:00:00Z") == "2026");
+  HostedHealth restoring;
+  restoring.problems.push_back(problem_of(Code::RESTORE_INCOMPLETE, "The restored books differ from the broker."));
+  add_period_task("", time_of_iso("2026-01-01T00:00:00Z"), "", time_of_iso("2026-03-01T00:00:00Z"), restoring);
+  CHECK(restoring.tasks.empty());
 }
 
 TEST_CASE("A lost node is a problem, and alerts carry the remedy of the status") {
@@ -492,6 +562,24 @@ TEST_CASE("A quote does not displace the close of a bar that is about to arrive"
   CHECK(time_of(moment(9), moment(1, 12)) == moment(1, 12));
   CHECK(time_of(moment(1, 20, 50), moment(1, 22), night_after(1)) == moment(1, 21));
   CHECK(time_of(moment(0, 21), moment(1, 22), night_after(1)) == moment(0, 21));
+}
+
+TEST_CASE("A quote from outside the session gives way to the close, or else is marked") {
+  const MarketClosure night = night_after(1);
+  QuoteReply late{QueryStatus::ok, {}};
+  late.price = Price::whole(89);
+  late.at = GENERATE_COPY(night.closed_at + ns_per_s, night.opens_at + -ns_per_s);
+  HistoryReply bars;
+  const auto price_after = [&](Time known_at) {
+    return regular_session_quote([&](const BarQuery&) { return bars; }, ProductId("SPY"), late, night, known_at).price.text();
+  };
+  CHECK(price_after(moment(1)) == "89");
+  for (const Time now : {late.at, night.opens_at}) CHECK(is_after_hours_stamp(quote_time(late.at, now, night, {}, 0)));
+  CHECK(price_after(night.closed_at) == "0");
+  bars.status = QueryStatus::ok;
+  bars.bars.emplace_back().closed_at = night.closed_at;
+  bars.bars.back().close = Price::whole(100);
+  CHECK(price_after(moment(1)) == "100");
 }
 
 TEST_CASE("Without quotes, the shortest bars that the broker serves give the price") {

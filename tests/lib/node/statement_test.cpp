@@ -6,6 +6,7 @@
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "messages/json_codec.hpp"
+#include "node/views/holdings_sum.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/orders.hpp"
 #include "node/views/statement_sums.hpp"
@@ -68,6 +69,32 @@ TEST_CASE("The statement's places add up to what came in, went out and was trade
   }
   REQUIRE(capital > Money{});
   REQUIRE(statement.drifts.empty());
+}
+
+TEST_CASE("An investor's holdings add up to their equity and P&L, with all fees in one row") {
+  const auto money = [](const char* text) { return Money::parse(text); };
+  SubscriptionStatement line;
+  line.virtual_capital = money("1170.004");
+  line.result = money("170.004");
+  line.income = {{"management_fee", "", money("-30")}};
+  line.receivable = money("4");
+  InvestorStatement investor;
+  investor.subscriptions = {line};
+  investor.unallotted = money("57.004");
+  investor.receivable = money("7");
+  investor.payable = money("20");
+  investor.income = {{"management_fee", "", money("-50")}, {"interest", "", money("10.004")}};
+  investor.virtual_capital = money("1210.008");
+  investor.result = money("160.008");
+
+  const HoldingsSum sum = holdings_sum(investor, one_cent);
+  const auto both = [](const auto& row) { return row.equity.text() + ' ' + row.pnl.text(); };
+  CHECK(both(sum.subscriptions.at(0)) == "1170 200");
+  CHECK(sum.cash == money("57"));
+  CHECK(both(sum.fees) == "-20 -50");
+  CHECK(both(sum.income) == "3 10");
+  CHECK(both(sum.rounding) == "0.01 0.01");
+  CHECK(both(sum.total) == "1210.01 160.01");
 }
 
 TEST_CASE("The provider's own track says the same as the entities' places, and one unit more would not") {

@@ -40,7 +40,7 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
 }
 
 TEST_CASE("A period is sealed in the layout that every node can rebuild") {
-  for (const auto& row : std::map<std::uint16_t, int>{{8, 3}, {9, 4}}) {
+  for (const auto& row : std::map<std::uint16_t, int>{{8, 3}, {9, 4}, {10, 5}}) {
     const Symbol account("fund");
     MemoryJournal journal;
     Entry entry;
