@@ -95,7 +95,13 @@ foreach(folder app/backtest app/metrics app/replay lib/cluster lib/feeds lib/pap
   tally_test(${folder} PROGRAMS HEADERS node LIBRARIES tally_app)
 endforeach()
 tally_test(system/drill PROGRAMS HEADERS node SLOTS 3 LIBRARIES tally_app)
-tally_test(system/account_simulation COMPUTES HEADERS node LIBRARIES tally_gateway)
+tally_test(system/account_simulation COMPUTES HEADERS node LIBRARIES tally_gateway test_fixture_account_history)
+# The linker keeps the first copy of each inline function. With the optimized copies and jemalloc, the simulation takes a third less time.
+target_link_options(test_account_simulation PRIVATE
+                    "LINKER:--whole-archive,$<TARGET_FILE:tally_entities>,$<TARGET_FILE:tally_actors>,--no-whole-archive")
+if(NOT TALLY_SANITIZE)
+  target_link_libraries(test_account_simulation PRIVATE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
+endif()
 tally_test(lib/venues PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(app/job PROGRAMS HEADERS none LIBRARIES tally_app)
 tally_test(lib/broker PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_binance_venue)

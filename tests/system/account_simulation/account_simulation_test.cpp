@@ -306,8 +306,41 @@ TEST_CASE("A payout is made although another part has bought its currency on cre
   run_without_failure({.first = 841682, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
+TEST_CASE("A flat or leveraged part converts enough foreign cash for its share of a payout") {
+  for (const std::uint64_t seed : {892624U, 893261U})
+    run_without_failure({.first = seed, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A rebalance sizes a position that has outlasted its exit by its own stop ratio") {
+  run_without_failure({.first = 893673, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A rebalance takes the surplus of a part that a returning investor had left") {
+  run_without_failure({.first = 895548, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A return includes the fractions of a cent that several performance fees have left") {
+  run_without_failure({.first = 895905, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
 TEST_CASE("A group whose stop ratios have varied does not keep another part above its weight after a payout") {
   run_without_failure({.first = 860044, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A fraction of a lot does not move to a flat member of a group, where it would start an entry") {
+  run_without_failure({.first = 896627, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("Subscriptions outside the plan do not enlarge a group's sale after a payout") {
+  run_without_failure({.first = 896998, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("An exit ends although a rejection as too large has cut it into hundreds of orders") {
+  run_without_failure({.first = 897185, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("The held part of a reversal's exit is sent although the rest was in a batch that needed several orders") {
+  run_without_failure({.first = 897903, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
 TEST_CASE("A purchase ends if its subscription is deactivated during an exit") {
@@ -325,7 +358,8 @@ TEST_CASE("The checks of plans accept a clock that is set back, and a roll withi
 }
 
 TEST_CASE("A position that a bust has left against its signal holds up no deposit and no rebalance") {
-  for (const std::uint64_t seed : {26U, 44U}) run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
+  for (const std::uint64_t seed : {26U, 44U, 894439U})
+    run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
 TEST_CASE("A rebalance converts enough if foreign cash covers the margin of a short position") {

@@ -12,8 +12,8 @@ inline constexpr Money conversion_tolerance = Money::from_units(1'000);  // each
 
 class AccountingViews {
  public:
-  AccountingViews(const Journal& journal, const AccountingOracle& oracle)
-      : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()) {}
+  AccountingViews(const Journal& journal, AccountMirror& mirror, const AccountingOracle& oracle)
+      : journal_(journal), oracle_(oracle), mirror_(mirror) {}
 
   // Applies one journal entry to the positions that the tables and topics show.
   void apply_entry(const Entry& entry);
@@ -30,7 +30,7 @@ class AccountingViews {
 
   const Journal& journal_;
   const AccountingOracle& oracle_;
-  AccountMirror mirror_;
+  AccountMirror& mirror_;
   tables::AccountTables tables_;
   std::map<std::pair<SignalSourceId, ProductId>, Quantity> table_positions_;
   std::map<SubscriptionId, Quantity> topic_positions_;

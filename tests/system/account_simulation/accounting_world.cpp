@@ -37,7 +37,7 @@ AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
       node_(now_, accounting_universe()),
       oracle_(broker_),
       fees_(oracle_, accrues() ? &accruals_ : nullptr),
-      views_(node_.journal(), oracle_),
+      views_(node_.journal(), node_.mirror(), oracle_),
       plans_(scenario, accounting_universe(), plan_ledger_of(oracle_), log) {}
 
 // ---- a run

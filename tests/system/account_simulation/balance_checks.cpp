@@ -1,5 +1,6 @@
 // Simulation checks that the books plus the open drifts (reconciliation breaks) equal the broker's cash and positions.
 #include "tests/system/account_simulation/balance_checks.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::account_simulation {
 
@@ -11,6 +12,10 @@ void BalanceChecks::on_event(const Message& event) {
     if (missed_revision_) on_unapplied_revision();
   }
   if (std::holds_alternative<ReconciliationCompleted>(event) && (cause_for_drift_ || broker_.has_cause_for_drift()))
+    position_difference_may_change_ = cash_difference_may_change_ = true;
+  // After a setback, a new trade can seem as old as a forgotten order. The reconciliation that it starts then opens the drift.
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
+  if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == "incomplete report" && was_set_back_)
     position_difference_may_change_ = cash_difference_may_change_ = true;
   if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position)
     cash_difference_may_change_ = true;

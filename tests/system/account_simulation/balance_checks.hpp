@@ -35,6 +35,7 @@ class BalanceChecks {
   const Oracle& oracle_;
   const TransferChecks& transfers_;
   Balances difference_;
+  bool was_set_back_ = false;
   bool position_difference_may_change_ = false;
   bool cash_difference_may_change_ = false;
   bool cause_for_drift_ = false;  // an event within the account may explain a drift

@@ -221,8 +221,7 @@ void EntryChecks::check_between_inputs(SimulatedNode& node) const {
 }
 
 void EntryChecks::check_mismatch_list(SimulatedNode& node) const {
-  ShardReading reading(node.journal(), node.shard());
-  const std::vector<PositionMismatch> listed = position_mismatches(reading);
+  const std::vector<PositionMismatch> listed = position_mismatches(node.mirror().states());
   for (const auto& [subscription, model] : models_) {
     const auto direction = directions_.find({model.terms.source, model.terms.product});
     if (direction == directions_.end() || direction->second.value == 0) continue;

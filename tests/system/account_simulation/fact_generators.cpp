@@ -1,4 +1,5 @@
 // Generators of facts (corporate actions and payments). The account learns of them in advance, on time, late, or twice.
+#include "actors/treasury/treasury.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
 #include "tests/system/account_simulation/generators.hpp"
 #include "tests/system/account_simulation/undo_generators.hpp"
@@ -85,7 +86,8 @@ void post_charge_or_interest(AccountingWorld& world, Random& random) {
   if (!random.chance(25)) return;
   world.broker().book(fact.product, {}, -*fact.broker_amount);
   const ReverseFact refund{world.next_key(), universe().operator_name, world.oracle().number_of(fact), "refunded"};
-  if (!world.command(refund) && world.has_open_withdrawal())  // WITHDRAWAL_IN_PROGRESS
+  const bool approvals_are_full = world.node().state<Treasury>(world.node().shard()).bookings.held.size() == bookings_held_max;
+  if (!world.command(refund) && (world.has_open_withdrawal() || approvals_are_full))
     return world.broker().book(fact.product, {}, *fact.broker_amount);
   approve_reversal(world);
   world.oracle().check_reversed(fact);

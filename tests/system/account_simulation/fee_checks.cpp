@@ -220,13 +220,11 @@ FeeChecks::ExpectedFees FeeChecks::expected_of(InvestorId investor) const {
   return expected;
 }
 
-long double FeeChecks::unassessed_performance_fee(InvestorId investor) const {
+long double FeeChecks::accrued_performance_fee(InvestorId investor) const {
   if (!payers_.contains(investor)) return 0;
   const Payer& payer = payers_.at(investor);
   const long double equity = as_long_double(oracle_.equity(investor)) + payer.performance_booked + payer.management_booked;
-  const ExpectedFees expected = expected_of(investor);
-  return expected.performance + expected.accrued_performance_fee({.terms = terms_of(investor), .equity = equity}) -
-         payer.performance_booked;
+  return expected_of(investor).accrued_performance_fee({.terms = terms_of(investor), .equity = equity});
 }
 
 void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {

@@ -25,8 +25,8 @@ class FeeChecks {
   void end_day(Time midnight);
   // Call after ChargeFees has ended the period of every investor.
   void check_charges();
-  // The change of the performance fee since the investor's last assessment.
-  long double unassessed_performance_fee(InvestorId investor) const;
+  // The performance fee that a charge would take now.
+  long double accrued_performance_fee(InvestorId investor) const;
 
  private:
   struct Terms {

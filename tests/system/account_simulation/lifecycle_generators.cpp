@@ -89,6 +89,8 @@ Money fees_earned_since_closing(const AccountingWorld& world, InvestorId investo
   return earned;
 }
 
+constexpr Money leaver_dust_max = Money::whole(20);  // parts of lots remain
+
 void check_closed(AccountingWorld& world, InvestorId investor, Money earned, Money paid) {
   constexpr std::string_view invariant = "a closed investor keeps no position, currency debt or free cash";
   for (const auto& [id, holding] : world.oracle().subscriptions()) {
@@ -103,7 +105,7 @@ void check_closed(AccountingWorld& world, InvestorId investor, Money earned, Mon
   }
   const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
   const Money remaining = world.oracle().equity(investor) - world.oracle().receivables(investor) - earned;
-  if (remaining > Money::whole(20) && std::ranges::none_of(world.oracle().investors(), is_insolvent))  // parts of lots remain
+  if (remaining > leaver_dust_max && std::ranges::none_of(world.oracle().investors(), is_insolvent))
     violate(invariant, investor, "is left with", remaining);
   world.log().coverage.count("closed investor checked");
 }
@@ -125,8 +127,13 @@ void close_some_investor(AccountingWorld& world, Random& random) {
         if (const auto* done = std::get_if<InvestorClosed>(&event.body); done && done->investor == investor) paid = done->paid;
   }
   if (!paid) return;
-  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor}))
+  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor})) {
     for (int round = 0; round < 4; ++round) world.fill_and_deliver();
+    if (world.oracle().equity(investor) > leaver_dust_max) {  // after a recent fee, the payout waits for the next reconciliation
+      world.reconcile();
+      for (int round = 0; round < 4; ++round) world.fill_and_deliver();
+    }
+  }
   check_closed(world, investor, fees_earned_since_closing(world, investor, from), *paid);
 }
 

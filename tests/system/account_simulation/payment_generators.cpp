@@ -38,6 +38,8 @@ void record(PaymentWorld& world, Movement& deposit, Money typed) {
   std::string line = sentence("investor deposit", deposit.owner, typed);
   if (deposit.moved && !world.statement_for(deposit.owner).pending_withdrawal && world.random().chance(30))
     line = sentence(line, "--date", date_text(deposit.due->ns / ns_per_day));
+  // A restart would reconcile first, and no balance tells an unrecorded round amount from pending transfers with that sum.
+  if (deposit.moved) world.node().cancel_crash();
   run_command_line(world, line, &deposit);
 }
 

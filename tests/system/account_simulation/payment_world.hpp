@@ -67,7 +67,7 @@ class PaymentWorld {
   Random random_{0};
   PaymentBank bank_;
   SimulatedNode node_{now_};
-  AccountMirror read_model_{node_.journal(), node_.shard()};
+  AccountMirror& read_model_ = node_.mirror();
   Offset checked_through_ = 0;
   std::uint64_t key_count_ = 0;
 

@@ -16,6 +16,7 @@ namespace tally::account_simulation {
 void PlanChecks::on_event(const Message& event) {
   if (!scenario_.plans) return;
   if (std::holds_alternative<EntityStopped>(event)) entity_has_stopped_ = true;
+  if (entity_has_stopped_) note_completed_exits();  // check_between_inputs() may be skipped until a bust has undone one
   track_membership(event);
   track_deposits(event);
   track_capital(event);
@@ -36,8 +37,12 @@ void PlanChecks::on_event(const Message& event) {
 
 void PlanChecks::check_between_inputs() {
   for (const auto& [step, allocation] : std::exchange(allocations_, {})) check_allocation(allocation);
+  note_completed_exits();
+}
+
+void PlanChecks::note_completed_exits() {
   for (auto& [subscription, holding] : holdings_)
-    if (holding.exit_side != side_of(subscription)) holding.exit_side = 0;
+    if (holding.exit_side != 0 && holding.exit_side != side_of(subscription)) holding.exit_side = 0;
 }
 
 std::string PlanChecks::first_unfinished_work(SimulatedNode& node) const {

@@ -88,6 +88,7 @@ class PlanChecks {
   void on_signal(const SignalReceived& signal, SubscriptionId subscription);
   void track_stops(const Message& event);
   void check_move(const LotMove& move);
+  void note_completed_exits();
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
   Money smallest_orders(const InvestmentDue& due, const PlanPart& part) const;

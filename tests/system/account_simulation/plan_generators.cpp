@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "tests/system/account_simulation/undo_generators.hpp"
@@ -327,6 +328,11 @@ void finish_plans(World& world) {
     for (const auto& [id, book] : std::map(world.oracle().subscriptions()))
       if (round == 10 && world.scenario().spot && book.balances.position(book.product) < Quantity{})
         world.command(FlattenPositions{world.next_key(), by, "drill", {ScopeKind::subscription, id.symbol()}});
+    // For an hour after a rejection as too large, orders are capped at half that size. Each round fills only one of them.
+    for (const ProductDefined& product : universe().products)
+      if (const NettingBook::State& book = world.node().state<NettingBook>(product.product.symbol());
+          round == 30 && book.order_cap != Quantity{} && book.order_cap_until > world.now())
+        world.advance(book.order_cap_until - world.now());
     std::set<TradingScope> halts = world.halts();
     halts.emplace();  // a daily-loss pause may have outlasted a resume
     for (const TradingScope& scope : halts) {

@@ -35,8 +35,10 @@ void check_yearly_export(const ReportSource& source, const AccountingOracle& ora
 }
 
 // After a single deposit, the return needs no valuation in between. It is undefined if equity has been negative.
+// The present performance fee replaces the `accrued` one. Earlier charges count as booked, because each was rounded down.
 void check_simple_returns(const ReportSource& source, const AccountingOracle& oracle, const FeeChecks& fees,
-                          const InvestorTransfers& transfers, const std::set<InvestorId>& insolvent) {
+                          const InvestorTransfers& transfers, const std::set<InvestorId>& insolvent,
+                          std::map<InvestorId, Money> accrued) {
   for_each_statement(source, "2024", [&](const PeriodStatement& statement) {
     const auto own = transfers.find(statement.investor);
     if (own == transfers.end() || own->second.size() != 1 || own->second.front() <= Money{}) return;
@@ -44,7 +46,8 @@ void check_simple_returns(const ReportSource& source, const AccountingOracle& or
     Money final_equity = oracle.equity(statement.investor);
     for (const StatementLine& line : statement.lines)
       if (line.key.ends_with("_earned")) final_equity -= line.amount;  // fee income does not count as return
-    const long double net = as_long_double(final_equity) - fees.unassessed_performance_fee(statement.investor);
+    const long double net =
+        as_long_double(final_equity + accrued[statement.investor]) - fees.accrued_performance_fee(statement.investor);
     const long double expected = net / as_long_double(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
     // Fees are booked in whole cents, which shows in the return of a small deposit.
@@ -71,15 +74,19 @@ void check_reports(const Journal& journal, const AccountingOracle& oracle, const
   const ReportSource source{&journal, universe().account.symbol()};
   InvestorTransfers transfers;
   std::set<InvestorId> insolvent;
+  std::map<InvestorId, Money> accrued;
   for_each_entry(journal, source.account, 1, journal.end(source.account), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event.body)) insolvent.insert(shortfall->investor);
+      if (const auto* assessed = std::get_if<FeesAssessed>(&event.body))
+        for (const FeeBalance& row : assessed->rows)
+          if (row.kind == FactKind::performance_fee) accrued[row.investor] = multiple_of(row.accrued, one_cent);
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
         transfers[moved->investor].push_back(moved->amount);
     }
   });
   check_yearly_export(source, oracle, transfers);
-  check_simple_returns(source, oracle, fees, transfers, insolvent);
+  check_simple_returns(source, oracle, fees, transfers, insolvent, accrued);
   check_compared_books(source, oracle, broker);
 }
 

@@ -33,15 +33,15 @@ std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
   return std::make_unique<DeterministicHost>(account_program(), shard(), append, &journal_);
 }
 
+AccountMirror& SimulatedNode::mirror() {
+  mirror_.follow(journal_.end(shard()));
+  return mirror_;
+}
+
 // Validates the input and fills in the fields that a real node adds on admission. Returns false if the input is refused.
 bool SimulatedNode::admit_input(Message& input) {
   AdmissionContext context{&journal_, shard(), clock_, one_cent, universe_.products, &market_, &names_};
-  if (is_command(input) && !has_injected_failure_) {
-    if (!admission_states_ || !admission_states_->follow(journal_.read(shard(), admission_end_ + 1, 1'000'000)))
-      admission_states_.emplace(journal_, shard());
-    admission_end_ = journal_.end(shard());
-    context.entities = &*admission_states_;
-  }
+  if (is_command(input) && !has_injected_failure_) context.entities = &mirror().states();
   if (!is_command(input)) return admit_report(input, context);
   if (admit(input, context)) return false;
   if (std::holds_alternative<SetFeeTerms>(input)) market_.expect_fees();

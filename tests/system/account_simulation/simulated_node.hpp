@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "actors/host/deterministic/deterministic_host.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
 #include "node/account/admission/subscription_names.hpp"
 #include "node/core/market_view.hpp"
-#include "node/storage/shard_reading.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/system/account_simulation/scenario.hpp"
 
@@ -41,6 +41,7 @@ class SimulatedNode {
   // The node crashes after this many more journal entries, even in the middle of an input, and recovers from the journal. An
   // injected failure postpones the crash. If consume_crash_flag() returns true, the caller must submit ShardStarted.
   void crash_after(std::int64_t entries) { entries_until_crash_ = entries; }
+  void cancel_crash() { entries_until_crash_ = {}; }
   bool consume_crash_flag() { return std::exchange(has_crashed_, false); }
   // Starts with a clock that is ahead. Its timers fire until the broker corrects it.
   void start_with_wrong_clock(std::int64_t ahead_ns);
@@ -58,6 +59,9 @@ class SimulatedNode {
 
   std::vector<MarkCaptured> marks() const { return market_.marks(); }
   const MemoryJournal& journal() const { return journal_; }
+  // The read model, brought up to the journal's end. Admission and the checks share it, so that the journal is folded once.
+  AccountMirror& mirror();
+  HostState snapshot() { return host_->known(); }
   Symbol shard() const { return universe().account.symbol(); }
 
  private:
@@ -80,8 +84,7 @@ class SimulatedNode {
   bool has_lost_input_ = false;  // an operator has quarantined one
   std::optional<Violation> state_violation_;
   std::unique_ptr<DeterministicHost> host_;
-  std::optional<ShardReading> admission_states_;  // follows the journal, so that no command has to replay it
-  Offset admission_end_ = 0;
+  AccountMirror mirror_{journal_, shard()};
 };
 
 }  // namespace tally::account_simulation

@@ -26,7 +26,9 @@ AdvanceTransfer approval_of(const Transfer& transfer, const IdempotencyKey& key)
 class AccountCopy {
  public:
   explicit AccountCopy(AccountingWorld& world)
-      : world_(world), reading_(world.journal(), universe().account.symbol()), now_(world.now()) {}
+      : world_(world), reading_(world.journal(), universe().account.symbol(), ShardReading::FromNothing{}), now_(world.now()) {
+    reading_.restore(world.node().snapshot());
+  }
 
   const TreasuryState& treasury() { return reading_.state<Treasury>(universe().account.symbol()); }
   ShardReading& states() { return reading_; }
@@ -212,11 +214,11 @@ void record_table_of_deposits(AccountingWorld& world, InvestorId investor, std::
 void transfer_with_value_date(AccountingWorld& world, Random& random) {
   const std::int64_t day = world.now().ns / ns_per_day - random.below(8);
   const InvestorId investor = random.one_of(universe().investors);
-  AccountCopy copy(world);
+  const TreasuryState& treasury = world.node().state<Treasury>(world.node().shard());
   const auto is_earlier = [&](const auto& kept) {
     return kept.second.at.ns < day * ns_per_day && kept.second.rows.contains({investor, {}});
   };
-  if (std::ranges::none_of(copy.treasury().bookings.kept, is_earlier)) return;
+  if (std::ranges::none_of(treasury.bookings.kept, is_earlier)) return;
   // A backdated withdrawal pays its fee at the next fee assessment. FeeChecks models that only at the day's end, so days with an
   // earlier assessment get no withdrawal.
   const auto is_within_day = [&](const auto& kept) {
@@ -224,7 +226,7 @@ void transfer_with_value_date(AccountingWorld& world, Random& random) {
            std::ranges::count(kept.second.rows, investor, &FeeBasis::investor) > 0;
   };
   const bool withdraws = random.chance(60) && day + 1 < world.now().ns / ns_per_day &&
-                         std::ranges::none_of(copy.treasury().fees.history.kept, is_within_day);
+                         std::ranges::none_of(treasury.fees.history.kept, is_within_day);
   world.publish_all_prices();
   if (withdraws) world.reconcile();
   if (!withdraws && day % 2 == 0) return record_table_of_deposits(world, investor, day, some_amount(random, 9'000));

@@ -60,8 +60,8 @@ std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::
   return balances;
 }
 
-ViewChecks::ViewChecks(const Journal& journal, const Oracle& oracle)
-    : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()), computed_(pnl_topic(), {}) {}
+ViewChecks::ViewChecks(const Journal& journal, AccountMirror& mirror, const Oracle& oracle)
+    : journal_(journal), oracle_(oracle), mirror_(mirror), computed_(pnl_topic(), {}) {}
 
 bool ViewChecks::apply_entry(const Entry& entry) {
   for (const Event& event : entry.events)

@@ -15,7 +15,7 @@ std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::
 
 class ViewChecks {
  public:
-  ViewChecks(const Journal& journal, const Oracle& oracle);
+  ViewChecks(const Journal& journal, AccountMirror& mirror, const Oracle& oracle);
 
   // Applies the next journal entry to the tables and topics. Returns whether a table changed, other than by an alert or a price.
   bool apply_entry(const Entry& entry);
@@ -36,7 +36,7 @@ class ViewChecks {
 
   const Journal& journal_;
   const Oracle& oracle_;
-  AccountMirror mirror_;
+  AccountMirror& mirror_;
   tables::AccountTables tables_;
   std::map<SourceAndProduct, Quantity> table_positions_;
   std::map<SourceAndProduct, Money> table_realized_;

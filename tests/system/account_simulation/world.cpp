@@ -40,7 +40,7 @@ World::World(const Scenario& scenario, HistoryLog& log)
       balances_(broker_, oracle_, transfers_),
       solvency_(broker_, oracle_, transfers_),
       isolation_(oracle_),
-      views_(node_.journal(), oracle_),
+      views_(node_.journal(), node_.mirror(), oracle_),
       plans_(scenario, universe(), plan_ledger_of(oracle_), log) {}
 
 // ---- a run
