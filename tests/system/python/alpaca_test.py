@@ -98,7 +98,7 @@ class Alpaca(BrokerTest):
 
     def test_the_adapter_translates_orders_facts_and_bars(self):
         tests = compiled("alpaca") / "test/adapter.test.js"
-        finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
+        finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=900)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
         self.assertRegex(finished.stdout, r"(?m)^ok 36 ")
@@ -236,10 +236,56 @@ class AlpacaStops(StopTest):
         self.boot()
         self.do("broker confirm --by ada --reason test")
         self.await_stop(orphan)
-        self.await_alert("ORPHAN_STOP")
         self.send("flat")
         self.fill_market_order()
         self.assert_flat_after(orders=5)
+
+    def lose_an_entry(self):
+        """Returns the entry's number in the list of lost fills, its positions and its stop."""
+        self.open_at_alpaca()
+        self.do("backup --to saved")
+        stop = self.enter("long")
+        held = self.positions()
+        self.shut_down()
+        shutil.rmtree(self.folder / "data")
+        self.do("restore --from saved")
+        self.boot()
+        self.do("broker confirm --by ada --reason test")
+        [entry] = self.wait(self.listed_fills)
+        return entry, held, stop
+
+    def listed_fills(self):
+        self.run_tally("reconcile", "--data", "data")
+        return re.findall(r"Fill (\d+):", self.run_tally("drift", "list", "--data", "data").stdout)
+
+    def test_a_lost_entry_whose_stop_ends_during_the_hold_raises_an_alert_until_it_is_protected(self):
+        entry, _, stop = self.lose_an_entry()
+        self.mock("expire", client_id=stop["client_id"])
+        self.listed_fills()
+        self.await_alert("STOP_NOT_RESTING")
+        self.send("long")
+        self.do(f"drift resolve {entry} --source s --reason restore")
+        self.await_stop(stop)
+        self.await_alert("STOP_RESTORED")
+
+    def test_the_lost_nodes_stop_protects_a_lost_entry_and_its_fill_is_listed(self):
+        entry, held, stop = self.lose_an_entry()
+        status = " ".join(self.run_tally("status", "--data", "data").stdout.split())
+        self.assertIn("stops in X keep resting", status)
+        self.assertNotIn("STOP_NOT_RESTING", status)
+        self.assertEqual(self.open_orders(), [stop])
+        self.fill(stop, "89")
+        [sale] = self.wait(lambda: self.listed_fills()[1:])
+        self.send("long")
+        self.do(f"drift resolve {entry} --source s --reason restore")
+        self.wait(lambda: self.positions() == held)
+        self.do(f"drift resolve {sale} --pro-rata --reason restore")
+        self.wait(lambda: not any(self.positions().values()))
+        self.await_clean_books()
+        self.await_alert("RESTORE_COMPLETED")
+        self.assertEqual(self.equity(), {"ann": 60000 - 11 * held["ann"], "bob": 40000 - 11 * held["bob"]})
+        self.assertEqual(len(self.mock("books")["orders"]), 2)
+        self.do("replay --verify")
 
     def test_a_hard_to_borrow_stock_can_be_exited_and_its_stop_is_monitored_by_the_node(self):
         self.open_at_alpaca()

@@ -18,7 +18,7 @@ class Installation(MachineTest):
         return node
 
     def test_the_service_takes_over_with_the_settings_of_the_packages_unit(self):
-        self.do(INIT)
+        self.do(f"{INIT} --backup {self.elsewhere}")
         node = self.start_by_hand()
         self.through_sudo("tally service install --env A=b", variables={"https_proxy": "http://ada:secret@proxy.invalid"})
         self.assertEqual(node.wait(), 0)
@@ -29,6 +29,7 @@ class Installation(MachineTest):
             self.assertTrue(line.startswith(own) or line in unit.splitlines(), line)
         for text in ('"--existing"', '"A=b"', '"PATH=/run/bin:', 'ReadWritePaths="/run/ada\'s 100%%/data"'):
             self.assertIn(text, unit)
+        self.assertIn(f'/data" "-{self.elsewhere}"', unit)
         self.assertNotIn("secret", unit)
         self.assertIn(f"enable tallyd-{ADA}", Path("/run/systemctl.log").read_text())
 

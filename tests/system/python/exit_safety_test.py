@@ -1,6 +1,5 @@
 """An exit sells only its owner's position, although orders time out and somebody trades by hand."""
 
-import json
 import re
 import shlex
 import time
@@ -110,8 +109,10 @@ class ExitSafety(ExternalTest):
         self.start_host()
         self.start_node("data", "--profile", "profile.yaml")
         self.assertEqual(self.fill()["size"], "5")
-        remedy = re.search(r"`tally (drift resolve[^`]*exit made[^`]*)`", json.dumps(self.events("system.alert")))[1]
-        self.node(*shlex.split(remedy))
+        self.assertIn("EXIT_HELD", [alert["rule"] for alert in self.events("system.alert")])
+        remedy = self.eventually(lambda: re.search(r"`tally (drift resolve[^`]*exit made[^`]*)`",
+                                                   self.run_tally("status", "--data", "data", "--json").stdout))[1]
+        self.tally(*shlex.split(remedy))
         self.send("t", "flat")
         self.fill()
         self.assertEqual(self.broker.stocks["SPY"], 0)

@@ -152,6 +152,19 @@ class Figures(lifecycle_test.Fund):
         self.assertEqual((listed["source"], listed["time_weighted"], listed["max_drawdown"]), ("manager-2", "-0.01", "-0.1"))
         self.assertEqual([len(listed["curve"]), *dict.fromkeys(listed["curve"])], [40, "0", "0.1", "-0.01"])
 
+    def test_a_manager_without_a_deposit_has_a_chart_and_fees_have_their_own_row(self) -> None:
+        self.open()
+        self.bar("2026-01-28", SPY=100)
+        self.invest("ann", 100000)
+        self.run_line("fee set --performance 0.2 --to manager")
+        self.serve("ada")
+        self.bar("2026-01-31", SPY=110)
+        self.bar("2026-02-02")
+        holdings = self.read("ada", "investors/ann/statement")["holdings"]
+        self.assertEqual([row["pnl"] for row in (*holdings["subscriptions"], holdings["fees"], holdings["total"])],
+                         ["10000", "-2000", "8000"])
+        self.assertEqual(self.get("ada", "investors/manager/charts/equity")["points"][-1]["equity"], "2000")
+
     def test_a_fill_in_the_last_daily_bar_belongs_to_its_month(self) -> None:
         def play_day(day: str, first: int, last: int) -> None:
             self.write("day.csv", f"time,open,high,low,close,volume\n{day}T00:00:00Z,{first},{last},{first},{last},1000000\n")

@@ -83,6 +83,12 @@ class Stages(ScriptTest):
     def test_a_wrong_argument_ends_the_run_at_once(self):
         self.assertEqual(self.calls("--typo", status=2, DEMO_STATUS="2")[-1], QUICK_DEMO + " --typo")
 
+    def test_the_year_runs_with_the_whole_unoptimized_program(self):
+        self.assertEqual(self.calls("--year")[:3], [CONFIGURE, "compile quick_tally", "build/quick/tally demo --year"])
+
+    def test_a_running_demo_node_does_not_stop_the_build(self):
+        self.assertEqual(self.calls(DEMO_STATUS="7")[3:], ["compile quick_tally quick_tallyd", *OPTIMIZED])
+
     def test_help_builds_nothing(self):
         for flag in "--help", "-h":
             self.assertEqual(self.calls(flag), [])

@@ -28,7 +28,8 @@ class FlawedBroker:
         if self.has("foreign_order"):
             self.add(client_id="MANUAL", side="buy", type="limit", quantity="1")
         return {"protocol": "1", "name": "flawed broker", "simulated": None if self.has("no_kind") else not self.has("real"),
-                "order_types": ["market", "limit"], "protective_stops": True, "quotes": True,
+                "order_types": ["market", "limit"], "protective_stops": True, "quotes": True, "allows_short": False,
+                "allows_credit": False, "client_id_max_length": "32", "time_in_force": ["gtc"],
                 "late_orders": None if self.has("no_unique_id") else "unique_id",
                 "grace_ms": "2000" if self.has("slow_list") else "300"}
 
@@ -45,7 +46,7 @@ class FlawedBroker:
                             "filled_quantity": "0", "created": time.time()})
         return self.orders[-1]
 
-    def connect(self):
+    def connect(self, **_):
         if self.restarted and self.has("outage"):
             raise Refusal("unavailable", "maintenance")
         return {}
@@ -64,7 +65,7 @@ class FlawedBroker:
         if deadline < iso(time.time() - 1.9) and not self.has("deadline"):
             raise Refusal("unavailable", "too late")
         first = next((order for order in self.orders if order["client_id"] == client_id), None)
-        if first and not self.has("repeated_id" if first["status"] == "open" else "reused_id"):
+        if first and not self.has({"open": "repeated_id", "filled": "filled_id"}.get(first["status"], "reused_id")):
             raise Refusal("rejected" if self.has("denies_repeat") else "unknown", "known id")
         stops = [order for order in self.orders if order["type"] == "stop" and order["status"] == "open"]
         if stops and side == "sell" and self.has("second_sale"):
@@ -146,7 +147,15 @@ class FlawedBroker:
         return {"fills": [{**fill, "id": prefix + fill["order_id"]} for fill in self.state["fills"] if not self.has("fill_list")]}
 
     def facts(self, **_):
+        if self.has("no_facts"):
+            raise Refusal("unsupported", "no such method")
         return {"facts": []}
+
+    def history(self, **_):
+        return {"bars": []}
+
+    def check(self):
+        return {"checks": []}
 
     def account(self):
         return {"balances": [{"currency": "USD", "amount": str(self.state["cash"])}],

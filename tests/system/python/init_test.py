@@ -310,9 +310,18 @@ class WithBroker(InitTest):
         terminal.expect("Dead man's switch")
         terminal.answer(("[none]: ", ""), ("First investor", "a" * 64), ("First investor", "ann"),
                         ("2 is recommended) [2]", "0"), ("above 0", ""), ("Close-out", "yes"), ("Guarantor", "ann@fund"),
+                        ("automatic backups", "yes"), ("type a path", "data/copies"), ("inside the data directory", "./disk"),
                         ("deposit", ""), ("each entry invests", "200%"), ("at most 1", ""))
         terminal.expect("invests all of it")
+        self.assertIn(f"{self.folder}/disk", self.tally("backup"))
         self.assertRegex(self.tally("protection", "show"), r"rules are closed at 2 x.*\nClose-out \(by ")
+
+    def test_a_broker_file_keeps_its_own_region(self):
+        config = json.loads(contents(self.folder / "mock.yaml"))
+        config["external"].setdefault("settings", {})["region"] = "eu"
+        self.write("mock.yaml", json.dumps({**config, "venue": "okx"}))
+        self.init()
+        self.assertRegex((self.folder / "data/broker.yaml").read_text(), r'region"?: "?eu')
 
     def test_a_download_takes_the_broker_file_of_the_account(self):
         self.init()

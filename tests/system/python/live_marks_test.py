@@ -142,6 +142,21 @@ class LiveMarks(DailyAccount):
             self.until(lambda: self.broker.positions["SPY"] == 0)
         self.assertEqual(self.broker.open_orders(), [])
 
+    def test_an_after_hours_trade_beyond_a_stop_sells_nothing(self):
+        self.command("protection", "stop", "ann", "--multiple", 1)
+        self.signal("ann", "long")
+        self.until(self.broker.resting_stops)
+        with mock.patch.object(Connection, "on_quote", return_value={"price": "89", "time": "2024-01-29T21:30:00Z"}):
+            self.go_to(0, 22, publish=False)
+            self.until(lambda: self.equity() == 98900)
+            self.signal("ann", "long")  # journals the quote
+            later = self.broker.clock.now() + 40 * SECOND
+            self.until(lambda: self.broker.clock.now() > later)
+            self.await_problems()
+        self.go_to(1, 15)
+        self.await_problems()
+        self.assertEqual((self.broker.positions["SPY"], len(self.broker.resting_stops())), (100, 1))
+
     def test_an_unconfirmed_price_beyond_a_resting_stop_is_a_critical_problem(self):
         self.command("protection", "stop", "ann", "--multiple", 1)
         self.signal("ann", "short")

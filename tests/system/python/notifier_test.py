@@ -95,6 +95,31 @@ class NotifierTest(ProgramTest):
         self.assertEqual(heartbeat[0]["open_critical"], 0)
         self.assertNotIn("secret", (self.folder / "background.log").read_text())
 
+    def test_a_restored_node_sends_the_open_critical_alerts_of_its_backup_and_no_others(self):
+        node = self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        run = ("tally", "notify", "run", "--config", self.configure(), "--data")
+        notifier = self.start(*run, "data")
+        self.eventually(lambda: self.receiver.count("heartbeat"))
+        self.kill(notifier)  # its cursor stays behind
+        self.stop_entity("ann")
+        self.eventually(lambda: self.run_tally("alert", "ack", "ENTITY_STOPPED", "--data", "data").returncode == 0)
+        self.stop_entity("bob")
+        self.eventually(lambda: "investor/bob" in self.tally("alert", "list", "--data", "data"))
+        self.tally("backup", "--to", "copy", "--data", "data")
+        end = json.loads((self.folder / "copy/backup.json").read_text())["committed"]["demo"]
+        self.kill(node)
+        self.tally("restore", "--from", "copy", "--data", "new")
+        self.start_node("new")
+        self.stop_entity("cy", "new")
+        self.start(*run, "new/.")
+        self.eventually(lambda: "investor/cy" in self.receiver.subjects("alert"))
+        self.eventually(lambda: "investor/bob" in self.receiver.subjects("reminder"))
+        self.assertEqual([alert for body in self.receiver.bodies if body["kind"] == "alert" for alert in body["alerts"]
+                          if alert["offset"] <= end], [])
+        self.tally("halt", "--reason", "see `tally status`", "--data", "new")
+        self.eventually(lambda: "TRADING_HALTED" in self.receiver.rules())
+        self.assertRegex(str(self.receiver.bodies), "--data [^ `]*/new[ `]")
+
     def test_a_refused_alert_is_counted_and_blocks_no_other(self):
         self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
         self.receiver.forbidden = "investor/ann"

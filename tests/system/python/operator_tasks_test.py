@@ -41,6 +41,7 @@ class Tasks(lifecycle_test.Fund):
         self.assertNotIn("tasks", self.ok("anna", "/status"))
         alert = self.alert("WITHDRAWAL_COLLECTED")
         self.assertEqual((alert["severity"], alert["count"], alert["ended"]), ("warning", 2, False))
+        self.assertRegex(alert["text"], "^Transfer 2, ")  # the notifier reads the number from here
 
         self.run_line("transfer sent 1")
         self.post("reversals", kind="withdrawal", number=3, reason="requested twice")
@@ -59,7 +60,7 @@ class Tasks(lifecycle_test.Fund):
         self.invest("ann", 10000)
         self.serve("ada")
         self.close("ann")
-        self.assertIn("its investor was closed", self.run_line("subscription mismatches"))
+        self.assertNotIn("its investor was closed", self.run_line("subscription mismatches"))
         self.await_list(("MONEY_TO_SEND", "1"))
         self.assertNotIn("its investor was closed", self.run_tally("status", "--data", "data").stdout)
         self.assertEqual([self.alert(rule)["severity"] for rule in ("WITHDRAWAL_COLLECTED", "INVESTOR_CLOSED")],

@@ -389,6 +389,8 @@ class Routes(PlanAccount):
         for path, body in (*own, ("commands", {"message": "SetPlan", "plan": {"name": "main", "parts": []}}),
                            ("plans", {"name": "own", "like": "ann"}), ("rebalances/preview", {"investor": "ann"})):
             self.assertEqual(self.request("anna", path, body)[0], 403, path)
+        funding = {"message": "WithdrawFunds", "investor": "ann", "amount": "5", "payee": "the paper deposit of bob"}
+        self.assertIn("only an operator can fund", self.request("anna", "commands", funding)[1])
         self.assertEqual(self.request("anna", "suggested-terms")[0], 404)
 
     def test_copying_a_plan_can_be_retried_after_a_price_move(self) -> None:

@@ -6,7 +6,7 @@ No backtest has these races, so the expected values come from the mock broker's 
 
 import itertools
 import json
-import shlex
+import re
 import shutil
 import tempfile
 from contextlib import ExitStack, contextmanager, suppress
@@ -21,7 +21,7 @@ from tallystick.drills.exchange import Exchange, FlatPlan, flat_bar
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
-from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
+from tallystick.rehearsal.invariants import Observation, check_final_books, check_holdings, check_resting_stops
 from tallystick.rehearsal.life import submit_with_money
 from tallystick.rehearsal.market import SHORTEST_CLOSURE, Market
 from tallystick.rehearsal.plan import RehearsalError, plain
@@ -311,18 +311,15 @@ class Episodes:
         self.crash()
 
     def assign_unknown_fill(self):
-        """The fill is a break, and the operator runs the remedies that the status prints."""
+        """The operator assigns the listed fills, which are those of a stop or an exit."""
         self.stack.start()
         for tick in TICKS[:18]:
             self.wait(tick)
-        for _ in range(10):
-            alarms = alarms_in(json.loads(self.stack.operate("status")))
-            commands = [row["commands"][0] for row in alarms if row.get("commands")]
-            if not commands:
-                return
-            finished = self.stack.run_as_printed(shlex.split(commands[0]))
-            require(finished.returncode, 0, f"`{commands[0]}` ({finished.stderr})")
+        steps = self.stack.run_as_printed(["tally", "drift", "list", "--data", "node"]).stdout
+        for number in re.findall(r"Fill (\d+):", steps):
+            self.stack.operate("drift", "resolve", number, "--pro-rata", "--reason", "restore")
             self.wait(2 * SECOND)
+        self.stack.operate("reconcile")
 
     def restore(self):
         self.wait(5 * SECOND)

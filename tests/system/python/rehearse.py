@@ -16,6 +16,7 @@ from pathlib import Path
 from rehearsal_accounts import YEARS
 from rehearsal_parts import run_parts
 from rehearsal_plans import SPANS, run_plan
+from rehearsal_restore import run_lost_week
 from rehearsal_scenarios import Scenario
 from rehearsal_stops import EPISODES, run_episodes
 from support import TALLY
@@ -122,6 +123,7 @@ def main():
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
     parser.add_argument("--plans", choices=list(SPANS), help="run three investors on a plan for this time instead")
+    parser.add_argument("--lost-week", action="store_true", help="lose a week to a restored backup instead")
     options = parser.parse_args()
     if options.adapter:
         from rehearsal_facades import isolate
@@ -135,6 +137,8 @@ def main():
         run = partial(run_episodes, names=options.stops)
     if options.plans:
         run = partial(run_plan, span=options.plans, has_crashes=options.faults)
+    if options.lost_week:
+        run = run_lost_week
     if options.parts:
         seeds, run = range(options.parts), partial(run_parts, shares=options.parts)
     with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:

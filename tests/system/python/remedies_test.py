@@ -94,6 +94,17 @@ class Remedies(live_marks_test.DailyAccount):
         self.assertEqual(self.problem("EXIT_HELD")["commands"], [])
         self.assertRegex(self.problem("EXIT_HELD")["remedy"], "no such trade.*fact split.*transfer.*--assign bob --price PRICE")
 
+    def test_no_command_gives_a_purchase_to_the_holders(self):
+        for name, total in (("ann", 100), ("bob", 200)):
+            self.signal(name, "long")
+            self.until(lambda: self.broker.positions["SPY"] == total)
+        self.command("subscription", "change", "bob", "--active", "false")
+        self.signal("bob", "flat")
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        self.broker.trade_by_hand("SPY", Decimal(20))
+        self.await_problems("DRIFT_OPEN")
+        self.assertEqual(self.problem("DRIFT_OPEN")["commands"], [])
+
     def test_an_entry_is_missed_if_it_is_signalled_before_a_manual_exit_is_assigned(self):
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shlex
 import signal
 import socket
@@ -23,7 +24,7 @@ SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
 MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT), ("okx", SPOT),
            ("coinbase", SPOT)]
 STOP_STEPS = {"stop", "opposite_order", "second_sale", "stop_found", "stop_cancel", "reduce_only"}
-ID_STEPS = {"repeated_id", "reused_id"}
+ID_STEPS = {"repeated_id", "reused_id", "filled_id"}
 
 
 def named(report, result):
@@ -47,6 +48,13 @@ class SelftestCase(ProgramTest):
     def report(self, code, config, *arguments):
         return json.loads(self.selftest(code, "--json", "--config", config, *arguments).stdout)
 
+    def equities_when_clean(self, data):
+        self.eventually(lambda: self.run_tally("reconcile", "--data", data).returncode == 0)
+        for listing in (["drift", "list", "--all"], ["transfer", "list"]):
+            self.assertEqual(json.loads(self.tally(*listing, "--json", "--data", data)), [])
+        rows = json.loads(self.tally("statement", "--json", "--data", data))["investors"]
+        return {row["investor"]: Decimal(row["virtual_capital"]) for row in rows}
+
     def for_each(self, cases, test):
         with ThreadPoolExecutor(4) as pool:
             for case, future in [(case, pool.submit(test, *case)) for case in cases]:
@@ -69,13 +77,20 @@ class FlawedBrokerTest(SelftestCase):
 
     def test_every_assumption_holds_without_a_flaw(self):
         output = self.selftest(0, "--config", self.flawed("none"), "--price", "101").stdout
-        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s", "tally status"):
+        for text in (f"{len(ASSUMPTIONS)} held, 0 broken", "cash changed by -2 USD", "The grace time is 0.3 s", "first investor"):
             self.assertIn(text, output)
         self.assertRegex(output, r"\ncancel +[\d.]+ s +15 s")
 
+    def test_an_adapter_without_facts_passes_and_its_test_is_booked_without_an_alert(self):
+        self.tally("init", "--broker", self.flawed("no_facts"), "--yes", "--no-console", "--data", "data")
+        self.selftest(0, "--data", "data")
+        self.start_node("data")
+        self.assertEqual(self.equities_when_clean("data"), {"me": 9998})
+        self.assertNotIn("QUERY_REFUSED", (self.folder / "background.log").read_text())
+
     def test_each_flaw_breaks_its_assumption_and_leaves_nothing(self):
         def test(flaw, name):
-            followers = {"second_sale": {"stop_found", "stop_cancel"}, "denies_repeat": {"reused_id"}}.get(flaw, set())
+            followers = {"second_sale": {"stop_found", "stop_cancel"}, "denies_repeat": ID_STEPS}.get(flaw, set())
             self.assertEqual(named(self.report(6, self.flawed(flaw)), "broken"), {name} | followers)
             self.assertEqual(self.remains(flaw), (0, []))
         self.for_each(in_turn([("slow_list", "open_list"), ("denies_repeat", "repeated_id"), ("lose@market_buy", "purchase"),
@@ -124,7 +139,7 @@ class FlawedBrokerTest(SelftestCase):
             self.assertIn(message, finished.stderr)
             self.assertEqual(self.remains(flaws), (position, []))
             self.assertEqual([(row["type"], row["side"]) for row in self.state(flaws)["orders"]].count(("market", "sell")), sales)
-            self.assertEqual("book the difference" in finished.stdout, not position)
+            self.assertEqual("first investor" in finished.stdout, not position)
         self.for_each(in_turn([("busy", 1, "1", 0, 1, "overloaded"), ("thin_sell", 6, "5", 0, 5, "broken: sale"),
                                ("no_bids", 1, "1", 1, 4, "position in SPY is 1"),
                                ("thin_buy minimum", 1, "2", 1, 0, "smallest order is 2")]), test)
@@ -234,43 +249,42 @@ class BundledAdapterTest(SelftestCase):
             self.assertEqual(len(mock("books")["orders"]), 1)
         self.for_each([("binance", PERPETUAL), ("okx", SPOT)], test)
 
-    def status_rows(self, data):
-        hosted = json.loads(self.run_tally("status", "--json", "--data", data).stdout)["accounts"][0]["hosted"]
-        return [row for row in hosted["problems"] + hosted["tasks"]
-                if row["code"].startswith(("CASH", "TRANSFER", "DRIFT", "NOT_RECONCILED")) and not row.get("is_alert")]
+    def test_the_first_investor_bears_each_test_and_its_later_fees(self):
+        def test(exchange, symbol):
+            mock, config = self.paper("ccxt", symbol, exchange=exchange) if exchange else self.paper("alpaca", symbol)
+            data = f"{config.parent.name}/data"
+            if exchange:  # too little for the node to correct, so the test's first fill is dated before `tally init`
+                mock("configure", clockOffsetMs=-3900)
 
-    def paste(self, data, text):
-        """Runs the last command of the problem or task whose remedy has this text."""
-        [row] = self.eventually(lambda: [row for row in self.status_rows(data) if text in row["remedy"]])
-        self.assertNotRegex(str(self.status_rows(data)), "bank|split|transfer confirm")
-        self.tally(*shlex.split(row["remedy"].split("`")[-2])[1:])
-        return row["remedy"]
-
-    def test_the_status_books_dust_and_cost_to_the_first_investor(self):
-        def test(data, coins, arrived, has_run):
-            mock, config = self.paper("ccxt", SPOT, exchange="binance")
-            mock("credit", currency="BTC", amount=coins)
+            def check():
+                equities = self.equities_when_clean(data)
+                [cash] = [Decimal(row["amount"]) for row in mock("books")["balances"] if row["currency"].startswith("USD")]
+                self.assertAlmostEqual(sum(equities.values()), cash, delta=Decimal("1e-6"))
+                self.assertEqual(equities.get("bob", 5000), 5000)
             self.tally("init", "--broker", config, "--investor=zoe", "--yes", "--no-console", "--data", data)
-            if has_run:
+            for has_run in (False, True):
+                self.selftest(0, "--data", data)
+                if not exchange:
+                    order = "00000000-0000-4000-8000-" + mock("books")["fills"][-1]["order_id"][-12:].zfill(12)
+                    mock("post", activityType="FEE", netAmount="-0.04", orderId=order)
                 node = self.start_node(data)
-                self.eventually(lambda: self.run_tally("reconcile", "--data", data).returncode == 0)
+                check()
+                if not has_run:
+                    json.loads(self.tally("investor", "add", "bob", 5000, "--no-plan", "--from=zoe", "--json", "--data", data))
+                    self.eventually(lambda: "bob" not in self.tally("transfer", "list", "--data", data))
+                elif not exchange:  # Alpaca posts a day's total only after its last trade
+                    mock("fee", kind="REG", amount="0.03")
+                check()
                 node.terminate()
                 node.wait()
-            self.selftest(0, "--keep-coins", "--data", data)
-            self.start_node(data)
-            if not has_run:
-                mock("credit", currency="USDT", amount=arrived)
-                self.tally("investor", "deposit", "bob", 5000, "--data", data)
-            self.eventually(lambda: "Reconciliation breaks" in self.run_tally("reconcile", "--data", data).stdout)
-            self.paste(data, "--assign zoe-P --price 4")
-            remedy = self.paste(data, "--assign zoe-P --reason" if has_run else "run `tally fact charge 0.01 --investor zoe")
-            self.assertEqual("another investor's transfer cost a fee" in remedy, arrived != "0")
-            self.eventually(lambda: not self.status_rows(data))
-            if not has_run:
-                [bob] = json.loads(self.tally("statement", "bob", "--json", "--data", data))["investors"]
-                self.assertEqual((bob["virtual_capital"], bob["suspense"]), ("5000", "0"))
-        self.for_each(in_turn([("pending", "0", "0", False), ("arrived", "0", "5000", False), ("imported", "1", "5000", False),
-                               ("restarted", "0", "0", True)]), test)
+        self.for_each(in_turn([("", "SPY"), *MARKETS]), test)
+
+    def test_the_dust_of_a_test_before_the_account_was_created_opens_no_break(self):
+        _, config = self.paper("ccxt", SPOT, exchange="bybit")
+        self.assertTrue(self.report(0, config)["dust"])
+        self.tally("init", "--broker", config, "--yes", "--no-console", "--data", "data")
+        self.start_node("data")
+        self.equities_when_clean("data")
 
     def test_alpaca_and_a_replay_that_differs(self):
         mock, config = self.paper("alpaca", "SPY")
@@ -333,12 +347,57 @@ class BundledAdapterTest(SelftestCase):
         self.assertEqual(named(report, "not tested"), STOP_STEPS | ID_STEPS | {"fees"})
         self.assertEqual(report["cash_changes"], {"USD": "-0.02"})
         self.start_node("data")
-        self.eventually(lambda: "books" in self.run_tally("reconcile").stdout)
-        self.eventually(lambda: "tally drift resolve" in self.run_tally("status").stdout)
-        [drift] = json.loads(self.tally("drift", "list", "--json"))
-        self.assertEqual(drift["amount"], "-0.02")
-        self.tally("drift", "resolve", drift["drift"], "--investor", "ann", "--reason", "self-test")
-        self.assertIn("is clean", self.tally("reconcile"))
+        self.equities_when_clean("data")
+        for amount, payer, message in ((10**9, "ann", "ann has only"), (5, "nn", "no investor 'nn'")):
+            self.assertIn(message, self.run_tally("investor", "add", "bob", amount, "--from", payer).stderr)
+        fund = ["transfer", "fund", "1000001", "--from", "ann"]
+        self.assertIn("no recorded deposit", self.run_tally(*fund).stderr)
+        self.assertIn(" ".join(fund), self.tally("investor", "add", "bob", 500))
+        self.eventually(lambda: self.run_tally("reconcile") and " ".join(fund) in self.run_tally("status").stdout)
+        self.assertIn("exceeds this investor's equity", self.run_tally(*fund[:-1], "cy").stderr)
+        self.tally(*fund, "--key", "k")
+        self.eventually(lambda: "bob" not in self.tally("transfer", "list"))
+        self.assertIn("already processed", self.tally(*fund, "--key", "k"))
+        self.assertIn("pending deposit can be funded", self.run_tally(*fund).stderr)
+        equities = self.equities_when_clean("data")
+        self.assertEqual(equities["bob"], 500)
+        self.check_a_mistaken_funding_returns(equities)
+        self.check_a_payout_goes_to_another_investor(equities)
+
+    def advised_command(self, start):
+        def printed():
+            self.run_tally("reconcile")
+            return re.findall(f"`tally ({start}[^`]*)`", self.run_tally("status").stdout)
+        return shlex.split(self.eventually(printed)[0])
+
+    def check_a_mistaken_funding_returns(self, equities):
+        for number, name, payer in ((3, "typo", "ann"), (5, "slip", "bob")):  # the same amount must find each payer
+            self.tally("investor", "add", name, 300, "--from", payer)
+            self.eventually(lambda: name not in self.tally("transfer", "list"))
+            undo_withdrawal = ["undo", "withdrawal", (number + 1) // 2, "--reason", "typo"]
+            back = f"`tally investor deposit {payer} 300"
+            self.assertRegex(self.run_tally(*undo_withdrawal).stderr, f"PAID_OUT.*`tally undo deposit {number} .*{back}")
+            self.assertIn(back, self.tally("undo", "deposit", number, "--reason", "typo"))
+            self.assertIn(f"unless you already have, run {back}", self.run_tally(*undo_withdrawal).stderr)
+            self.tally(*self.advised_command(f"investor deposit {payer} 300"))
+            self.eventually(lambda: self.run_tally("reconcile") and payer not in self.tally("transfer", "list"))
+            self.assertNotIn("CASH_", self.run_tally("status").stdout)
+            rows = json.loads(self.tally("statement", "--json"))["investors"]
+            self.assertEqual({row["investor"]: equity for row in rows if (equity := Decimal(row["virtual_capital"]))}, equities)
+
+    def check_a_payout_goes_to_another_investor(self, equities):
+        self.tally("investor", "close", "bob", "--yes")
+        self.tally(*self.advised_command("investor deposit ann 500"))
+        confirm = self.advised_command(r"transfer confirm \d+ \d+")
+        refusal = self.run_tally("transfer", "fund", confirm[3], "--from", "bob", "--data", "data").stderr
+        self.assertIn(" ".join(confirm[:4]) + " --data data`", refusal)
+        self.tally(*confirm)
+        self.assertEqual(self.run_tally("reconcile").returncode, 0)
+        self.assertEqual(json.loads(self.tally("transfer", "list", "--json")), [])
+        self.assertNotRegex(self.run_tally("status").stdout, "CASH_|MONEY_TO_SEND")
+        rows = json.loads(self.tally("statement", "--json"))["investors"]
+        self.assertEqual({row["investor"]: Decimal(row["virtual_capital"]) for row in rows}["ann"], equities["ann"] + 500)
+        self.tally("replay", "--verify")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 """Support for the tests of `tally init`: a user at a terminal, and the status of the new account."""
 
+import codecs
 import json
 import os
 import pty
@@ -8,29 +9,38 @@ import subprocess
 
 from support import TALLY
 
+OPTIONAL_QUESTIONS = ("not shown as you type) [none]: ", "another disk, or none) [none]: ")
+PROMPT_ENDS = (": ", "] ", "? ")
 NO_PROTECTION = (("Protective stop", "none"), ("Close-out", ""), ("Guarantor", ""))
 
 
 class Terminal:
     def __init__(self, test, *arguments):
         self.test, self.screen, self.answered = test, "", 0
+        self.decoder = codecs.getincrementaldecoder("utf-8")()
         self.keyboard, device = pty.openpty()
         self.process = subprocess.Popen([TALLY, *arguments], cwd=test.folder, stdin=device, stdout=device, stderr=device)
         for descriptor in (self.keyboard, device):
             test.addCleanup(os.close, descriptor)
         test.addCleanup(test.kill, self.process)
 
+    def read(self, awaited):
+        self.test.assertTrue(select.select([self.keyboard], [], [], 60)[0], f"no '{awaited}' in: {self.screen}")
+        self.screen += self.decoder.decode(os.read(self.keyboard, 4096))
+
     def expect(self, text):
         while text not in self.screen[self.answered:]:
-            self.test.assertTrue(select.select([self.keyboard], [], [], 60)[0], f"no '{text}' in: {self.screen}")
-            self.screen += os.read(self.keyboard, 4096).decode()
-            if self.screen.endswith("not shown as you type) [none]: ") and text not in self.screen[self.answered:]:
-                os.write(self.keyboard, b"\n")  # declines a phone or a dead man's switch
+            self.read(text)
+            if self.screen.endswith(OPTIONAL_QUESTIONS) and text not in self.screen[self.answered:]:
+                os.write(self.keyboard, b"\n")  # declines a phone, a dead man's switch or backups
         self.answered = self.screen.index(text, self.answered) + len(text)
 
     def answer(self, *dialogue):
         for question, answer in dialogue:
             self.expect(question)
+            # If an answer is typed before its prompt appears, expect() would also decline that prompt.
+            while not self.screen.endswith(PROMPT_ENDS):
+                self.read(f"prompt after {question}")
             os.write(self.keyboard, answer.encode() + b"\n")
 
 
@@ -46,6 +56,6 @@ def await_status(test, *codes, data="data"):
         # On a loaded machine, a slow start leaves an alert.
         tasks = [task for task in hosted["tasks"] if task["severity"] != "info" or "alert ack" not in task["remedy"]]
         tasks = [task for task in tasks if task["code"] != "PERIOD_TO_CLOSE"]  # a month may end during the test
-        tasks = [task for task in tasks if task["code"] != "NO_NOTIFIER" or task["code"] in codes]
+        tasks = [task for task in tasks if task["code"] not in ("NO_NOTIFIER", "NO_BACKUP") or task["code"] in codes]
         return hosted["checked_at"] and {row["code"] for row in hosted["problems"] + tasks} == set(codes) and hosted
     return test.eventually(listed)

@@ -43,8 +43,7 @@ class Programs(ProgramTest):
         self.assertEqual((version, self.version_of("tallyd")), (VERSION, self.version_of("tally")))
         if (ROOT / ".git").exists():
             self.assertRegex(commit, "^[0-9a-f]{12}$")
-        for page in ("README.md", "docs/install.md"):
-            self.assertEqual(set(re.findall(r"tallystick_(.*?)_amd64", (ROOT / page).read_text())), {VERSION})
+        self.assertEqual(set(re.findall(r"tallystick_(.*?)_amd64", (ROOT / "docs/install.md").read_text())), {VERSION})
 
     def test_tallyd_contains_no_command_drill_backtest_or_console(self):
         symbols = {name: subprocess.check_output(["nm", "--demangle", "--defined-only", TALLY.with_name(name)], text=True)
