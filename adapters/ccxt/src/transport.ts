@@ -100,6 +100,7 @@ export class Transport {
     try {
       return await this.attempt(work, call);
     } catch (error) {
+      if (error instanceof LimitOnlyRefusal) throw error; // Coinbase reports it as a lack of permission
       const late = call.expired || lateErrors?.test(call.response?.body ?? "");
       if (!(error instanceof AdapterError && (late || call.unauthorized))) throw error;
       await this.synchronize();

@@ -189,3 +189,11 @@ for (const exchange of ["coinbase", "kraken"])
       await fails(place(), "unknown");
       assert.equal(mock.books().orders.length, limitOnly === "listed" ? 3 : 2);
     });
+
+test("coinbase: a limit-only refusal is not taken for a clock error", async () => {
+  const { mock, place } = await connect("coinbase", spot);
+  mock.credit({ currency: "BTC", amount: "1" });
+  mock.configure({ limitOnly: "unlisted", clockOffsetMs: 8000 });
+  await place({ side: "sell", reduce_only: true });
+  has(mock.books().orders[0], { type: "limit", time_in_force: "ioc" });
+});
