@@ -6,6 +6,7 @@ The tests run in a network namespace with only loopback, so that an adapter cann
 import fcntl
 import json
 import os
+import re
 import socket
 import struct
 import subprocess
@@ -81,6 +82,15 @@ def adapter_main(name, processes=1):
 def compiled(name):
     """The directory of the installed adapter's src, mock and test."""
     return Path(os.environ["TALLY_ADAPTERS"]) / name / name / "dist" / name
+
+
+def run_node_tests(test, script):
+    """Returns the TAP report. A failure shows only the failed cases, because ./test repeats just the start of the output."""
+    finished = subprocess.run(["node", "--test-reporter=tap", script], capture_output=True, text=True, timeout=900)
+    failures = "\n".join(re.findall(r"(?ms)^ *not ok .*?^ +\.\.\.$", finished.stdout))
+    if failures or finished.returncode != 0:
+        test.fail((failures or finished.stdout[-2000:]) + "\n" + finished.stderr)
+    return finished.stdout
 
 
 class MockProcess:

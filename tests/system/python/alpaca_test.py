@@ -16,7 +16,7 @@ from decimal import Decimal
 from unittest import mock
 
 from adapter_soak import Soak
-from adapter_support import MockProcess, adapter_main, compiled
+from adapter_support import MockProcess, adapter_main, compiled, run_node_tests
 from broker_rig import BrokerTest
 from stop_cases import StopTest
 from support import ROOT, ProgramTest, contents
@@ -97,11 +97,7 @@ class Alpaca(BrokerTest):
         self.assertRegex(self.tally("risk", "show"), r"drawdownMax +0.1\b")
 
     def test_the_adapter_translates_orders_facts_and_bars(self):
-        tests = compiled("alpaca") / "test/adapter.test.js"
-        finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=900)
-        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
-        self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 36 ")
+        self.assertRegex(run_node_tests(self, compiled("alpaca") / "test/adapter.test.js"), r"(?m)^ok 36 ")
 
     def test_init_offers_fractions_and_they_cannot_be_switched_off_while_one_is_held(self):
         self.assertIn("needs --broker alpaca", self.run_tally("init", "--fractional", "--yes").stderr)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from accounts import AccountTest
 from adapter_soak import Soak
-from adapter_support import MockProcess, adapter_main, compiled
+from adapter_support import MockProcess, adapter_main, compiled, run_node_tests
 from setup_support import NO_PROTECTION, Terminal
 from stop_cases import StopTest
 from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port, in_turn
@@ -103,10 +103,7 @@ class CcxtTest(AccountTest):
             self.assertIn(term, (self.folder / "data/profile.yaml").read_text())
 
     def test_translation(self):
-        tests = ["node", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]
-        finished = subprocess.run(tests, capture_output=True, text=True, timeout=900)
-        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
-        self.assertRegex(finished.stdout, r"# pass [1-9]\d\d\n")
+        self.assertRegex(run_node_tests(self, compiled("ccxt") / "test/main.js"), r"# pass [1-9]\d\d\n")
 
     def test_conformance(self):
         def run(market):
