@@ -2,61 +2,30 @@
 // account once wanted it. So a purchase is not made again, and a partial sale is not bought back.
 #include "actors/subscription/lost_trades.hpp"
 
-#include <algorithm>
-#include <charconv>
-
 #include "actors/subscription/resize.hpp"
 
 namespace tally {
 namespace wishes {
-namespace {
-
-constexpr std::string_view exit_prefix = "exit:";
-
-bool is_exit_record(const LotCheckpoint& kept) { return kept.booking.text().starts_with(exit_prefix); }
-
-// None without a record, and ns 0 until the exit has a fill.
-std::optional<Time> exit_time(const State& state) {
-  const auto record = std::ranges::find_if(state.lot_checkpoints, is_exit_record);
-  if (record == state.lot_checkpoints.end()) return std::nullopt;
-  const std::string_view digits = record->booking.text().substr(exit_prefix.size());
-  Time at{};
-  std::from_chars(digits.data(), digits.data() + digits.size(), at.ns);
-  return at;
-}
-
-// It goes before the newest checkpoint, which a reversal looks for. The oldest ones are evicted first.
-void record_exit(State& state, Time at) {
-  std::vector<LotCheckpoint>& all = state.lot_checkpoints;
-  std::erase_if(all, is_exit_record);
-  if (all.size() == lot_checkpoints_max) all.erase(all.begin());
-  const ExecutionId name(std::string(exit_prefix) + std::to_string(at.ns));
-  all.insert(all.empty() ? all.end() : all.end() - 1, LotCheckpoint{name, {}, {}, {}});
-}
-
-}  // namespace
 
 void expect_exit_in_restore(State& state) {
-  if (!exit_time(state)) record_exit(state, Time{});
+  if (!state.restore_exit_at) state.restore_exit_at = Time{};
 }
 
-void forget_exit_in_restore(State& state) { std::erase_if(state.lot_checkpoints, is_exit_record); }
-
 void note_exit_in_restore(State& state, const IntentId& intent, const LotFill& fill) {
-  if (!exit_time(state)) return;
+  if (!state.restore_exit_at) return;
   const bool is_stop = intent.number == 0;
   const bool reduces = sign(state.position + fill.quantity) != sign(fill.quantity);
   if (!is_stop && !reduces && state.intent && opens(*state.intent))
-    forget_exit_in_restore(state);
+    state.restore_exit_at.reset();
   else if ((is_stop || !reduces || unwanted(state)) && !holds_leftover(state))
-    record_exit(state, fill.at);
+    state.restore_exit_at = fill.at;
 }
 
-bool has_exited_in_restore(const State& state) { return exit_time(state) > Time{}; }
+bool has_exited_in_restore(const State& state) { return state.restore_exit_at > Time{}; }
 
 // If the lost trade is assigned while the exit is open, the exit's own fill opens the leftover.
 bool holds_leftover(const State& state) {
-  const std::optional<Time> exited_at = exit_time(state);
+  const std::optional<Time> exited_at = state.restore_exit_at;
   if (!exited_at || *exited_at == Time{} || state.lots.empty()) return false;
   const Lot& oldest = state.lots.front();
   return oldest.opened_at == *exited_at || (oldest.opened_at < *exited_at && oldest.execution.text().starts_with("drift:"));
@@ -64,10 +33,8 @@ bool holds_leftover(const State& state) {
 
 void note_lost_trade(State& state, const DriftResolved& trade) {
   if (trade.traded_at > state.price_at) see_price(state, trade.price, "drift", trade.traded_at);
-  const std::optional<Time> exited_at = exit_time(state);
-  if (exited_at) record_exit(state, *exited_at);  // so that many assignments do not evict it
   if (held(state) == Quantity{} || unwanted(state)) return;
-  if (exited_at >= trade.traded_at && state.entry_size != Quantity{}) {  // the source has turned back during the exit
+  if (state.restore_exit_at >= trade.traded_at && state.entry_size != Quantity{}) {  // the source has turned back during the exit
     state.entry_size += state.position > Quantity{} ? trade.quantity : -trade.quantity;
     return;
   }
@@ -109,7 +76,7 @@ void Subscription::evolve(State& state, const LostEntryMatched& matched) {
 
 void Subscription::decide(const State& state, const LostEntryMatched& matched, const Moment& moment, Out<Events>& out) {
   // The open exit no longer fits the position. Superseding it makes the book report its end.
-  if (wishes::works(state) && !wishes::opens(*state.intent) && wishes::exit_time(state))
+  if (wishes::works(state) && !wishes::opens(*state.intent) && state.restore_exit_at)
     return wishes::supersede_intent(state, moment, out);
   const bool is_current = matched.is_newer || wishes::holds_leftover(state) ||
                           (wishes::is_stopped_out(state) && state.stop->stopped->at >= matched.traded_at);

@@ -2,7 +2,7 @@
 // to guess whose those were, so their assignment can leave the subscription with a position again. That position is a leftover.
 // It is no entry, whatever the source's direction is by then, and unwanted() is true for it.
 //
-// The record is a lot checkpoint without lots, which is named after the time of the exit. An entry or a lot move removes it.
+// The record is `restore_exit_at`. An entry or a lot move removes it.
 #pragma once
 
 #include "actors/subscription/subscription.hpp"
@@ -14,8 +14,6 @@ void expect_exit_in_restore(Subscription::State& state);
 
 // To be called before a fill of its own order changes the position.
 void note_exit_in_restore(Subscription::State& state, const IntentId& intent, const LotFill& fill);
-
-void forget_exit_in_restore(Subscription::State& state);
 
 bool has_exited_in_restore(const Subscription::State& state);
 

@@ -4,7 +4,6 @@
 // two sides. Each subscription's P&L therefore follows the mark, and the investor realizes nothing.
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/stop_level.hpp"
-#include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/resize.hpp"
 #include "market/lots/conversion.hpp"
 
@@ -53,7 +52,7 @@ Money give_lots(State& state, const LotMove& move) {
 // An open position keeps its stop ratio and its stop. A new one gets those of a late entry.
 Money accept_lots(State& state, const LotMove& move) {
   const int side = sign(held(state));
-  forget_exit_in_restore(state);  // the lots may be older than that exit
+  state.restore_exit_at.reset();  // the lots may be older than that exit
   if (side == 0 || !state.heard) {
     if (move.stop) (state.stop ? *state.stop : state.stop.emplace()).offered = move.stop;
     Subscription::evolve(state, *move.signal);

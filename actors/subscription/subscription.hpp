@@ -56,7 +56,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -259,8 +259,13 @@ struct Subscription {
     Boxed<Stop> stop{};  // none: its source has never had a stop instruction
   };
 
+  // The part of the state that lost_trades.cpp maintains.
+  struct RestoreExit {
+    std::optional<Time> restore_exit_at{};  // of an exit while lost trades had no owners; ns 0 until it has a fill
+  };
+
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
-  struct State : Stake, EntryAttempts, EntryCosts, LotCheckpoints, Protection {
+  struct State : Stake, EntryAttempts, EntryCosts, LotCheckpoints, Protection, RestoreExit {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
@@ -439,8 +444,11 @@ BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, tra
 BOOST_DESCRIBE_STRUCT(Subscription::Stopped, (), (key, direction, level, at, by))
 BOOST_DESCRIBE_STRUCT(Subscription::Stop, (), (offered, terms, unreported, reports, signalled_at, rolled_from, stopped, reopen_until))
 BOOST_DESCRIBE_STRUCT(Subscription::Protection, (), (stop))
+BOOST_DESCRIBE_STRUCT(Subscription::RestoreExit, (), (restore_exit_at))
 // The macro takes no more fields than these.
-BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints, Subscription::Protection),
+BOOST_DESCRIBE_STRUCT(Subscription::State,
+                      (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints, Subscription::Protection,
+                       Subscription::RestoreExit),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,
