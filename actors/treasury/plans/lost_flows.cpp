@@ -8,6 +8,9 @@
 namespace tally {
 namespace {
 
+// A fee in kind leaves less than a lot after an exit, which is no position.
+int side_held(Quantity position, Quantity lot) { return abs(position) < lot ? 0 : sign(position); }
+
 // One investor's payments and lost trades.
 class LostHistory {
  public:
@@ -70,16 +73,19 @@ class LostHistory {
     Time traded_before;  // the subscription's newest trade when this one was assigned
     Quantity before;
     Quantity after;
+    Quantity lot{};
     Money cash{};  // in the product's currency
     Time traded_after{};
     bool follows_exit = false;  // this node had closed the position during the hold
     bool is_for_payment = false;
 
-    bool enters() const { return after != Quantity{} && sign(after) != sign(before); }
+    bool enters() const { return side_held(after, lot) != 0 && side_held(after, lot) != side_held(before, lot); }
     bool increases() const { return sign(after) * sign(before) >= 0 && abs(after) > abs(before); }
     // A position that was left for this node to close was open before and after the lost trade.
-    bool resizes() const { return sign(before) * sign(after) > 0 || follows_exit; }
+    bool resizes() const { return side_held(before, lot) * side_held(after, lot) > 0 || follows_exit; }
   };
+
+  Quantity lot_of(const SubscriptionBook& book) const { return state_.markets.at(book.product).terms.lot; }
 
   const PlanPart* part_of(const SubscriptionBook& book) const {
     const auto part = std::ranges::find_if(plan_.parts, [&](const PlanPart& planned) {
@@ -108,6 +114,7 @@ class LostHistory {
           continues
               ? *previous
               : trades_.emplace_back(Trade{booking.key, &book, at, at, row.traded_before, row.position_after - row.quantity, {}});
+      trade.lot = lot_of(book);
       trade.last_at = at;
       trade.traded_after = row.traded_after;
       trade.follows_exit = follows_exit;
@@ -178,7 +185,8 @@ class LostHistory {
 
   bool is_flat_at(Time at) const {
     return std::ranges::none_of(state_.accounts[index_].subscriptions, [&](SubscriptionId name) {
-      return part_of(state_.book_of(name)) && position_at(state_.book_of(name), at) != Quantity{};
+      const SubscriptionBook& book = state_.book_of(name);
+      return part_of(book) && side_held(position_at(book, at), lot_of(book)) != 0;
     });
   }
 

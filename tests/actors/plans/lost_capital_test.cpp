@@ -108,6 +108,25 @@ TEST_CASE("A restore gives each subscription the capital that lost payments and 
   club.check_recovery();
 }
 
+TEST_CASE("A lost exit that leaves dust is no rebalance, so kept cash stays uninvested") {
+  LostCapital club("half cash");
+  club.rig.venue.trade_behind_our_back(ProductId("A"), Quantity::parse("-0.5"));
+  *club.balance += Money::whole(50);
+  club.reconcile();
+  REQUIRE(club.run(ResolveDrift{club.key(), club.ada, club.rig.last<DriftDetected>().drift, "fee in kind",
+                                SubscriptionId("bob-source-A"), Price::whole(100)}) == "");
+  const DepositFunds kept{club.key(), club.bob, Money::whole(20'000)};
+  club.submit(KeepCash{club.key(), club.ada, club.bob, kept.key});
+  *club.balance += kept.amount;
+  REQUIRE(club.run(kept) == "");
+  club.reconcile();
+  club.back_up();
+  club.next_day();
+  club.turn("A", 0);
+  REQUIRE(club.position("bob-source-A") == "0.5");
+  club.check_recovery();
+}
+
 TEST_CASE("A lost payout takes its share from the parts that are flat") {
   const std::string plan = GENERATE("half cash", "no cash", "group");
   const bool all_flat = GENERATE(true, false), enters = GENERATE(true, false);

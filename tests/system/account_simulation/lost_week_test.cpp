@@ -245,6 +245,26 @@ TEST_CASE("A source's lost orders get their original shares, inside and outside 
   CHECK(club.positions() == expected);
 }
 
+TEST_CASE("Neither a reversal nor an exit in two fills is taken for a lost rebalance") {
+  const bool reverses = GENERATE(false, true);
+  CAPTURE(reverses);
+  LostPlanTrades club(2);
+  club.move("B", "140");
+  club.back_up_with_outsider();
+  club.unfilled = {"B"};
+  club.signal("B", reverses ? -1 : 0, "0.1");
+  const ClientOrderId order = club.rig.venue.open_orders().at(0);
+  if (!reverses) club.fill(order, Quantity::whole(7));
+  club.fill(order, club.rig.venue.orders().at(order).leaves());
+  club.wait_seconds(86'400);
+  club.signal("A", 1, "0.1");
+  const auto expected = club.positions();
+  club.restore();
+  club.signal("A", 1, "0.1");
+  club.assign(true);
+  CHECK(club.positions() == expected);
+}
+
 TEST_CASE("A plan's lost orders get their original shares, whatever the source has signalled since") {
   const std::uint64_t seed = GENERATE(1U, 2U, 3U);
   const bool is_entry_lost = GENERATE(false, true);

@@ -33,14 +33,26 @@ Money capital_deposited_later(const PastInvestors& past, const Investor::State& 
   return missing > Money{} ? prorated(missing, gain_of(subscription), gains) : Money{};
 }
 
-// Whether a lost trade has resized the position of an investor without a payment.
+// Whether a lost order has resized the position of an investor without a payment. Only a whole order shows that, because an
+// entry or an exit can have several fills.
 bool follows_rebalance(const LostOrder& order, const InvestorAmounts& paid) {
-  return std::ranges::any_of(order.fills, [&](const LostFill& other) {
+  struct Change {
+    Quantity before, after, lot;
+  };
+  std::map<std::pair<ClientOrderId, SubscriptionId>, Change> changes;
+  for (const LostFill& other : order.fills) {
     const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
-    return booking && std::ranges::any_of(booking->rows, [&](const auto& share) {
-             const BookedRow& row = share.second;
-             return row.position_after != Quantity{} && row.position_after != row.quantity && !paid.contains(share.first.first);
-           });
+    if (!booking) continue;
+    const Quantity lot = order.past.books.markets.at(other.product).terms.lot;
+    for (const auto& [owner, row] : booking->rows) {
+      if (paid.contains(owner.first) || row.quantity == Quantity{}) continue;
+      const Change first{row.position_after - row.quantity, {}, lot};
+      changes.try_emplace({other.order, owner.second}, first).first->second.after = row.position_after;
+    }
+  }
+  return std::ranges::any_of(changes, [](const auto& one) {
+    const auto& [before, after, lot] = one.second;
+    return sign(before) == sign(after) && std::min(abs(before), abs(after)) >= lot;
   });
 }
 
