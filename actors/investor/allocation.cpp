@@ -36,7 +36,10 @@ class LotAllocator {
       AllocationPart& part = parts_[i];
       set_capital_at_least(part, std::min(part.needed(), targets_[i] + part.lot_capital));
     }
-    if (divide_rest() && request_.flow != Flow::level) buy_lots();
+    // A part that lacks its sale's fee must not keep another from buying with its own capital. Only a debt does.
+    Money free = total_;
+    for (const AllocationPart& part : parts_) free -= part.locked;
+    if ((divide_rest() || free >= Money{}) && request_.flow != Flow::level) buy_lots();
   }
 
   // Each part first sells only the whole lots above its target. A part then sells one more, if that brings the investor closer.
