@@ -222,14 +222,20 @@ class InvestorAssessment {
         line.balance.high_water_mark -= paid;
   }
 
+  void pay_from(FeeSource& source, FeeBalance& balance, Money amount_max) {
+    const Money paid = std::min({balance.due, source.free_cash, amount_max});
+    if (paid == Money{}) return;
+    balance.due -= paid;
+    transfer_cash(balance, source, paid);
+    move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
+  }
+
+  // Only a rebalance may borrow. Its sales have left each part the cash for its own payable, and the free cash is for purchases.
   void pay(FeeBalance& balance) {
-    for (FeeSource& source : sources_) {
-      const Money paid = std::min(balance.due, source.free_cash);
-      if (paid == Money{}) continue;
-      balance.due -= paid;
-      transfer_cash(balance, source, paid);
-      move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
-    }
+    if (request_.may_borrow && allocates_lots(state_.rules))
+      for (FeeSource& source : sources_)
+        pay_from(source, balance, at_least_zero(fees_.payables[{balance.kind, source.subscription}]));
+    for (FeeSource& source : sources_) pay_from(source, balance, balance.due);
   }
 
   // Applies fee corrections, and returns the change in the investor's cash. A refund first cancels any amount still due. A
