@@ -67,6 +67,7 @@ std::optional<FactRefusal> book_deposits(const DepositsChecked& table, TreasuryD
     earliest = std::min(earliest, *event.value_at);
     investors.insert(event.investor);
     if (event.value_at == event.at) event.value_at.reset();
+    event.reason.clear();  // a statement would list a bank reference as the reason for a correction
     if (keep_cash)
       draft(CashKept{event.key, table.by, event.investor, event.key, static_cast<std::uint32_t>(event.digest), draft.now()});
     draft(event);

@@ -100,3 +100,10 @@ TEST_CASE_METHOD(TableAccount, "An approval is denied if its deposit was booked 
   CHECK(submit(AdvanceTransfer{key(), OperatorId("olga"), request}) == "DEPOSIT_DUPLICATE");
   CHECK(equities() == "1200 1000");
 }
+
+TEST_CASE_METHOD(TableAccount, "A row's reference is not the reason for a correction") {
+  Payment march = row("ann", 200, 3);
+  march.reference = "March";
+  REQUIRE(record({march}) == "");
+  CHECK(rig.last<BooksAmended>().reason.empty());  // a statement lists only amendments with a reason
+}
