@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
@@ -25,10 +26,18 @@ Quantity unfinished_exit(const Subscription::State& state) {
 
 bool enters_at_market(const Subscription::State& state) { return !state.entry || state.entry->type == OrderType::market; }
 
+// Whether a rebalance or a payout has taken everything but dust.
+bool was_emptied(const Subscription::State& state) {
+  const bool has_sold =
+      state.intent && (state.intent->reason == IntentReason::rebalance || state.intent->reason == IntentReason::withdrawal);
+  return has_sold && (held(state) == Quantity{} || abs(state.position) < state.lot) && equity(state, Price{}) < one_cent;
+}
+
 bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
   if (awaits_purchase(state) || is_purchase_too_small(state)) return true;  // plan_tasks.cpp reports a delay
+  if (rule == Code::POSITION_CHANGED && was_emptied(state)) return true;
   if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
   if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // for a partial entry, the broker refused the rest
   // An assigned reconciliation break is deliberate, unless it completed an unfinished exit and the source has since signalled a
@@ -61,6 +70,35 @@ std::string missed_entry_remedy(const PositionMismatch& row, bool is_single_subs
         selector);
   return fmt::format("To enter now, run `tally subscription enter {0}`. To accept this, run `tally subscription accept {0}`.",
                      selector);
+}
+
+// A spot venue sells only what the account holds, and a short subscription lowers that. A sale by hand would fail too.
+std::string uncovered_exit_remedy(ShardReading& reading, ProductId product) {
+  Quantity owed;
+  std::vector<std::pair<Quantity, Symbol>> shorts;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (state.product != product || state.position >= Quantity{}) return;
+    owed -= state.position;
+    shorts.emplace_back(state.position, name);
+  });
+  if (shorts.empty()) return "";
+  return fmt::format(
+      "The account holds too little, because other subscriptions are short by {0} in total. To close the largest short position, "
+      "run `tally flatten --subscription {1}`. If it is too small for an order, buy at least {0} at the broker, and assign "
+      "that drift to the short subscriptions. `tally subscription list` shows them.",
+      owed.text(), std::ranges::min(shorts).second.text());
+}
+
+void explain_uncovered_exits(ShardReading& reading, std::vector<PositionGap>& gaps) {
+  std::map<ProductId, std::string> remedies;
+  for (PositionGap& gap : gaps) {
+    const ProductId product = gap.row.product;
+    if (gap.exit >= Quantity{} || reading.state<Subscription>(gap.row.subscription.symbol()).allows_short) continue;
+    const NettingBook::State& book = reading.state<NettingBook>(product.symbol());
+    if (book.drift != Quantity{} || book.position >= -gap.exit) continue;
+    if (!remedies.contains(product)) remedies[product] = uncovered_exit_remedy(reading, product);
+    gap.remedy = remedies[product];
+  }
 }
 
 HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
@@ -118,6 +156,7 @@ std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, co
     if (const auto entry = has_position ? missed_reversal(state, row) : std::nullopt)
       if (auto gap = position_gap(state, *entry, attempts.of(row.subscription), false)) gaps.push_back(*std::move(gap));
   }
+  explain_uncovered_exits(reading, gaps);
   std::ranges::stable_sort(gaps, {}, &PositionGap::since);
   return gaps;
 }

@@ -61,7 +61,8 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
     return set(pending, resize_obstacle(state), "its new money waits, because " + cause_of_rule(resize_obstacle(state)));
   if (has_refused_purchase(state))
     return set(missed, resize_refusal(state), "its new money was not invested, because " + cause_of_rule(resize_refusal(state)));
-  if (state.missed && !has_entered_since(state, *state.missed))
+  // A fee in kind ends every filled purchase, so it explains no missing position.
+  if (state.missed && state.missed->rule != given_back::kept_as_fee && !has_entered_since(state, *state.missed))
     return set(missed, state.missed->rule, reason_for_missed_entry(state, row.subscription));
   if (is_partial_entry(state) && state.heard->funded_size != Quantity{})
     return set(missed, Code::INSUFFICIENT_FUNDS, "the broker rejected a larger order for insufficient funds");
