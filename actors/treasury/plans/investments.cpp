@@ -5,6 +5,7 @@
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/plans/restore_hold.hpp"
 
@@ -22,7 +23,8 @@ bool can_invest(const TreasuryState& state, const WaitingInvestment& waiting) {
   // A recall step cancels the purchases of a reversed deposit. It need not wait for a withdrawal whose sales are complete.
   const auto payout = state.payouts.find(waiting.investor);
   if (payout != state.payouts.end() && !(waiting.step == InvestmentStep::recall && payout->second.due)) return false;
-  return !is_deposit_in_transit(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor);
+  return !is_deposit_in_transit(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor) &&
+         !holder_of_moved_deposit(state, waiting);
 }
 
 // Each step needs the result of its investor's previous one, so an investor has one step in a round.

@@ -12,6 +12,7 @@
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "node/operations/small_savings.hpp"
 #include "node/operations/task_list.hpp"
@@ -90,8 +91,11 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
         whole_units(std::min(amount, plan ? cash_needed_for_targets(state, *plan, cash) : cash), treasury.minimum_unit).whole;
     if (amount < small_balance_limit(treasury.minimum_unit)) continue;
     const std::string_view name = investor.text();
-    const std::string remedy =
+    std::string remedy =
         plan ? fmt::format("To invest it, run `tally investor rebalance {}`.", name) : allotment_remedy(state, investor, amount);
+    if (const auto& offered = treasury.plans.offered; remedy.empty() && !offered.empty())  // as for a leaver who has returned
+      remedy = fmt::format("To invest it, run `tally investor plan {0} {1}` and then `tally investor rebalance {0}`.", name,
+                           offered.size() == 1 ? offered.begin()->first.text() : "PLAN");
     if (!remedy.empty())
       tasks.add(Code::DEPOSIT_IDLE, name,
                 fmt::format("{} that {} deposited is not invested.", task_amount(treasury, amount), name),
@@ -243,6 +247,19 @@ void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
   }
 }
 
+void add_moved_deposit_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  for (const WaitingInvestment& waiting : treasury.plans.waiting) {
+    if (treasury.plans.unposted.contains({waiting.investor, waiting.key})) continue;
+    if (const auto holder = holder_of_moved_deposit(treasury, waiting))
+      tasks.add(problem_of(
+          Code::INVESTMENT_DELAYED, has_open_rebalance(treasury, *holder) ? Severity::info : Severity::warning,
+          fmt::format("The deposit that was moved to {} waits, because the cash of {} is overdrawn.", waiting.investor.text(),
+                      holder->text()),
+          std::string(waiting.investor.text()),
+          fmt::format("It continues when a posted deposit or `tally investor rebalance {}` has repaid that.", holder->text())));
+  }
+}
+
 // A single cancelled order is routine, so only repeated refusals count.
 bool retries_refused_sale(const Subscription::State& state) { return is_resizing(state) && state.resize->refusals > 1; }
 
@@ -297,6 +314,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_leftover_tasks(reading, treasury, tasks);
   add_changed_plan_tasks(reading, treasury.plans, tasks);
   add_payout_wait_tasks(treasury, tasks);
+  add_moved_deposit_tasks(treasury, tasks);
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);
   return rows;

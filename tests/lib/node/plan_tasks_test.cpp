@@ -2,7 +2,7 @@
 #include "node/operations/plan_tasks.hpp"
 
 #include "node/operations/position_gaps.hpp"
-#include "tests/actors/plans/plan_account.hpp"
+#include "tests/actors/plans/restored_account.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -133,4 +133,88 @@ TEST_CASE("A move that waits for its market is noted, and a position that a bust
   CHECK(account.status(20).empty());
   account.submit(CorrectFill{account.key(), account.ada, "bust", fill.order, fill.execution, {}, fill});
   CHECK(account.status(0).find("warning PLAN_DIFFERS") != std::string::npos);
+}
+
+TEST_CASE("A deposit that is moved to another investor waits until its first owner has sold") {
+  const bool is_all = GENERATE(false, true);  // the first owner is then left with negative equity
+  WatchedPlan account;
+  account.add("cy", 10'000);
+  is_all ? account.add("dee", 5'000) : account.deposit(5'000);
+  if (is_all) account.move("A", "90");
+  REQUIRE(account.run(AmendBooks{account.key(), account.ada, BookingKind::deposit, InvestorId("cy"), {}, "", 4, "typo"}) == "");
+  account.pass(60);
+  if (GENERATE(false, true))  // a second correction
+    REQUIRE(account.run(AmendBooks{account.key(),
+                                   account.ada,
+                                   BookingKind::deposit,
+                                   {},
+                                   {},
+                                   local_date_text(account.treasury(), account.rig.now),
+                                   5,
+                                   "date"}) == "");
+  CHECK(account.holds("cy") == "60 A, 40 B, 5000 free");
+  CHECK(account.status(0) == "warning INVESTMENT_DELAYED");
+  REQUIRE(account.run(RebalanceInvestors{account.key(), account.ada, InvestorId(is_all ? "dee" : "bob")}) == "");
+  account.pass(60);
+  CHECK(account.holds("cy") == (is_all ? "96 A, 57 B, 0 free" : "90 A, 60 B, 0 free"));
+  CHECK(account.status(0) == "");
+}
+
+TEST_CASE("The first owner's own deposit releases a moved one only when it is posted") {
+  tally::account::RestoredAccount account;
+  account.pay_in("cy", 10'000);
+  account.pay_in("bob", 5'000);
+  REQUIRE(account.run(AmendBooks{account.key(), account.ada, BookingKind::deposit, InvestorId("cy"), {}, "", 4, "typo"}) == "");
+  account.deposit(5'000);
+  account.reconcile();
+  CHECK(account.holds("cy") == "60 A, 40 B, 5000 free");
+  *account.balance += Money::whole(5'000);
+  account.reconcile();
+  CHECK(account.holds("cy") == "90 A, 60 B, 0 free");
+  CHECK(account.holds() == "90 A, 60 B, 0 free");
+}
+
+TEST_CASE("The deposit of a leaver who has returned is a task until they follow a plan again") {
+  WatchedPlan account;
+  const auto remedies = [&] {
+    IdleDeposits idle;
+    for (const EntryPtr& entry : account.rig.journal().read(account.rig.shard(), 1, 100'000))
+      for (const Event& event : entry->events) idle.fold(event.body);
+    ShardReading reading(account.rig.journal(), account.rig.shard());
+    std::string text;
+    for (const HealthProblem& task : plan_tasks(reading, account.rig.shard(), idle)) text += task.remedy;
+    return text;
+  };
+  REQUIRE(account.run(CloseInvestor{account.key(), account.ada, account.bob}) == "");
+  account.pass(60);
+  CHECK(remedies().empty());
+  account.deposit(5'000);
+  CHECK(remedies().find("`tally investor plan bob main` and then `tally investor rebalance bob`") != std::string::npos);
+  REQUIRE(account.run(FollowPlan{account.key(), account.ada, account.bob, account.main}) == "");
+  account.rebalance();
+  CHECK(account.holds() == "30 A, 20 B, 0 free");
+  CHECK(remedies().empty());
+}
+
+TEST_CASE("A fee in kind is not given as the cause of a partial entry") {
+  WatchedPlan account;
+  Subscription::State state = account.of("bob-source-A");
+  state.entry_size = Quantity::whole(100);
+  state.heard->funded_size = state.position;
+  state.missed = Subscription::MissedEntry{Code::KEPT_AS_FEE, "", state.intents};
+  ShardReading reading(account.rig.journal(), account.rig.shard());
+  CHECK(position_reason(SubscriptionId("bob-source-A"), state, SourceDirections(reading)).text.ends_with("insufficient funds"));
+}
+
+TEST_CASE("A part in which a rebalance has left only dust has missed no entry") {
+  WatchedPlan account;
+  Subscription::State state = account.of("bob-source-A");
+  state.intent->reason = IntentReason::rebalance;
+  state.position = Quantity::parse("0.4");
+  state.cash = Money::whole(GENERATE(0, 500));
+  PositionMismatch row{{}, account.bob, state.source, state.product, Direction{1}, state.position};
+  row.status = MismatchStatus::missed;
+  row.rule = Code::POSITION_CHANGED;
+  state.dust = state.position;
+  CHECK(position_gap(state, row, {}, false).has_value() == (state.cash > Money{}));
 }
