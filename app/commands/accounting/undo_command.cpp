@@ -117,7 +117,8 @@ void add_undo_command(Command app, CommandLine& line) {
   Command command =
       add_account_command(app, "undo",
                           "Reverse a mistaken booking. Positions, lots, high-water marks, fees and returns are restored, or the "
-                          "reversal is denied with its cause. Without a NUMBER, the command lists recent bookings.",
+                          "reversal is denied with its cause. Trades that a payment has caused are not reversed. Without a "
+                          "NUMBER, the command lists recent bookings.",
                           line);
   command.example("tally undo")
       .example("tally undo deposit 3 --reason 'wrong investor'")
