@@ -200,6 +200,10 @@ TEST_CASE("A departing investor repays a currency debt even if all their equity 
   run_without_failure(range, "Each subscription*");
 }
 
+TEST_CASE("A leaver gets the rest when a reserve that its owner cannot cover is released") {
+  run_without_failure({.first = 899195, .scenario = accounting_scenario_of}, "Each subscription*");
+}
+
 TEST_CASE("A fee that is paid while a day waits for its marks does not change that day's interest") {
   SeedRange range{561, 1};
   range.scenario = accounting_scenario_of;
@@ -284,6 +288,10 @@ TEST_CASE("An exit at a spot venue ends although another subscription is short b
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
+TEST_CASE("The status's remedy ends an exit at a spot venue if short fractions add up to a lot") {
+  CHECK(run_without_failure({.first = 896192, .scenario = moving_scenario_of}, "Lots move*").of("missing lots bought") == 1);
+}
+
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
   run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
 }
@@ -341,6 +349,14 @@ TEST_CASE("An exit ends although a rejection as too large has cut it into hundre
 
 TEST_CASE("The held part of a reversal's exit is sent although the rest was in a batch that needed several orders") {
   run_without_failure({.first = 897903, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A part buys with its own idle capital although another part lacks the fee of its sale") {
+  run_without_failure({.first = 898919, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A fee that a rebalance collects does not lift the part that owed it above its weight") {
+  run_without_failure({.first = 899067, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
 TEST_CASE("A purchase ends if its subscription is deactivated during an exit") {

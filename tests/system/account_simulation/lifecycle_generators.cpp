@@ -1,5 +1,7 @@
 // Random steps of the account simulation that import investors with existing holdings, close investors' accounts, and write off
 // their debts. The oracle is the simulation's independent ledger.
+#include "actors/treasury/payouts/reserves.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "actors/investor/first_deposit.hpp"
 #include "node/views/statements/reports.hpp"
 #include "tests/system/account_simulation/accounting_world.hpp"
@@ -110,6 +112,16 @@ void check_closed(AccountingWorld& world, InvestorId investor, Money earned, Mon
   world.log().coverage.count("closed investor checked");
 }
 
+// A reserve that its owner cannot cover, as after a write-off, is held back from the others until it is released.
+void release_uncovered_reserves(AccountingWorld& world) {
+  for (const auto& [owner, reserve] : reserves_of(world.node().state<Treasury>(world.node().shard()), world.now())) {
+    if (reserve - world.oracle().equity(owner) < Money::whole(1)) continue;
+    world.command(ReleaseReserve{world.next_key(), universe().operator_name, owner});
+    world.reconcile();
+    for (int round = 0; round < 4; ++round) world.fill_and_deliver();
+  }
+}
+
 // Sometimes the closure is still in progress during later steps.
 void close_some_investor(AccountingWorld& world, Random& random) {
   const auto& investors = world.oracle().investors();
@@ -134,6 +146,7 @@ void close_some_investor(AccountingWorld& world, Random& random) {
       for (int round = 0; round < 4; ++round) world.fill_and_deliver();
     }
   }
+  if (world.oracle().equity(investor) > leaver_dust_max) release_uncovered_reserves(world);
   check_closed(world, investor, fees_earned_since_closing(world, investor, from), *paid);
 }
 

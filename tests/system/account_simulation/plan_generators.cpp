@@ -8,6 +8,7 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "node/operations/position_gaps.hpp"
 #include "tests/system/account_simulation/undo_generators.hpp"
 
 namespace tally::account_simulation {
@@ -244,6 +245,30 @@ void undo_top_up(AccountingWorld& world, Random& random) {
   approve_reversal(world);
 }
 
+// Follows the status's remedy for short positions that are each too small to buy, but together block another subscription's exit.
+void buy_missing_lots(World& world) {
+  ShardReading& states = world.node().mirror().states();
+  std::set<ProductId> products;
+  for (const PositionGap& gap : position_gaps(states, world.node().shard(), position_mismatches(states), {}))
+    if (gap.remedy.find("buy at least") != std::string::npos) products.insert(gap.row.product);
+  for (const ProductId product : products) {
+    ResolveDrift assignment{world.next_key(), universe().operator_name, 0, "covered", {}, world.broker().price(product)};
+    Quantity owed;
+    for (const auto& [id, book] : world.oracle().subscriptions())
+      if (const Quantity position = book.balances.position(product); position < Quantity{}) {
+        assignment.shares.push_back({id, -position, {}});
+        owed -= position;
+      }
+    const Quantity lot = universe().definition(product).lot, bought = multiple_of(owed + lot - Quantity::from_units(1), lot);
+    *assignment.shares.front().quantity += bought - owed;
+    world.log().coverage.count("missing lots bought");
+    world.broker().liquidate(product, bought, *assignment.price, {}, false);
+    world.let_broker_catch_up();
+    assignment.drift = world.node().state<NettingBook>(product.symbol()).drift_number;
+    world.command(assignment);
+  }
+}
+
 template <class Row>
 Scenario with_plan_steps(Scenario scenario, const std::vector<Row>& table, std::vector<std::string_view> step_names) {
   constexpr std::size_t first_deposits = 4;
@@ -328,6 +353,7 @@ void finish_plans(World& world) {
     for (const auto& [id, book] : std::map(world.oracle().subscriptions()))
       if (round == 10 && world.scenario().spot && book.balances.position(book.product) < Quantity{})
         world.command(FlattenPositions{world.next_key(), by, "drill", {ScopeKind::subscription, id.symbol()}});
+    if (round == 40) plan_steps::buy_missing_lots(world);
     // For an hour after a rejection as too large, orders are capped at half that size. Each round fills only one of them.
     for (const ProductDefined& product : universe().products)
       if (const NettingBook::State& book = world.node().state<NettingBook>(product.product.symbol());
