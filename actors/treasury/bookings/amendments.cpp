@@ -14,6 +14,7 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
+#include "actors/treasury/fees/late_day.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 #include "actors/treasury/payouts/solvency.hpp"
@@ -152,6 +153,7 @@ void book_backdated_transfer(BooksAmended event, TreasuryDraft& draft) {
   if (event.kind == BookingKind::deposit) add_missing_fee_days(end_of_day(draft.base(), *event.value_at), {}, draft);
   if (event.kind == BookingKind::withdrawal && draft.base().restore.active && !event.rebooked)
     add_lost_payout_assessment(event.investor, *event.value_at, draft);
+  if (event.kind == BookingKind::withdrawal) add_assessment_before_later_deposits(event.investor, *event.value_at, draft);
   assess_fees_now(event.investor, draft);
 }
 

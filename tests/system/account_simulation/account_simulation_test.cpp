@@ -204,6 +204,10 @@ TEST_CASE("A leaver gets the rest when a reserve that its owner cannot cover is 
   run_without_failure({.first = 899195, .scenario = accounting_scenario_of}, "Each subscription*");
 }
 
+TEST_CASE("A deposit while a day waits for its marks does not change the fee of a withdrawal that is dated to that day") {
+  run_without_failure({.first = 899911, .scenario = accounting_scenario_of}, "Each subscription*");
+}
+
 TEST_CASE("A fee that is paid while a day waits for its marks does not change that day's interest") {
   SeedRange range{561, 1};
   range.scenario = accounting_scenario_of;
