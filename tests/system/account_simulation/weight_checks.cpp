@@ -185,7 +185,8 @@ void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::
   if (payout != world.transfers().end() && payout->second.status == TransferStatus::requested) return;  // it needs an approval
   const bool is_solvent =
       std::ranges::all_of(before.investors(), [&](const auto& one) { return before.equity(one.first) >= Money{}; });
-  if (is_solvent && planned > Money::whole(100) && (payout == world.transfers().end() || payout->second.amount != amount))
+  const bool exceeds_dust = planned - receivables > Money::whole(100);  // a receivable cannot be paid out
+  if (is_solvent && exceeds_dust && (payout == world.transfers().end() || payout->second.amount != amount))
     violate("a payout that the plan covers is paid in full", investor, "has asked for", amount);
 
   const Money total = *planned_equity_of(world, investor, plan), costs = abs(planned - total - amount);
