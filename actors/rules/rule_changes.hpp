@@ -353,8 +353,6 @@ constexpr bool omits_owner_from_alerts(std::uint16_t rules) { return rules >= 10
 constexpr bool holds_products(std::uint16_t rules) { return rules >= 10; }
 // The first investor bears the cost of the broker self-test's fills, and their later fees.
 constexpr bool books_selftest(std::uint16_t rules) { return rules >= 10; }
-// A deposit cannot be marked as sent.
-constexpr bool denies_sending_deposits(std::uint16_t rules) { return rules >= 10; }
 // In a paper account, a withdrawal can pay another investor's pending deposit.
 constexpr bool funds_paper_deposits(std::uint16_t rules) { return rules >= 10; }
 // A rebalance first moves lots between the investor's subscriptions, and trades only the rest.

@@ -234,10 +234,6 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   Transfer transfer = *existing;
   transfer.note = command.note;
   if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
-  if (denies_sending_deposits(moment.rules) && command.action == TransferAction::send && transfer.kind == TransferKind::deposit)
-    return steps.deny(Code::TRANSFER_STATE, "transfer " + std::to_string(transfer.number) +
-                                                " is a deposit, and only a withdrawal can be sent. Check the number with "
-                                                "`tally transfer list`");
   // Reconciliation may already have confirmed the transfer from the broker's balance. The operator's step is then only recorded.
   const bool is_matched = state.matched.contains(transfer.number) && transfer.status == TransferStatus::confirmed;
   if ((is_matched || (transfer.is_recorded_deposit() && transfer.is_open())) && command.action != TransferAction::reverse) {

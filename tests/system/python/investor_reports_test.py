@@ -55,10 +55,6 @@ class Payments(PlanAccount):
 
         self.fails("investor deposit ann 1,000.50", 2, "such as 1000.50")
         self.fails("fee set --to manager --management 2%", 2, "0.02 for 2%")
-        self.do("transfer policy --on")
-        self.do("transfer announce ann 55")
-        number = next(row["number"] for row in self.read("transfer list") if row["kind"] == "deposit")
-        self.assertIn("only a withdrawal can be sent", self.run_tally("transfer", "sent", str(number), "--data", "data").stderr)
 
 
 if __name__ == "__main__":
