@@ -377,6 +377,11 @@ TEST_CASE("The checks of plans accept a clock that is set back, and a roll withi
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");
 }
 
+TEST_CASE("The checks of plans allow for an unpaid dividend, and for a ceiling on a new subscription's risk") {
+  for (const std::uint64_t seed : {920113U, 920618U})
+    run_without_failure({.first = seed, .scenario = moving_scenario_of}, "Lots move*");
+}
+
 TEST_CASE("A position that a bust has left against its signal holds up no deposit and no rebalance") {
   for (const std::uint64_t seed : {26U, 44U, 894439U})
     run_without_failure({.first = seed, .scenario = plan_scenario_of}, "Plans invest*");

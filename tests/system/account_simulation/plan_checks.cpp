@@ -70,6 +70,8 @@ void PlanChecks::track_membership(const Message& event) {
     followers_.erase(investor);
     cancel_deposits(investor);
   };
+  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event); ceiling && ceiling->risk_fraction > Ratio{})
+    risk_ceilings_[ceiling->investor] = *ceiling->risk_fraction;
   if (const auto* set = std::get_if<PlanSet>(&event)) {
     plans_[set->plan.name] = set->plan;
     if (set->action == PlanAction::remove) plans_.erase(set->plan.name);
@@ -183,6 +185,8 @@ std::optional<Money> PlanChecks::equity_of(InvestorId investor, const PlanPart& 
 // An entry's value is at most its capital times the risk fraction over the stop ratio. A tenth is added for costs and reserves.
 Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part) const {
   Ratio risk = part.terms.risk_fraction;
+  if (const auto ceiling = risk_ceilings_.find(due.rows.front().investor); ceiling != risk_ceilings_.end() && !part.is_held())
+    risk = std::min(risk, ceiling->second);
   for (const auto& [subscription, holding] : holdings_)
     if (holding.terms.investor == due.rows.front().investor && holding.terms.source == part.source)
       risk = std::min(risk, holding.terms.terms.risk_fraction);

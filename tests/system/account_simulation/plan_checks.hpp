@@ -108,6 +108,7 @@ class PlanChecks {
   std::map<InvestorId, PlanId> followers_;
   std::map<SubscriptionId, Holding> holdings_;
   std::map<GroupId, Pool> pools_;
+  std::map<InvestorId, Ratio> risk_ceilings_;
   std::map<DepositKey, Deposit> deposits_;
   std::set<DepositKey> kept_as_cash_;
   std::map<IdempotencyKey, DepositAllocation> allocations_;  // by the key of their allotments
