@@ -59,7 +59,7 @@ class PaperParityTest(ProgramTest):
                 fills[key] = fills.get(key, 0) + int(row["qty"])
         return [f"{day} {side} {quantity} {name} {float(price):g}" for (day, side, name, price), quantity in fills.items()]
 
-    def paper(self, data):
+    def paper(self, data, fill_count=0):
         profile = self.profile
         if data == "remote":
             self.start("tally", "venue", "run", "--data", "venue", "--profile", "account.yaml")
@@ -85,6 +85,11 @@ class PaperParityTest(ProgramTest):
             self.tally(*play, "--count", 1)
             self.tally("fact", "import", "facts.csv", "--book", "--data", data)
         self.tally(*play)
+        if data == "remote":  # `venue bars` does not wait for a trade at the last bar's close
+            self.eventually(lambda: len(self.fills(data)) >= fill_count)
+        return self.fills(data)
+
+    def fills(self, data):
         rows = json.loads(self.tally("table", "exec_report_history", "--json", "--data", data))
         return [f"{time.gmtime(row['ts'] // 10**9).tm_mday:02} {row['side'].lower()} {row['fillQty']} {row['symbol']} "
                 f"{float(row['fillPrice']):g}" for row in rows]
@@ -93,7 +98,7 @@ class PaperParityTest(ProgramTest):
         self.assertEqual(self.backtest(), list(expected))
         for data in ("embedded", "remote"):
             with self.subTest(data):
-                self.assertEqual(self.paper(data), list(expected))
+                self.assertEqual(self.paper(data, len(expected)), list(expected))
 
     def test_quote_bars_trade_at_the_ask_and_the_bid(self):
         columns = ",".join(f"{side}_{field}" for side in ("bid", "ask") for field in ("open", "high", "low", "close"))
