@@ -84,6 +84,11 @@ class Skips(FakeProjectTest):
             self.assertEqual(finished.returncode, 1)
             self.assertTrue(finished.stdout.endswith(f"built {broken}\n"), finished.stdout)
 
+    def test_the_names_of_failed_tests_follow_their_output(self):
+        lines = self.run_tests({"passes": "false", "second": "seq 50 && false"}).stdout.splitlines()
+        self.assertRegex(lines[-3], "^failed: a: passes ")
+        self.assertRegex(lines[-2], "^failed: a: second ")
+
     def test_a_skip_is_reported_and_fails_only_if_it_is_not_allowed(self):
         commands = {"disk": "echo SKIPPED: no tmpfs && exit 77", "page": "echo SKIPPED: npm failed && exit 77"}
         lenient = self.run_tests(commands)
