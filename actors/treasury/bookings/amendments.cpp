@@ -14,7 +14,6 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
-#include "actors/treasury/fees/late_day.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 #include "actors/treasury/payouts/solvency.hpp"

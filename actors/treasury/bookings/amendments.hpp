@@ -35,6 +35,9 @@ std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const Am
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft);
 // Adds the assessment that a payout had on a lost day: at that day's closing prices, but before its management fee and hurdle.
 void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraft& draft);
+// If the assessment of a dated withdrawal's day waited for its closing prices, it includes the deposits of that wait. They must
+// not dilute the withdrawal's share of the high-water mark, or sleep would change the fee. This adds the assessment without them.
+void add_assessment_before_later_deposits(InvestorId investor, Time value_at, TreasuryDraft& draft);
 
 // deposit_table.cpp
 std::optional<FactRefusal> book_deposits(const DepositsChecked& table, TreasuryDraft& draft);

@@ -2,6 +2,7 @@
 // attached to the command.
 #include <algorithm>
 
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
@@ -98,6 +99,13 @@ std::string dated_terms_title(const FeeTerms& terms) {
          " (period in months: " + std::to_string(terms.period_months) + "), ";
 }
 
+// The latest time before `at` that no assessment has. Other investors' added assessments may precede the same day.
+Time free_instant_before(const std::vector<const FeeBasisRecorded*>& history, Time at) {
+  at = at + -1;
+  while (std::ranges::count(history, at, &FeeBasisRecorded::effective_at) > 0) at = at + -1;
+  return at;
+}
+
 }  // namespace
 
 void add_missing_fee_days(Time from, const std::map<Time, std::vector<PeriodMark>>& marks, TreasuryDraft& draft) {
@@ -135,9 +143,8 @@ void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraf
   });
   if (next == history.end() || (*next)->occasion != FeeOccasion::day_end) return;
   const FeeBasisRecorded& day = **next;
-  FeeBasisRecorded added{0, FeeOccasion::flow, day.effective_at + -1, day.bookings, false, {}, day.marks, draft.now(), true};
-  while (std::ranges::count(history, added.effective_at, &FeeBasisRecorded::effective_at) > 0)  // of other investors
-    added.effective_at = added.effective_at + -1;
+  const Time at = free_instant_before(history, day.effective_at);
+  FeeBasisRecorded added{0, FeeOccasion::flow, at, day.bookings, false, {}, day.marks, draft.now(), true};
   const auto cost = [&](const FeeBasis& row, FeeOccasion occasion) {
     const FeeResult fee = compute_fee(row, occasion, state.minimum_unit);
     return fee.charged + whole_units(fee.accrued, state.minimum_unit).whole;
@@ -152,6 +159,39 @@ void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraf
   }
   added.assessment = draft.next_assessment();
   draft(std::move(added));
+}
+
+void add_assessment_before_later_deposits(InvestorId investor, Time value_at, TreasuryDraft& draft) {
+  if (!values_missed_days(draft.base().rules)) return;
+  const TreasuryState& state = draft.state();
+  const std::vector<const FeeBasisRecorded*> history = assessments_in_order(state.fees.history);
+  std::optional<Money> earlier_mark;
+  std::optional<Time> first_at;
+  for (const FeeBasisRecorded* basis : history) {
+    const auto rows = std::ranges::equal_range(basis->rows, investor, {}, &FeeBasis::investor);
+    const auto row = std::ranges::find(rows, FactKind::performance_fee, &FeeBasis::kind);
+    if (row == rows.end()) continue;
+    if (basis->effective_at <= value_at) {
+      if (!first_at) earlier_mark = compute_fee(*row, basis->occasion, state.minimum_unit).high_water_mark;
+      continue;
+    }
+    first_at = first_at.value_or(basis->effective_at);
+    if (!earlier_mark || row->terms != FeeTermsChange::none || row->outflow != Money{}) return;
+    if (basis->occasion != FeeOccasion::day_end) {
+      if (row->charged_by != 0) return;
+      continue;
+    }
+    const Money deposits = row->carried - *earlier_mark;
+    if (*first_at <= basis->effective_at || deposits <= Money{}) return;
+    FeeBasis before = *row;
+    before.equity -= deposits;
+    before.carried -= deposits;
+    before.charged_by = 0;
+    const Time at = free_instant_before(history, basis->effective_at);
+    draft(FeeBasisRecorded{
+        draft.next_assessment(), FeeOccasion::flow, at, basis->bookings, false, {before}, basis->marks, draft.now(), true});
+    return;
+  }
 }
 
 std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const AmendBooks& command, AmendmentPlan& plan) {
