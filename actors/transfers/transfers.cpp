@@ -262,9 +262,12 @@ void Transfers::decide(const State& state, const CancelTransfer& command, const 
                           std::to_string(transfer->number) + " --reason 'never arrived'`");
   if (transfer->status > TransferStatus::requested) {
     const bool collecting = transfer->is_open() && transfer->status == TransferStatus::approved;
-    return steps.deny(Code::TRANSFER_STATE, transfer_state_text(*transfer) +
-                                                (collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits"
-                                                            : ", and can no longer be cancelled"));
+    const bool is_booked = (transfer->kind == TransferKind::deposit || transfer->kind == TransferKind::withdrawal) &&
+                           transfer->status >= TransferStatus::collected && transfer->status <= TransferStatus::confirmed;
+    std::string reason = transfer_state_text(*transfer);
+    reason += collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits" : ", and can no longer be cancelled";
+    if (is_booked && advises_undo(moment.rules)) reason += ". If it is a mistake, find its booking with `tally undo`";
+    return steps.deny(Code::TRANSFER_STATE, reason);
   }
   steps.close(*transfer, TransferStatus::cancelled, command.note);
 }

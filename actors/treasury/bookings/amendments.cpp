@@ -85,7 +85,10 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
   const Money explained =
       !event.rebooked && state.cash_check.missing + unverified_cash >= -event.amount ? std::min(held, -event.amount) : Money{};
   const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later_flows, Money{}));
-  const Money available_cash = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
+  const bool may_overdraw =
+      corrects_invested_payments(state.rules) && event.rebooked && state.plans.followers.contains(event.investor);
+  const Money available_cash =
+      (may_overdraw ? equity : std::min(unallotted_cash(state, state.accounts[index->second]), equity)) + refund;
   const Money covered = -whole_units(-available_cash, state.minimum_unit).whole;  // the fees' fractions are not booked
   if (-event.amount <= (fees.corrections.empty() ? available_cash : covered)) return std::nullopt;
   if (solvency.held_back() > explained && -event.amount > equity + refund)
@@ -96,7 +99,9 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
       Code::INSUFFICIENT_CASH,
       name + " can cover only " + recorded_money_text(std::max(available_cash, Money{})) + " of the " +
           recorded_money_text(-event.amount) +
-          " from free cash that they owned on that date. Check the date, or release the rest with `tally subscription release`"};
+          (may_overdraw ? " from the equity that they owned on that date. Check the investor and the date"
+                        : " from free cash that they owned on that date. Check the date, or release the rest with `tally "
+                          "subscription release`")};
 }
 
 bool completes_waiting_payout(const TreasuryState& state, const BooksAmended& event) {

@@ -73,7 +73,10 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
     const InvestorId investor = later->rows.begin()->second.investor;
     const InvestorAccount& account = account_of_investor(state, investor);
     const bool lacks_equity = equities[investor] > std::max(equity_of(state, state.account_index.at(investor)), Money{});
-    const bool lacks_cash = account.cash >= Money{} && cash[investor] > account.cash + std::max(account.unpaid, Money{});
+    const bool may_overdraw = corrects_invested_payments(state.rules) && booking.id.kind == BookingKind::deposit &&
+                              state.plans.followers.contains(investor);
+    const bool lacks_cash =
+        !may_overdraw && account.cash >= Money{} && cash[investor] > account.cash + std::max(account.unpaid, Money{});
     if (lacks_equity || lacks_cash)
       return blocked_by(state, *later,
                         "has taken money that " + std::string(investor.text()) + " got from " + booking_name(booking.id));

@@ -138,9 +138,13 @@ void leave_plan(PlanRegister& plans, InvestorId investor) {
   drop_from_rebalances(plans, {investor});
 }
 
-// Queues a follower's deposit for investment. A negative deposit is a reversal, and queues a recall of the invested money.
+// Queues a follower's deposit for investment. A negative deposit is a reversal, and queues a recall of the invested money. So
+// does a withdrawal that is moved to the follower.
 void update_plan_register(TreasuryState& state, const InvestorLedgerUpdated& update) {
   PlanRegister& plans = state.plans;
+  const bool is_moved_payout = update.reason == LedgerReason::withdrawal && update.rebooked && update.amount < Money{};
+  if (is_moved_payout && corrects_invested_payments(state.rules) && plans.followers.contains(update.investor))
+    plans.waiting.push_back({update.investor, update.key, InvestmentStep::recall, {}, update.at});
   if (!lists_deposits(state) || update.reason != LedgerReason::deposit || state.opening.contains(update.investor)) return;
   const bool follows = plans.followers.contains(update.investor);
   if (update.amount < Money{}) {

@@ -8,6 +8,7 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/core/failure.hpp"
@@ -82,28 +83,35 @@ void add_overdraft_tasks_without_plans(const TreasuryState& treasury, const Tran
   }
 }
 
-std::set<InvestorId> owners_of_reversed_deposits(const TreasuryState& treasury, const TransfersState& transfers) {
+// The investors who lost a deposit by its reversal, or to whom a withdrawal was moved.
+std::set<InvestorId> investors_debited_by_corrections(const TreasuryState& treasury, const TransfersState& transfers) {
   std::set<InvestorId> investors;
   for (const auto& [number, transfer] : transfers.closed)
     if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed)
       investors.insert(transfer.investor);
-  for (const auto& [serial, booking] : treasury.bookings.kept)
-    if (booking.id.kind == BookingKind::deposit && booking.reversed_by)
+  std::set<IdempotencyKey> withdrawal_reversals;
+  for (const auto& [serial, booking] : treasury.bookings.kept) {
+    const bool is_withdrawal = booking.id.kind == BookingKind::withdrawal;
+    const bool was_moved =
+        is_withdrawal && !withdrawal_reversals.empty() && withdrawal_reversals.contains(rebooking_key(booking.key));
+    if (is_withdrawal && booking.reversed_by) withdrawal_reversals.insert(*booking.reversed_by);
+    if (booking.reversed_by ? booking.id.kind == BookingKind::deposit : was_moved)
       for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
+  }
   return investors;
 }
 
-// Charges often leave a small overdraft, so a small one is reported only after a deposit was reversed.
+// Charges often leave a small overdraft, so a small one is reported only after a correction.
 void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  const std::set<InvestorId> reversed = owners_of_reversed_deposits(treasury, reading.state<Transfers>(account));
+  const std::set<InvestorId> corrected = investors_debited_by_corrections(treasury, reading.state<Transfers>(account));
   for (const bool is_large : {true, false})  // large ones first, so that the row limit hides no warning
     for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
       const InvestorAccount& books = treasury.accounts[index];
       const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
       if (overdraft < small_balance_limit(treasury.minimum_unit) || is_large_overdraft(treasury, index, overdraft) != is_large)
         continue;
-      if ((!is_large && !reversed.contains(books.investor)) || (books.positions.empty() && treasury.insolvent.contains(index)))
+      if ((!is_large && !corrected.contains(books.investor)) || (books.positions.empty() && treasury.insolvent.contains(index)))
         continue;
       if (tasks.is_full(Code::CASH_OVERDRAWN))
         tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), "", "");  // counted, but not listed

@@ -87,6 +87,7 @@ TEST_CASE("A large withdrawal is requested, approved, collected, sent and confir
   CHECK(account.newest().status == Status::collected);
   CHECK(account.cash("ann") == Money::whole(75'000));
   CHECK(account.submit(CancelTransfer{account.key(), OperatorId("ada"), account.newest().number}) == "TRANSFER_STATE");
+  CHECK(account.rig.last<CommandDenied>().reason.ends_with("`tally undo`"));
   other = account.step(Action::send);
   other.amount = Money::whole(24'990);
   CHECK(account.submit(other) == "AMOUNT_MISMATCH");

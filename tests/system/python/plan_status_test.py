@@ -117,6 +117,15 @@ class PlanStatus(lifecycle_test.Fund):
         self.assertIn("sells 20 SPY", self.run_line(f"transfer reverse {number} --reason returned"))
         self.follow("warning CASH_OVERDRAWN bob", 0)
 
+    def test_even_a_small_payout_that_is_moved_to_a_follower_lists_their_sale(self) -> None:
+        self.set_plan("create", 1)
+        self.act("investor add bob 50000", "investor deposit ann 200 --keep-cash")
+        self.act("investor withdraw ann 200")
+        sale = "`tally investor rebalance bob`, which at the last prices sells 2 SPY"
+        self.assertIn(sale, self.run_line("undo withdrawal 1 --to bob --reason typo"))
+        self.follow("info CASH_OVERDRAWN bob", 0)
+        self.assertEqual(self.position("bob"), 498)
+
     def test_an_overdraft_is_reported_even_without_a_plan_or_a_known_reversal(self) -> None:
         self.set_plan("create", 1)
         self.act("investor add bob 10000", "investor deposit bob 3000")

@@ -125,12 +125,12 @@ struct Sentence {
   std::string operator()(const auto&) const { return ""; }
 };
 
-// If reversing a deposit overdraws an investor who follows a plan, describes the sales that are needed.
+// If a reversed deposit or a moved withdrawal overdraws an investor who follows a plan, describes the sales that are needed.
 void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& lines) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
       const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
-      if (!moved || moved->reason != LedgerReason::deposit || moved->amount >= Money{}) continue;
+      if (!moved || (moved->reason != LedgerReason::deposit && !moved->rebooked) || moved->amount >= Money{}) continue;
       try {
         const auto journal = node.journal();
         ShardReading reading(*journal, node.account());
