@@ -52,8 +52,6 @@ class LostHistory {
   }
 
  private:
-  static constexpr std::int64_t one_trade_ns = 600 * ns_per_s;      // between the fills of one order and of its retries
-  static constexpr std::int64_t entry_ns = ns_per_day / 2;          // an entry may be a limit order
   static constexpr std::int64_t payment_delay_ns = 5 * ns_per_day;  // from a value date to its trades, over a long weekend
 
   struct Payment {
@@ -107,7 +105,7 @@ class LostHistory {
       const auto previous =
           std::find_if(trades_.rbegin(), trades_.rend(), [&](const Trade& trade) { return trade.book == &book; });
       const bool continues = previous != trades_.rend() && sign(previous->after - previous->before) == sign(row.quantity) &&
-                             at - previous->last_at <= (previous->enters() ? entry_ns : one_trade_ns);
+                             at - previous->last_at <= lost_trade_gap_ns(previous->enters());
       const bool follows_exit = previous == trades_.rend() ? row.traded_before > at
                                                            : previous->follows_exit || row.traded_before > previous->traded_after;
       Trade& trade =

@@ -6,6 +6,9 @@
 
 namespace tally {
 
+// The longest time between two fills of one trade, which includes the retries of its order. An entry may be a limit order.
+constexpr std::int64_t lost_trade_gap_ns(bool enters) { return enters ? ns_per_day / 2 : 600 * ns_per_s; }
+
 // The arguments of one InvestmentStep::settle (actors/investor/lost_capital.cpp).
 struct LostFlow {
   IdempotencyKey key;  // of a payout, or of a fill that shows a rebalance. It is empty for the deposits

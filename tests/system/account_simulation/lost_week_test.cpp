@@ -265,6 +265,28 @@ TEST_CASE("Neither a reversal nor an exit in two fills is taken for a lost rebal
   CHECK(club.positions() == expected);
 }
 
+TEST_CASE("An exit that needed a second order is not taken for a lost rebalance") {
+  LostPlanTrades club(2);
+  club.move("B", "140");
+  club.back_up_with_outsider();
+  club.unfilled = {"B"};
+  club.signal("B", 0, "0.1");
+  const ClientOrderId order = club.rig.venue.open_orders().at(0);
+  club.fill(order, Quantity::whole(7));
+  club.unfilled.clear();
+  club.submit(club.rig.venue.cancel(order, club.rig.now));
+  club.pass(120);
+  REQUIRE(club.rig.venue.position(ProductId("B")) == Quantity{});
+  club.wait_seconds(86'400);
+  club.signal("A", 1, "0.1");
+  const auto expected = club.positions();
+  club.restore();
+  club.signal("A", 1, "0.1");
+  REQUIRE(club.run(club.assignment(club.open_fills().front(), "bob")) == "");
+  club.assign(true);
+  CHECK(club.positions() == expected);
+}
+
 TEST_CASE("A plan's lost orders get their original shares, whatever the source has signalled since") {
   const std::uint64_t seed = GENERATE(1U, 2U, 3U);
   const bool is_entry_lost = GENERATE(false, true);

@@ -6,6 +6,7 @@
 #include "actors/investor/plan_allocation.hpp"
 #include "actors/rules/trading_costs.hpp"
 #include "actors/subscription/sizing.hpp"
+#include "actors/treasury/plans/lost_flows.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "market/lots/lots.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -33,27 +34,35 @@ Money capital_deposited_later(const PastInvestors& past, const Investor::State& 
   return missing > Money{} ? prorated(missing, gain_of(subscription), gains) : Money{};
 }
 
-// Whether a lost order has resized the position of an investor without a payment. Only a whole order shows that, because an
-// entry or an exit can have several fills.
+// Whether a lost trade has resized the position of an investor without a payment. Only a whole trade shows that, because an entry
+// or an exit can have several fills and retries.
 bool follows_rebalance(const LostOrder& order, const InvestorAmounts& paid) {
-  struct Change {
+  struct Trade {
     Quantity before, after, lot;
+    const LostFill* last = nullptr;
+
+    bool resizes() const { return sign(before) == sign(after) && std::min(abs(before), abs(after)) >= lot; }
+    bool enters() const { return !resizes() && abs(after) >= lot; }
   };
-  std::map<std::pair<ClientOrderId, SubscriptionId>, Change> changes;
+  std::map<SubscriptionId, std::vector<Trade>> trades;
   for (const LostFill& other : order.fills) {
     const Booking* booking = other.at <= order.at && !order.is_own(other) ? order.assignment_of(other) : nullptr;
     if (!booking) continue;
     const Quantity lot = order.past.books.markets.at(other.product).terms.lot;
+    const auto continues = [&](const Trade& trade, Quantity quantity) {
+      return sign(trade.after - trade.before) == sign(quantity) &&
+             ((!other.order.empty() && other.order == trade.last->order) ||
+              other.at - trade.last->at <= lost_trade_gap_ns(trade.enters()));
+    };
     for (const auto& [owner, row] : booking->rows) {
       if (paid.contains(owner.first) || row.quantity == Quantity{}) continue;
-      const Change first{row.position_after - row.quantity, {}, lot};
-      changes.try_emplace({other.order, owner.second}, first).first->second.after = row.position_after;
+      std::vector<Trade>& own = trades[owner.second];
+      if (own.empty() || !continues(own.back(), row.quantity)) own.push_back({row.position_after - row.quantity, {}, lot});
+      own.back().after = row.position_after;
+      own.back().last = &other;
     }
   }
-  return std::ranges::any_of(changes, [](const auto& one) {
-    const auto& [before, after, lot] = one.second;
-    return sign(before) == sign(after) && std::min(abs(before), abs(after)) >= lot;
-  });
+  return std::ranges::any_of(trades, [](const auto& own) { return std::ranges::any_of(own.second, &Trade::resizes); });
 }
 
 // A plan gives its part a share of each payment, and of the whole equity at a rebalance.
