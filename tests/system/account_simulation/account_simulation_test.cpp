@@ -296,6 +296,10 @@ TEST_CASE("The status's remedy ends an exit at a spot venue if short fractions a
   CHECK(run_without_failure({.first = 896192, .scenario = moving_scenario_of}, "Lots move*").of("missing lots bought") == 1);
 }
 
+TEST_CASE("A roll back into the old contract ends the exit of the first roll") {
+  run_without_failure({.first = 930378, .scenario = moving_scenario_of}, "Lots move*");
+}
+
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
   run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
 }

@@ -318,7 +318,11 @@ void PlanChecks::hold_flat(SubscriptionId subscription) {
 
 void PlanChecks::on_signal(const SignalReceived& signal, SubscriptionId subscription) {
   Holding& holding = holdings_.at(subscription);
-  if (holding.terms.product != signal.product || (signal.roll && signal.direction.value != 0)) return;
+  if (holding.terms.product != signal.product) return;
+  if (signal.roll && signal.direction.value != 0) {  // a roll back into the old contract keeps what has not exited yet
+    if (side_of(subscription) == signal.direction.value && !holding.stays_flat) holding.exit_side = 0;
+    return;
+  }
   if (std::exchange(holding.direction, signal.direction.value) == -signal.direction.value) holding.stop_ratio.reset();
   holding.exit_side = side_of(subscription) == holding.direction ? 0 : side_of(subscription);
   if (!signal.roll) holding.stays_flat = false;

@@ -253,13 +253,15 @@ void buy_missing_lots(World& world) {
     if (gap.remedy.find("buy at least") != std::string::npos) products.insert(gap.row.product);
   for (const ProductId product : products) {
     ResolveDrift assignment{world.next_key(), universe().operator_name, 0, "covered", {}, world.broker().price(product)};
+    const Quantity lot = universe().definition(product).lot;
     Quantity owed;
     for (const auto& [id, book] : world.oracle().subscriptions())
       if (const Quantity position = book.balances.position(product); position < Quantity{}) {
+        if (-position >= lot) violate(ending_invariant, id, "is still short by", -position, "after its flatten");
         assignment.shares.push_back({id, -position, {}});
         owed -= position;
       }
-    const Quantity lot = universe().definition(product).lot, bought = multiple_of(owed + lot - Quantity::from_units(1), lot);
+    const Quantity bought = multiple_of(owed + lot - Quantity::from_units(1), lot);
     *assignment.shares.front().quantity += bought - owed;
     world.log().coverage.count("missing lots bought");
     world.broker().liquidate(product, bought, *assignment.price, {}, false);
