@@ -363,6 +363,14 @@ TEST_CASE("A part buys with its own idle capital although another part lacks the
   run_without_failure({.first = 898919, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
+TEST_CASE("A payout leaves a part that writes options within the strike of one contract") {
+  run_without_failure({.first = 931105, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("A payout is not taken from the free cash that covers the debt of a dropped part") {
+  run_without_failure({.first = 931392, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
 TEST_CASE("A fee that a rebalance collects does not lift the part that owed it above its weight") {
   run_without_failure({.first = 899067, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }

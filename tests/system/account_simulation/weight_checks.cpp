@@ -47,14 +47,27 @@ void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, 
   world.log().coverage.count("rebalanced size checked");
 }
 
+// A written option ties up its strike, in addition to its premium. Zero unless the source is short in such a product.
+Money strike_of_written_lot(AccountingWorld& world, SignalSourceId source, const ProductDefined& product) {
+  const auto writes = [&](const auto& one) {
+    return one.second.terms.source == source && one.second.terms.product == product.product && one.second.direction < 0;
+  };
+  if (!product.contract || product.contract->kind == ContractKind::future ||
+      std::ranges::none_of(world.plans().holdings(), writes))
+    return {};
+  return traded_value(product.product, product.contract->strike, product.lot);
+}
+
 // The capital that the plan's dearest lot needs, at the widest stop ratio of these histories.
 Money capital_of_dearest_lot(AccountingWorld& world, const InvestmentPlan& plan) {
   Money capital;
   for (const PlanPart& part : plan.parts)
     for (const ProductId product : part.products) {
       const Ratio risk = part.terms.risk_fraction, stop = std::max(Ratio::parse("0.12"), risk);
-      const Money value = dollar_value(world, product, accounting_universe().definition(product).lot);
-      capital = std::max(capital, fraction_of(value, stop.units(), risk.units()));
+      const ProductDefined& definition = accounting_universe().definition(product);
+      const Money value = dollar_value(world, product, definition.lot);
+      capital = std::max({capital, fraction_of(value, stop.units(), risk.units()),
+                          value + strike_of_written_lot(world, part.source, definition)});
     }
   return capital;
 }
