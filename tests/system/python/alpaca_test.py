@@ -265,10 +265,11 @@ class AlpacaStops(StopTest):
         self.await_alert("STOP_RESTORED")
 
     def test_the_lost_nodes_stop_protects_a_lost_entry_and_its_fill_is_listed(self):
+        def status_with_resting_stops():
+            status = " ".join(self.run_tally("status", "--data", "data").stdout.split())
+            return "stops in X keep resting" in status and status
         entry, held, stop = self.lose_an_entry()
-        status = " ".join(self.run_tally("status", "--data", "data").stdout.split())
-        self.assertIn("stops in X keep resting", status)
-        self.assertNotIn("STOP_NOT_RESTING", status)
+        self.assertNotIn("STOP_NOT_RESTING", self.wait(status_with_resting_stops))
         self.assertEqual(self.open_orders(), [stop])
         self.fill(stop, "89")
         [sale] = self.wait(lambda: self.listed_fills()[1:])

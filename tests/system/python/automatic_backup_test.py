@@ -90,8 +90,8 @@ class AutomaticBackups(ServiceTest):
         for name in "abc":
             self.tally("backup", "--automatic=disk", "--data", name)
         self.do("backup --automatic other")
-        self.assertEqual({row["node"]: Path(row["folder"]).name for row in self.ask("health")["backups"]},
-                         {"a": "disk", "b": "disk", "c": "other"})
+        folders = {"a": "disk", "b": "disk", "c": "other"}  # the report of a slow peer may be old or missing
+        self.eventually(lambda: {row["node"]: Path(row["folder"]).name for row in self.ask("health")["backups"]} == folders)
         self.do("backup --automatic none")
         self.assertIn("no backup folder", self.attempt("backup").stderr)
         self.tally("restore", "--from=disk", "--data=d")

@@ -370,6 +370,10 @@ class BundledAdapterTest(SelftestCase):
             return re.findall(f"`tally ({start}[^`]*)`", self.run_tally("status").stdout)
         return shlex.split(self.eventually(printed)[0])
 
+    def await_status_without(self, pattern):
+        """`tally status` waits only two seconds for a new health check, and then prints the previous one."""
+        self.eventually(lambda: not re.search(pattern, self.run_tally("status").stdout))
+
     def check_a_mistaken_funding_returns(self, equities):
         for number, name, payer in ((3, "typo", "ann"), (5, "slip", "bob")):  # the same amount must find each payer
             self.tally("investor", "add", name, 300, "--from", payer)
@@ -381,7 +385,7 @@ class BundledAdapterTest(SelftestCase):
             self.assertIn(f"unless you already have, run {back}", self.run_tally(*undo_withdrawal).stderr)
             self.tally(*self.advised_command(f"investor deposit {payer} 300"))
             self.eventually(lambda: self.run_tally("reconcile") and payer not in self.tally("transfer", "list"))
-            self.assertNotIn("CASH_", self.run_tally("status").stdout)
+            self.await_status_without("CASH_")
             rows = json.loads(self.tally("statement", "--json"))["investors"]
             self.assertEqual({row["investor"]: equity for row in rows if (equity := Decimal(row["virtual_capital"]))}, equities)
 
@@ -394,7 +398,7 @@ class BundledAdapterTest(SelftestCase):
         self.tally(*confirm)
         self.assertEqual(self.run_tally("reconcile").returncode, 0)
         self.assertEqual(json.loads(self.tally("transfer", "list", "--json")), [])
-        self.assertNotRegex(self.run_tally("status").stdout, "CASH_|MONEY_TO_SEND")
+        self.await_status_without("CASH_|MONEY_TO_SEND")
         rows = json.loads(self.tally("statement", "--json"))["investors"]
         self.assertEqual({row["investor"]: Decimal(row["virtual_capital"]) for row in rows}["ann"], equities["ann"] + 500)
         self.tally("replay", "--verify")
