@@ -300,6 +300,15 @@ TEST_CASE("A roll back into the old contract ends the exit of the first roll") {
   run_without_failure({.first = 930378, .scenario = moving_scenario_of}, "Lots move*");
 }
 
+TEST_CASE("A rebalance enters after a flatten for a held part with dust, and for a part that joins the plan again") {
+  for (const std::uint64_t seed : {940644U, 941104U})
+    run_without_failure({.first = seed, .scenario = moving_scenario_of}, "Lots move*");
+}
+
+TEST_CASE("A position that a fee in the coin has reversed grows by its source's stop ratio") {
+  run_without_failure({.first = 941934, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
   run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
 }

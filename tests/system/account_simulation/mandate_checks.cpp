@@ -107,6 +107,7 @@ void MandateChecks::on_change(const ChangeSubscription& change, const Subscripti
 // A part of a plan may name a different contract than its subscription, so all parts with the same source count.
 void MandateChecks::on_plan_terms(const InvestmentPlan& plan, const SubscriptionUpdated& updated, Mandate& mandate) {
   if (!updated.terms.active) return mandate.loss_limit.reset();
+  if (!mandate.terms.active) mandate.flattened = false;  // it joins a plan again, like a new subscription
   Ratio leverage, risk;
   for (const PlanPart& part : plan.parts) {
     if (part.source != updated.source) continue;

@@ -41,8 +41,11 @@ void PlanChecks::check_between_inputs() {
 }
 
 void PlanChecks::note_completed_exits() {
-  for (auto& [subscription, holding] : holdings_)
-    if (holding.exit_side != 0 && holding.exit_side != side_of(subscription)) holding.exit_side = 0;
+  for (auto& [subscription, holding] : holdings_) {
+    if (holding.exit_side == 0 || holding.exit_side == side_of(subscription)) continue;
+    if (side_of(subscription) != 0) holding.stop_ratio.reset();  // a fee in the coin made the exit pass through zero
+    holding.exit_side = 0;
+  }
 }
 
 std::string PlanChecks::first_unfinished_work(SimulatedNode& node) const {
@@ -412,6 +415,7 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   log_.coverage.count(!grows ? "position joined" : holding.must_keep_stop_level ? "protected position grown" : "position grown");
   if (!grows && (holding.stays_flat || stopped_out_.contains({intent.source, intent.product})))
     violate("no plan enters for a subscription that is flat by choice or after a stop", subscription, intent.signal);
+  if (!grows && intent.source == holding_source()) holding.exit_side = 0;  // it enters again, although its exit has left dust
   if (grows && holding.stop_ratio && intent.stop_loss_ratio != holding.stop_ratio)
     violate("a position that grows keeps its stop ratio and level", subscription, "had a ratio of", *holding.stop_ratio);
 }
