@@ -178,6 +178,10 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
     intent.open = rest - intent.close;
+  // A bust or a drift may have reduced the position during its exit. The exit's rest must not become an entry.
+  const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released), Quantity{});
+  if (exits_beyond_dust(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
+    intent.open = intent.open > Quantity{} ? entry_max : -entry_max;
   // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
   if (exits_beyond_dust(moment.rules) && sign(state.intent->close) == -sign(state.position) && unwanted(state) &&
       closable(state, held(state)))
