@@ -309,6 +309,18 @@ TEST_CASE("A position that a fee in the coin has reversed grows by its source's 
   run_without_failure({.first = 941934, .scenario = accounting_plan_scenario_of}, "Plans keep*");
 }
 
+TEST_CASE("A payout leaves the reserve of a follower who has withdrawn nearly everything") {
+  run_without_failure({.first = 951161, .scenario = accounting_plan_scenario_of}, "Plans keep*");
+}
+
+TEST_CASE("The repeated exit of a position that was busted meanwhile opens nothing") {
+  run_without_failure({.first = 950491, .scenario = plan_scenario_of}, "Plans invest*");
+}
+
+TEST_CASE("A leaver's fractions of a euro cover a smaller debt that a late correction has left") {
+  run_without_failure({.first = 951236, .scenario = accounting_scenario_of}, "Each subscription*");
+}
+
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") {
   run_without_failure({.first = 1080, .scenario = plan_scenario_of}, "Plans invest*");
 }

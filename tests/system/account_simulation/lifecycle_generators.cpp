@@ -95,11 +95,15 @@ constexpr Money leaver_dust_max = Money::whole(20);  // parts of lots remain
 
 void check_closed(AccountingWorld& world, InvestorId investor, Money earned, Money paid) {
   constexpr std::string_view invariant = "a closed investor keeps no position, currency debt or free cash";
+  Money spendable = world.oracle().equity(investor);  // a fraction of a euro cannot be sold, because it is below the pair's lot
+  for (const auto& [id, holding] : world.oracle().subscriptions())
+    if (holding.investor == investor && holding.euros > Money{} && holding.euros < Money::whole(1))
+      spendable -= world.oracle().in_dollars(holding.euros);
   for (const auto& [id, holding] : world.oracle().subscriptions()) {
     if (holding.investor != investor) continue;
     if (abs(holding.position) >= accounting_universe().definition(holding.product).lot)
       violate(invariant, id, "holds", holding.position);
-    const bool can_buy_a_euro = world.oracle().equity(investor) >= world.oracle().in_dollars(Money::whole(1));  // the pair's lot
+    const bool can_buy_a_euro = spendable >= world.oracle().in_dollars(Money::whole(1));
     const bool is_covered_dust = (holding.euros > -one_cent || !can_buy_a_euro) &&
                                  (paid == Money{} ||  // a correction after an earlier closing may have used up the cover
                                   world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros));
