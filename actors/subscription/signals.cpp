@@ -179,7 +179,9 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
     intent.open = rest - intent.close;
   // A bust or a drift may have reduced the position during its exit. The exit's rest must not become an entry.
-  const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released), Quantity{});
+  const bool has_turned = state.intent->close != Quantity{} && sign(state.position) == sign(state.intent->close);
+  const Quantity entered = has_turned ? abs(state.position) : Quantity{};
+  const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released) - entered, Quantity{});
   if (exits_beyond_dust(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
     intent.open = intent.open > Quantity{} ? entry_max : -entry_max;
   // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
