@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/rules/capital.hpp"
@@ -89,14 +90,17 @@ std::set<InvestorId> investors_debited_by_corrections(const TreasuryState& treas
   for (const auto& [number, transfer] : transfers.closed)
     if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed)
       investors.insert(transfer.investor);
-  std::set<IdempotencyKey> withdrawal_reversals;
+  std::map<IdempotencyKey, InvestorId> first_owners;  // of reversed withdrawals, by the reversal's key
   for (const auto& [serial, booking] : treasury.bookings.kept) {
-    const bool is_withdrawal = booking.id.kind == BookingKind::withdrawal;
-    const bool was_moved =
-        is_withdrawal && !withdrawal_reversals.empty() && withdrawal_reversals.contains(rebooking_key(booking.key));
-    if (is_withdrawal && booking.reversed_by) withdrawal_reversals.insert(*booking.reversed_by);
-    if (booking.reversed_by ? booking.id.kind == BookingKind::deposit : was_moved)
-      for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
+    if (booking.id.kind != BookingKind::deposit && booking.id.kind != BookingKind::withdrawal) continue;
+    const InvestorId owner = booking.rows.begin()->second.investor;
+    if (booking.id.kind == BookingKind::deposit) {
+      if (booking.reversed_by) investors.insert(owner);
+    } else if (booking.reversed_by) {
+      first_owners.emplace(*booking.reversed_by, owner);
+    } else if (const auto first = first_owners.find(rebooking_key(booking.key)); first != first_owners.end()) {
+      if (first->second != owner) investors.insert(owner);
+    }
   }
   return investors;
 }
