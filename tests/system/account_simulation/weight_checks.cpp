@@ -210,8 +210,9 @@ void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::
   const bool is_solvent =
       std::ranges::all_of(before.investors(), [&](const auto& one) { return before.equity(one.first) >= Money{}; });
   const Money payable = planned - receivables - held_back_from(world, command.key, from);
-  const bool is_covered = payable > Money::whole(100) && payable >= amount;
-  if (is_solvent && is_covered && (payout == world.transfers().end() || payout->second.amount != amount))
+  const Money paid = payout == world.transfers().end() ? Money{} : payout->second.amount;
+  const Money dust = Money::whole(100), paid_min = payable > dust && payable >= amount ? amount : payable - dust;
+  if (is_solvent && (paid < paid_min || paid > amount))
     violate("a payout that the plan covers is paid in full", investor, "has asked for", amount);
 
   const Money total = *planned_equity_of(world, investor, plan), costs = abs(planned - total - amount);
