@@ -75,6 +75,8 @@ struct Plan {
   int pause_ms = 20;          // of the load's senders
   std::size_t bars = bars_of_one;
   bool in_a_row = false;
+
+  bool mixes_versions() const { return faults.size() == 1 && faults.front()->name == "mixed-versions"; }
 };
 
 // Drills under way.
@@ -83,7 +85,8 @@ class Drill {
   Drill(Plan plan, const DrillSettings& settings)
       : plan_(std::move(plan)),
         settings_(settings),
-        world_(settings.directory, settings.profile, settings.nodes, settings.programs),
+        world_(settings.directory, settings.profile, settings.nodes, settings.programs,
+               plan_.mixes_versions() ? settings.means.old_tallyd : std::filesystem::path()),
         began_ns_(monotonic_ns()) {}
 
   DrillReport hold();
