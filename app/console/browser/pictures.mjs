@@ -29,14 +29,22 @@ try {
   await photograph(await world.page('fay'), 'investor', 'investors');
   world.add_user(world.data, 'pat', 'provider', 'gold-desk');
   await photograph(await world.page('pat'), 'provider', 'signals');
+} finally {
+  await world.end();
+}
 
+// The year's node serves a console of its own, and only that one could start a drill.
+const drills = new World();
+try {
+  await drills.begin();
+  const page = await drills.page('ada');
   await visit(page, 'drills');
   await press(page, 'Start Leader killed');
   await page.locator('.verdict').waitFor({ timeout: 300_000 });
   await page.getByRole('button', { name: /actors run on .* unreachable/ }).last().click();
   await photograph(page, 'drill', 'drills/1');
 } finally {
-  await world.end();
+  await drills.end();
 }
 
 const cluster = new Cluster();
