@@ -55,8 +55,11 @@ class ConfigTest(ProgramTest):
         return (self.folder / name).read_text()
 
     def edit(self, name, old, new):
+        """Replaces the file in one step. On a busy disk, a rewritten file stays empty for long enough to be refused."""
         self.assertIn(old, self.read(name))
-        self.write(name, self.read(name).replace(old, new))
+        edited = self.write("edited.tmp", self.read(name).replace(old, new))
+        shutil.copymode(self.folder / name, edited)
+        edited.replace((self.folder / name).resolve())
 
     def limits(self):
         limits = self.ask("state", shard="demo", entity="risk_authority/demo")["state"]["limits"]

@@ -111,7 +111,8 @@ std::set<std::string> AccountConfiguration::compare_local_files() {
     for (const DifferingFile& file : edit.differing)
       if (file.state != FileState::edited) differing_.push_back(file);
   } catch (const ProfileError& error) {
-    report_refused(bundled_profile, error.what());
+    // A file that has changed since it settled may be half written. The next scan reads it again.
+    if (stamps_seen_.ends_with(local_.stamps(bundle_))) report_refused(bundled_profile, error.what());
   }
   std::set<std::string> conflicts;
   for (const DifferingFile& file : differing_)
