@@ -53,6 +53,12 @@ Money debt_of(const State& state, const Investor::Holding& holding) {
   return std::max(-equity(holding.stake, flat ? Price{} : mark_of(state, holding.product)) - holding.buffer, Money{});
 }
 
+Money total_debt(const State& state) {
+  Money debts;
+  for (const auto& [subscription, holding] : state.holdings) debts += debt_of(state, holding);
+  return debts;
+}
+
 // The equity that a subscription lacks to hold delivered shares, such as the unpaid strike of exercised calls.
 Money unfunded_delivery(const State& state, const Investor::Holding& holding) {
   const Stake& stake = holding.stake;
@@ -92,12 +98,9 @@ Money allottable(const State& state) {
 
 // Free cash that covers a subscription's debt cannot be used for trading. It may be allotted only to that subscription.
 Denial check_debt_coverage(const State& state, SubscriptionId target, Money amount) {
-  Money debts, repaid;
-  for (const auto& [subscription, holding] : state.holdings) {
-    const Money debt = debt_of(state, holding);
-    debts += debt;
-    if (subscription == target) repaid = std::min(amount, debt);
-  }
+  const Money debts = total_debt(state);
+  const auto funded = state.holdings.find(target);
+  const Money repaid = funded == state.holdings.end() ? Money{} : std::min(amount, debt_of(state, funded->second));
   if (amount == repaid) return {};
   if (state.insolvent)
     return {Code::SHORTFALL_OPEN, "the investor's equity is negative. Deposit enough to cover the shortfall first"};

@@ -22,6 +22,7 @@ void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& m
 
 // A holding's negative equity, as a positive amount. The investor's free cash must cover it.
 Money debt_of(const State& state, const Investor::Holding& holding);
+Money total_debt(const State& state);
 
 // The equity that a subscription lacks for delivered shares, which bypass position sizing. The investor's free cash must cover
 // this amount. For exercised calls it is the unpaid strike.

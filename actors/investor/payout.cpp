@@ -54,8 +54,7 @@ std::vector<WithdrawalRow> plan_follower_releases(const Investor::State& state, 
   const Money cash = whole(state.unallotted - state.payable + whole(state.buffer) - cleared.pending_deposits);
   if (amount == Money{} || (pending.requests > 0 && cash >= amount) || pending.requests >= Investor::withdrawal_requests_max)
     return {};
-  Money debts;  // the free cash that covers them is no surplus over the plan's weights
-  for (const auto& [subscription, holding] : state.holdings) debts += investor_checks::debt_of(state, holding);
+  const Money debts = investor_checks::total_debt(state);  // the free cash that covers them is no surplus over the weights
   if (auto rows = divide_payout(state, cleared, amount, cash - whole(debts), moment, out)) return *std::move(rows);
   return cash >= amount ? std::vector<WithdrawalRow>() : plan_withdrawal(state, amount - cash, pending.minimum_unit);
 }

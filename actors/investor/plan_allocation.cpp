@@ -219,8 +219,7 @@ bool PlanAllocation::trades() const {
 }
 
 Money investable_cash(const Investor::State& state, Money reserved) {
-  Money cash = investor_checks::allottable(state);
-  for (const auto& [subscription, holding] : state.holdings) cash -= investor_checks::debt_of(state, holding);
+  const Money cash = investor_checks::allottable(state) - investor_checks::total_debt(state);
   return cash > Money{} ? std::max(cash - reserved, Money{}) : cash;
 }
 
