@@ -446,6 +446,7 @@ using AccountTopology = Topology<
         decides<ResizeEnded, Treasury, keys::if_sale>,
         decides<LotMoveProposed, Subscription, keys::to_giver_and_receiver>,
         folds<LotMoveProposed, Treasury, keys::of_account>,
+        folds<FlattenPositions, Treasury, keys::of_account>,
         decides<LotMoveAccepted, Signal, keys::if_giver_accepts>,
         decides<LotMoveAccepted, NettingBook, keys::if_receiver_accepts>,
         decides<LotsMoved, Subscription, keys::to_giver_and_receiver>,

@@ -359,6 +359,10 @@ constexpr bool funds_paper_deposits(std::uint16_t rules) { return rules >= 10; }
 constexpr bool moves_lots(std::uint16_t rules) { return rules >= 10; }
 // A position is dust only if the broker's minimum has refused all of it.
 constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
+// A repeated order opens no more than its entry has left, even if the position has shrunk during its exit.
+constexpr bool caps_repeated_entries(std::uint16_t rules) { return rules >= 10; }
+// A flatten cancels the remaining steps of a rebalance, which could otherwise buy a new part.
+constexpr bool flatten_ends_rebalances(std::uint16_t rules) { return rules >= 10; }
 // The correction of a payment may overdraw a follower's cash up to their equity, because a rebalance repays that.
 constexpr bool corrects_invested_payments(std::uint16_t rules) { return rules >= 10; }
 // The refusal to cancel a booked transfer names `tally undo`.

@@ -182,7 +182,7 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   const bool has_turned = state.intent->close != Quantity{} && sign(state.position) == sign(state.intent->close);
   const Quantity entered = has_turned ? abs(state.position) : Quantity{};
   const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released) - entered, Quantity{});
-  if (exits_beyond_dust(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
+  if (caps_repeated_entries(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
     intent.open = intent.open > Quantity{} ? entry_max : -entry_max;
   // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
   if (exits_beyond_dust(moment.rules) && sign(state.intent->close) == -sign(state.position) && unwanted(state) &&

@@ -37,7 +37,7 @@ struct Treasury {
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
-             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled>;
+             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -148,6 +148,7 @@ struct Treasury {
   static void evolve(State&, const ResizeRequested&);
   static void evolve(State&, const ResizeEnded&);
   static void evolve(State&, const LotMoveProposed&);
+  static void evolve(State&, const FlattenPositions&);
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const PaymentDeclared&);
 

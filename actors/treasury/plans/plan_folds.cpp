@@ -332,6 +332,11 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   std::vector<InvestorId> investors;
   for (const InvestmentRow& row : due.rows) investors.push_back(row.investor);
   drop_from_rebalances(plans, investors);
+  if (due.step == InvestmentStep::cancel)  // the deposits that have waited for the rebalance must not buy in its place
+    std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
+      return waiting.step == InvestmentStep::deposit && std::ranges::binary_search(investors, waiting.investor) &&
+             !plans.unposted.contains({waiting.investor, waiting.key});
+    });
   if (due.step == InvestmentStep::restore) {
     drop_waiting_investment(plans, investors.front(), due.key);
     plans.rebalances[due.number] = {due.key, {}, due.plan, investors, 0, due.at, InvestmentStep::refill};

@@ -40,10 +40,11 @@ struct OpenRebalance {
   std::uint64_t open_sales = 0;       // number of subscriptions that are still selling
   Time at;
   InvestmentStep next = InvestmentStep::purchase;
+  std::vector<InvestorId> flattened{};  // ascending; their next step is a cancellation
 
   bool restores() const { return next == InvestmentStep::refill; }  // it follows a payout, and buys nothing
 };
-BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, next))
+BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, next, flattened))
 
 // An investor's deposits that an operator has marked to stay in cash.
 struct KeptDeposits {

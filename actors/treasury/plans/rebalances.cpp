@@ -38,22 +38,40 @@ bool moves_await_market(const TreasuryState& state, const OpenRebalance& rebalan
          });
 }
 
-// The command checked the prices, but a split or a drift may have appeared during the pause. Returns the affected investors.
-std::vector<InvestorId> report_new_doubts(const std::vector<InvestorId>& investors, TreasuryDraft& draft) {
-  std::vector<InvestorId> doubted;
+// The rest of the alert's sentence, or empty if the investor's rebalance continues.
+std::string cancellation_reason(const TreasuryState& state, const OpenRebalance& rebalance, InvestorId investor, Time now) {
+  if (std::ranges::binary_search(rebalance.flattened, investor))
+    return "before its purchases, because an operator flattened positions. When you want to invest,";
+  if (rebalance.next != InvestmentStep::move && rebalance.next != InvestmentStep::sale) return "";
+  // The command checked the prices, but a split or a drift may have appeared during the pause.
+  const auto doubt = check_positions(state, state.account_index.at(investor), now);
+  return doubt ? "before its sales, because " + doubt->reason + ". Then" : "";
+}
+
+// Returns the investors whose rebalance ends early.
+std::vector<InvestorId> report_cancellations(const OpenRebalance& rebalance, const std::vector<InvestorId>& investors,
+                                             TreasuryDraft& draft) {
+  std::vector<InvestorId> cancelled;
   for (const InvestorId investor : investors) {
-    const auto doubt = check_positions(draft.base(), draft.base().account_index.at(investor), draft.now());
-    if (!doubt) continue;
-    doubted.push_back(investor);
+    const std::string reason = cancellation_reason(draft.base(), rebalance, investor, draft.now());
+    if (reason.empty()) continue;
+    cancelled.push_back(investor);
     const std::string name(investor.text());
-    std::string text = "The rebalance of " + name + " was cancelled before its sales, because ";
-    text.append(doubt->reason)
-        .append(". Then run `tally investor rebalance ")
+    std::string text = "The rebalance of " + name + " was cancelled ";
+    text.append(reason)
+        .append(" run `tally investor rebalance ")
         .append(name)
         .append("` again, which also invests any waiting money.");
     draft(AlertTriggered{Code::REBALANCE_CANCELLED, Severity::warning, name, std::move(text), draft.now()});
   }
-  return doubted;
+  return cancelled;
+}
+
+// A flattened subscription stays flat by itself. A wider scope also covers the subscriptions that the rebalance would create.
+bool may_buy_in_scope(const OpenRebalance& rebalance, InvestorId investor, const TradingScope& scope) {
+  const auto has_source = [&](const PlanPart& part) { return part.source.symbol() == scope.name; };
+  return scope.kind == ScopeKind::account || (scope.kind == ScopeKind::investor && scope.name == investor.symbol()) ||
+         (scope.kind == ScopeKind::source && std::ranges::any_of(rebalance.plan.parts, has_source));
 }
 
 InvestmentDue rebalance_step(const TreasuryState& state, InvestmentStep step, const InvestmentPlan* plan,
@@ -94,10 +112,9 @@ bool continue_rebalance(const OpenRebalance& rebalance, TreasuryDraft& draft) {
     draft.set_deadline("rebalance", rebalance.at + rebalance_timeout_ns);
   const std::vector<InvestorId> ready = investors_ready_in(state, rebalance, draft.now());
   if (ready.empty()) return false;
-  const bool precedes_sales = rebalance.next == InvestmentStep::move || rebalance.next == InvestmentStep::sale;
-  const std::vector<InvestorId> doubted = precedes_sales ? report_new_doubts(ready, draft) : std::vector<InvestorId>();
-  InvestmentDue due = doubted.empty() ? rebalance_step(state, rebalance.next, &rebalance.plan, ready, draft.now())
-                                      : rebalance_step(state, InvestmentStep::cancel, &rebalance.plan, doubted, draft.now());
+  const std::vector<InvestorId> cancelled = report_cancellations(rebalance, ready, draft);
+  InvestmentDue due = cancelled.empty() ? rebalance_step(state, rebalance.next, &rebalance.plan, ready, draft.now())
+                                        : rebalance_step(state, InvestmentStep::cancel, &rebalance.plan, cancelled, draft.now());
   due.key = rebalance.key;
   due.by = rebalance.by;
   if (due.step == InvestmentStep::purchase) collect_unpaid_fees(ready, true, draft);
@@ -114,6 +131,18 @@ void await_market_for_moves(TreasuryDraft& draft) {
 void Treasury::evolve(State& state, const LotMoveProposed& proposed) {
   if (const auto open = state.plans.rebalances.find(proposed.number); open != state.plans.rebalances.end())
     open->second.next = InvestmentStep::move;
+}
+
+void Treasury::evolve(State& state, const FlattenPositions& command) {
+  if (!flatten_ends_rebalances(state.rules) || command.subscriptions.empty()) return;  // a retry lists no subscription
+  for (auto& [number, rebalance] : state.plans.rebalances) {
+    if (rebalance.restores()) continue;
+    std::vector<InvestorId> flattened;
+    for (const InvestorId investor : rebalance.investors)
+      if (may_buy_in_scope(rebalance, investor, command.scope) || std::ranges::binary_search(rebalance.flattened, investor))
+        flattened.push_back(investor);
+    rebalance.flattened = std::move(flattened);
+  }
 }
 
 }  // namespace tally

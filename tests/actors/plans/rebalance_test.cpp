@@ -262,3 +262,45 @@ TEST_CASE_METHOD(PlanAccount, "A rebalance keeps a lot whose sale would end furt
   CHECK(orders() == before);
   check_settled();
 }
+
+TEST_CASE_METHOD(PlanAccount, "A flatten cancels the purchases of a waiting rebalance in its scope") {
+  add("bob", 5'000);
+  add("eve", 10'000);
+  signal("C", 1, "0.1");
+  change({part("C", "1")});
+  set_market("A", false);
+  REQUIRE(rebalance().empty());
+  deposit(5'000);  // it waits for the rebalance
+  REQUIRE(holds() == "30 A, 7000 free");
+
+  FlattenPositions flatten{key(), ada, "test", {}};
+  for (const auto& [subscription, holding] : books().holdings) flatten.subscriptions.push_back(subscription);
+  std::vector<std::string> cancelled;
+  SECTION("the account") { cancelled = {"bob", "eve"}; }
+  SECTION("a source of the plan") {
+    flatten.scope = {ScopeKind::source, source.symbol()};
+    cancelled = {"bob", "eve"};
+  }
+  SECTION("one investor") {
+    flatten.scope = {ScopeKind::investor, bob.symbol()};
+    cancelled = {"bob"};
+  }
+  SECTION("not one subscription") {
+    flatten.subscriptions.resize(1);
+    flatten.scope = {ScopeKind::subscription, flatten.subscriptions.front().symbol()};
+  }
+  SECTION("not a retry") { flatten.subscriptions.clear(); }
+  run(flatten);
+  set_market("A", true);
+  pass(125);
+
+  std::vector<std::string> alerted;
+  for (const AlertTriggered& alert : rig.all<AlertTriggered>())
+    if (alert.rule == Code::REBALANCE_CANCELLED) alerted.push_back(alert.subject);
+  CHECK(alerted == cancelled);
+  for (const char* name : {"bob", "eve"})
+    CHECK(holds(name) == (std::ranges::count(cancelled, name) > 0 ? "10000 free" : "100 C, 0 free"));
+  REQUIRE(rebalance().empty());
+  CHECK(holds() == "100 C, 0 free");
+  check_settled();
+}

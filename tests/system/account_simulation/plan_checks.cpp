@@ -134,6 +134,11 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
     for (auto& [subscription, holding] : holdings_)  // a rebalance makes a held part enter again
       if (due.digest != 0 && holding.terms.investor == row.investor && holding.terms.source == holding_source())
         holding.stays_flat = false;
+    if (due.step == InvestmentStep::purchase && flattened_rebalances_.contains({row.investor, due.key}))
+      violate("a rebalance buys nothing after its investor was flattened", due.key, row.investor);
+    for (auto& [key, deposit] : deposits_)
+      if (due.step == InvestmentStep::cancel && key.first == row.investor && deposit.has_arrived)
+        deposit.awaits_investment = false;
     if (due.step != InvestmentStep::sale) continue;
     const RebalanceInvestors& command = rebalances_[due.key];
     const bool follows = followers_.contains(row.investor) && followers_.at(row.investor) == command.plan;
@@ -332,6 +337,14 @@ void PlanChecks::on_signal(const SignalReceived& signal, SubscriptionId subscrip
   if (side_of(subscription) != holding.direction) holding.must_keep_stop_level = false;
 }
 
+void PlanChecks::on_flatten(const FlattenPositions& flatten) {
+  for (const SubscriptionId subscription : flatten.subscriptions) hold_flat(subscription);
+  if (flatten.subscriptions.empty()) return;
+  for (const DepositKey& rebalance : rebalanced_)
+    if (flatten.scope == TradingScope{} || flatten.scope == TradingScope{ScopeKind::investor, rebalance.first.symbol()})
+      flattened_rebalances_.insert(rebalance);
+}
+
 void PlanChecks::track_signals(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
@@ -351,7 +364,7 @@ void PlanChecks::track_signals(const Message& event) {
   }
   if (const auto* late = std::get_if<LateEntryGranted>(&event)) on_signal(late->signal, late->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
-    for (const SubscriptionId subscription : flatten->subscriptions) hold_flat(subscription);
+    on_flatten(*flatten);
   if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event); accepted && side_of(accepted->subscription) == 0)
     hold_flat(accepted->subscription);
 }

@@ -86,6 +86,7 @@ class PlanChecks {
   void track_capital(const Message& event);
   void track_signals(const Message& event);
   void on_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void on_flatten(const FlattenPositions& flatten);
   void track_stops(const Message& event);
   void check_move(const LotMove& move);
   void note_completed_exits();
@@ -114,8 +115,9 @@ class PlanChecks {
   std::map<IdempotencyKey, DepositAllocation> allocations_;  // by the key of their allotments
   std::map<IdempotencyKey, RebalanceInvestors> rebalances_;
   std::set<DepositKey> rebalanced_;
-  std::set<DepositKey> payouts_;      // immediate withdrawals
-  std::set<DepositKey> investments_;  // deposits, recalls and rebalances
+  std::set<DepositKey> flattened_rebalances_;  // their investors were flattened after the sales began
+  std::set<DepositKey> payouts_;               // immediate withdrawals
+  std::set<DepositKey> investments_;           // deposits, recalls and rebalances
   std::set<std::tuple<IdempotencyKey, SignalSourceId, ProductId>> open_at_payout_;
   std::set<IdempotencyKey> flattens_;
   std::map<std::pair<SignalSourceId, ProductId>, std::int8_t> directions_;
