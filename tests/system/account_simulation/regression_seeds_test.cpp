@@ -1,0 +1,212 @@
+// Seeds of the account simulation that reach rare situations, grouped by their kind of history.
+#include <iostream>
+
+#include "tests/system/account_simulation/accounting_world.hpp"
+#include "tests/system/account_simulation/payment_world.hpp"
+#include "tests/system/account_simulation/plan_generators.hpp"
+#include "tests/system/account_simulation/runner.hpp"
+#include "tests/system/account_simulation/stop_generators.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/places.hpp"
+
+using namespace tally;
+using namespace tally::account_simulation;
+
+namespace {
+
+struct HistoryKind {
+  const char* test;  // the test that repeats a seed of this kind
+  Scenario (*scenario)(std::uint64_t seed);
+};
+constexpr HistoryKind faults_kind{"No investor*", scenario_of};
+constexpr HistoryKind accounting_kind{"Each subscription*", accounting_scenario_of};
+constexpr HistoryKind distant_stops_kind{"A distant stop*", stop_scenario_of};
+constexpr HistoryKind payments_kind{"The remedies*", payment_scenario_of};
+constexpr HistoryKind plans_with_faults_kind{"Plans invest*", plan_scenario_of};
+constexpr HistoryKind plans_with_accounting_kind{"Plans keep*", accounting_plan_scenario_of};
+constexpr HistoryKind lot_moves_kind{"Lots move*", moving_scenario_of};
+
+Coverage check_seeds(const HistoryKind& kind, std::initializer_list<std::uint64_t> seeds) {
+  const std::string program = TALLY_BINARY_DIR "/test_account_simulation '" + std::string(kind.test) + "'";
+  Coverage coverage;
+  for (const std::uint64_t seed : seeds) {
+    const RunSummary summary = run_seeds({.first = seed, .scenario = kind.scenario}, program, std::cout);
+    CHECK(summary.failures.size() == 0);
+    coverage.add(summary.coverage);
+  }
+  return coverage;
+}
+
+}  // namespace
+
+TEST_CASE("A fill that is reported after a later funding payment lets nobody withdraw their share of it") {
+  check_seeds(faults_kind, {17861});
+}
+
+TEST_CASE("A departing investor repays a currency debt even if all their equity is held back") {
+  check_seeds(accounting_kind, {282});
+}
+
+TEST_CASE("A leaver gets the rest when a reserve that its owner cannot cover is released") {
+  check_seeds(accounting_kind, {899195});
+}
+
+TEST_CASE("A deposit while a day waits for its marks does not change the fee of a withdrawal that is dated to that day") {
+  check_seeds(accounting_kind, {899911});
+}
+
+TEST_CASE("A fee that is paid while a day waits for its marks does not change that day's interest") {
+  check_seeds(accounting_kind, {561});
+}
+
+TEST_CASE("A leaver's fractions of a euro cover a smaller debt that a late correction has left") {
+  check_seeds(accounting_kind, {951236});
+}
+
+TEST_CASE("The rejection of a distant stop does not defer its source's stop in the other direction") {
+  check_seeds(distant_stops_kind, {152, 529});
+}
+
+TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") { check_seeds(distant_stops_kind, {7193}); }
+
+TEST_CASE("Cancelling an announcement that was never paid lets no other one credit a recorded deposit again") {
+  check_seeds(payments_kind, {700290, 700348, 830203});
+}
+
+TEST_CASE("An exit at a spot venue ends although another subscription is short by a fraction of a lot") {
+  check_seeds(plans_with_faults_kind, {165, 657, 814, 950});
+}
+
+TEST_CASE("The repeated exit of a position that was busted meanwhile opens nothing") {
+  check_seeds(plans_with_faults_kind, {950491});
+}
+
+TEST_CASE("A purchase whose orders have stalled ends when the broker responds in time") {
+  check_seeds(plans_with_faults_kind, {981850});
+}
+
+TEST_CASE("A reversal also exits the quantity that is assigned during its exit") { check_seeds(plans_with_faults_kind, {1080}); }
+
+TEST_CASE("An exit is repeated if a drift enlarges its rest, and a stale reconciliation posts no newer deposit") {
+  check_seeds(plans_with_faults_kind, {700153, 700462});
+}
+
+TEST_CASE("An exit ends although a rejection as too large has cut it into hundreds of orders") {
+  check_seeds(plans_with_faults_kind, {897185});
+}
+
+TEST_CASE("The held part of a reversal's exit is sent although the rest was in a batch that needed several orders") {
+  check_seeds(plans_with_faults_kind, {897903});
+}
+
+TEST_CASE("A purchase ends if its subscription is deactivated during an exit") { check_seeds(plans_with_faults_kind, {820331}); }
+
+TEST_CASE("The checks of plans accept a clock that is set back, and a roll within one step") {
+  check_seeds(plans_with_faults_kind, {583, 1343});
+}
+
+TEST_CASE("A position that a bust has left against its signal holds up no deposit and no rebalance") {
+  check_seeds(plans_with_faults_kind, {26, 44, 894439});
+}
+
+TEST_CASE("A plan does not invest in a subscription that was denied because its name was taken") {
+  check_seeds(plans_with_faults_kind, {211, 476});
+}
+
+TEST_CASE("Another investor's fill does not hide negative equity") { check_seeds(plans_with_faults_kind, {984}); }
+
+TEST_CASE("Plans go on investing after a start with a wrong date") { check_seeds(plans_with_faults_kind, {128}); }
+
+TEST_CASE("A plan does not activate a dropped subscription that an operator has switched off since") {
+  check_seeds(plans_with_faults_kind, {131});
+}
+
+TEST_CASE("A deposit does not reopen a flattened subscription after a roll") { check_seeds(plans_with_faults_kind, {225}); }
+
+TEST_CASE("A combination of many transfers that fits by chance posts no deposit") { check_seeds(plans_with_faults_kind, {38}); }
+
+TEST_CASE("A limit order does not rest for ever if another intent arrived during its risk check") {
+  check_seeds(plans_with_faults_kind, {410});
+}
+
+TEST_CASE("A position that a fee in the coin has reversed grows by its source's stop ratio") {
+  check_seeds(plans_with_accounting_kind, {941934});
+}
+
+TEST_CASE("A payout leaves the reserve of a follower who has withdrawn nearly everything") {
+  check_seeds(plans_with_accounting_kind, {951161});
+}
+
+TEST_CASE("Plans cope with a part in debt, a foreign short, and a fraction that a fee in the coin has left") {
+  check_seeds(plans_with_accounting_kind, {820021, 820084, 820316});
+}
+
+TEST_CASE("The yearly export keeps the shares that another subscription bought before a late split was booked") {
+  check_seeds(plans_with_accounting_kind, {820561});
+}
+
+TEST_CASE("A payout is made although another part has bought its currency on credit") {
+  check_seeds(plans_with_accounting_kind, {841682});
+}
+
+TEST_CASE("A flat or leveraged part converts enough foreign cash for its share of a payout") {
+  check_seeds(plans_with_accounting_kind, {892624, 893261});
+}
+
+TEST_CASE("A rebalance sizes a position that has outlasted its exit by its own stop ratio") {
+  check_seeds(plans_with_accounting_kind, {893673});
+}
+
+TEST_CASE("A rebalance takes the surplus of a part that a returning investor had left") {
+  check_seeds(plans_with_accounting_kind, {895548});
+}
+
+TEST_CASE("A return includes the fractions of a cent that several performance fees have left") {
+  check_seeds(plans_with_accounting_kind, {895905});
+}
+
+TEST_CASE("A group whose stop ratios have varied does not keep another part above its weight after a payout") {
+  check_seeds(plans_with_accounting_kind, {860044});
+}
+
+TEST_CASE("A fraction of a lot does not move to a flat member of a group, where it would start an entry") {
+  check_seeds(plans_with_accounting_kind, {896627});
+}
+
+TEST_CASE("Subscriptions outside the plan do not enlarge a group's sale after a payout") {
+  check_seeds(plans_with_accounting_kind, {896998});
+}
+
+TEST_CASE("A part buys with its own idle capital although another part lacks the fee of its sale") {
+  check_seeds(plans_with_accounting_kind, {898919});
+}
+
+TEST_CASE("A payout leaves a part that writes options within the strike of one contract") {
+  check_seeds(plans_with_accounting_kind, {931105});
+}
+
+TEST_CASE("A payout is not taken from the free cash that covers the debt of a dropped part") {
+  check_seeds(plans_with_accounting_kind, {931392});
+}
+
+TEST_CASE("A fee that a rebalance collects does not lift the part that owed it above its weight") {
+  check_seeds(plans_with_accounting_kind, {899067});
+}
+
+TEST_CASE("A rebalance converts enough if foreign cash covers the margin of a short position") {
+  check_seeds(plans_with_accounting_kind, {28});
+}
+
+TEST_CASE("The status's remedy ends an exit at a spot venue if short fractions add up to a lot") {
+  CHECK(check_seeds(lot_moves_kind, {896192}).of("missing lots bought") == 1);
+}
+
+TEST_CASE("A roll back into the old contract ends the exit of the first roll") { check_seeds(lot_moves_kind, {930378}); }
+
+TEST_CASE("A rebalance enters after a flatten for a held part with dust, and for a part that joins the plan again") {
+  check_seeds(lot_moves_kind, {940644, 941104});
+}
+
+TEST_CASE("The checks of plans allow for an unpaid dividend, and for a ceiling on a new subscription's risk") {
+  check_seeds(lot_moves_kind, {920113, 920618});
+}
