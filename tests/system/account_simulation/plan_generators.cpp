@@ -204,8 +204,14 @@ void rebalance_undisturbed(AccountingWorld& world, Random& random) {
   check_undisturbed_payout(world, investor, 1 + random.below(random.chance(50) ? 10 : 70));
 }
 
-// Invests while protective stop orders rest at the broker. Then the stops fill, and more money is invested.
-void invest_with_resting_stops(AccountingWorld& world, Random& random) {
+void invest_more(AccountingWorld& world, Random& random) {
+  top_up(world, random);
+  (random.chance(50) ? follow_plan<AccountingWorld> : rebalance<AccountingWorld>)(world, random);
+}
+
+// Takes the step while protective stop orders rest at the broker. Then the stops fill, and the step is taken again.
+template <void (*Act)(AccountingWorld&, Random&)>
+void beside_resting_stops(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
   if (std::ranges::any_of(world.commands(), is_policy)) return;  // removing the stops could need an approval
   const auto set_stops = [&, source = random.one_of(universe().sources)](Ratio multiple) {
@@ -216,8 +222,7 @@ void invest_with_resting_stops(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
   set_stops(Ratio::whole(1));
   for (int round = 0; round < 2; ++round) {
-    top_up(world, random);
-    (random.chance(50) ? follow_plan<AccountingWorld> : rebalance<AccountingWorld>)(world, random);
+    Act(world, random);
     for (std::int64_t fills = random.below(4); fills > 0; --fills) {
       world.advance(101 * ns_per_ms);
       for (const ClientOrderId& id : world.broker().open_orders())
@@ -317,7 +322,8 @@ std::vector<Generator> plan_generators() {
 std::vector<AccountingGenerator> accounting_plan_generators() {
   std::vector<AccountingGenerator> rows = plan_steps::common_rows<AccountingGenerator, AccountingWorld>();
   rows.push_back({"undisturbed rebalance", 0, {}, plan_steps::rebalance_undisturbed});
-  rows.push_back({"invest beside stops", 0, {}, plan_steps::invest_with_resting_stops});
+  rows.push_back({"invest beside stops", 0, {}, plan_steps::beside_resting_stops<plan_steps::invest_more>});
+  rows.push_back({"move beside stops", 0, {}, plan_steps::beside_resting_stops<plan_steps::change_source<AccountingWorld>>});
   rows.push_back({"undo a top-up", 0, {}, plan_steps::undo_top_up});
   return rows;
 }
@@ -335,6 +341,7 @@ Scenario moving_scenario_of(std::uint64_t seed) {
   std::vector<std::string_view> names(5, "change a source");
   if (seed % 2 == 0) return plan_steps::with_plan_steps(scenario_of(seed), generators(), names);
   names.insert(names.end(), {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
+  if (seed % 4 == 3) names.insert(names.end(), 4, "move beside stops");
   return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(), names);
 }
 
@@ -368,7 +375,9 @@ void finish_plans(World& world) {
       world.command(ConfirmRearm{world.next_key(), by, world.last_resume_request()});
     }
     plan_steps::publish_prices(world);
-    world.advance((round < 4 ? 2 : 55) * ns_per_s);
+    world.advance(2 * ns_per_s);
+    world.let_broker_catch_up();  // before the long pause, in which an unanswered order would stall and be cancelled
+    if (round >= 4) world.advance(53 * ns_per_s);
     world.let_broker_catch_up();
     assign_every_drift(world);
   }
