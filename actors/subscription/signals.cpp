@@ -124,10 +124,17 @@ bool repeats_spot_sale(const State& state) {
 }
 
 // Whether the position has grown during a reversal's exit, so that a part of it would be left.
-bool outgrows_exit(const State& state) {
+bool outgrows_exit(const State& state, Quantity released = {}) {
   if (!works(state) || !unwanted(state) || sign(state.intent->close) != -sign(state.position)) return false;
-  const Quantity left = state.position + outstanding(state);
+  const Quantity left = state.position + outstanding(state) - released;
   return sign(left) == sign(state.position) && closable(state, left);
+}
+
+// A reversal's entry also closes any growth of the position. If that entry is released, the exit must be sized again.
+void after_partial_release(const State& state, Quantity released, const Moment& moment, Outlet& out) {
+  const Quantity growth = state.position + state.intent->close - state.intent->filled;
+  if (exits_beyond_dust(moment.rules) && sign(growth) == sign(state.position) && outgrows_exit(state, released))
+    supersede_intent(state, moment, out);
 }
 
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
@@ -375,6 +382,7 @@ void Subscription::decide(const State& state, const RiskRejected& rejected, Row 
   out(IntentReleased{id, state.product, denied, rejected.rule, rejected.reason});
   defer_released_entry(state, rejected.rule, rejected.reason, moment, out);
   if (outstanding(state) == denied) after_intent(state, rejected.rule, rejected.reason, moment, out);
+  else after_partial_release(state, denied, moment, out);
 }
 
 void Subscription::decide(const State& state, const IntentsReturned& returned, Row row, const Moment& moment, Out<Events>& out) {
@@ -411,6 +419,7 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
     defer_released_entry(state, returned.rule, returned.reason, moment, out, returned.cause);
   }
   if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);
+  else after_partial_release(state, unfilled, moment, out);
 }
 
 void Subscription::decide(const State& state, const DriftResolved& drift, const Moment& moment, Out<Events>& out) {
