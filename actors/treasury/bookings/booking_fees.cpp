@@ -46,8 +46,15 @@ void note_interest_day(TreasuryState& state, Time day_end) {
 
 void note_fee_payments(TreasuryState& state, const CashAttributed& cash) {
   Booking* booking = booking_with_serial(state.bookings, state.bookings.assessing);
+  std::map<CashOwnerKey, Money> overdue;
   for (const CashRow& row : cash.rows)
-    if (booking && !row.earned && row.cash < Money{}) booking->fees_paid[{row.investor, row.subscription}] -= row.cash;
+    if (!row.earned && row.cash < Money{}) (booking ? booking->fees_paid : overdue)[{row.investor, row.subscription}] -= row.cash;
+  if (overdue.empty() || !corrects_invested_payments(state.rules)) return;
+  // The payment of an overdue fee has no booking. Like an overdraft, it must not block the undo of the deposit that covered it.
+  for (auto& [serial, deposit] : state.bookings.kept) {
+    if (deposit.id.kind != BookingKind::deposit) continue;
+    if (const auto paid = overdue.find(deposit.rows.begin()->first); paid != overdue.end()) deposit.overdraft += paid->second;
+  }
 }
 
 void update_booking_register(TreasuryState& state, const FeesAssessed& assessed) {
