@@ -158,8 +158,12 @@ const std::map<AccrualOracle::AccrualKey, AccrualOracle::AmountsByDay>& AccrualO
     for (auto day = days.upper_bound(posting.from); day != days.upper_bound(posting.to); ++day)
       for (const auto& [holder, amount] : day->second)
         sides[posting.amounts.size() == 1 ? posting.amounts.begin()->first : is_debit_day(day->second)][holder] += amount;
-    for (const auto& [is_debit, amount] : posting.amounts)
-      share_by_net_side(amount - sum_of_holders(sides[is_debit]), sides[is_debit], days[posting.to]);
+    for (const auto& [is_debit, amount] : posting.amounts) {
+      const long double accrued = sum_of_holders(sides[is_debit]);
+      if (std::abs(accrued) < 1e-9L)  // a correction has left no net side, so both sides share the posting
+        for (auto& [holder, weight] : sides[is_debit]) weight = std::abs(weight);
+      share_by_net_side(amount - accrued, sides[is_debit], days[posting.to]);
+    }
   }
   return all;
 }

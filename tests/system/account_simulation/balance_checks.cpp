@@ -25,19 +25,10 @@ void BalanceChecks::on_event(const Message& event) {
         cash_difference_may_change_ || resolved->kind == DriftKind::position || !resolved->currency.empty();
 }
 
-Balances BalanceChecks::books_and_drifts() const {
-  Balances sum = oracle_.total();
-  for (const auto& [number, drift] : oracle_.open_drifts()) {
-    if (drift.kind == DriftKind::position) sum.add(drift.product, drift.difference, {});
-    if (drift.kind == DriftKind::cash && drift.currency.empty()) sum.cash += drift.amount;
-  }
-  return sum;
-}
-
 void BalanceChecks::check_against_reports() {
   constexpr std::string_view invariant = "books plus open drift equal what the broker has reported";
   const bool inputs_complete = !oracle_.input_was_quarantined();
-  const Balances booked = books_and_drifts();
+  const Balances booked = oracle_.books_and_drifts();
   for (const ProductDefined& definition : universe().products) {
     const ProductId product = definition.product;
     const Quantity difference = booked.position(product) - broker_.reported().position(product);
@@ -55,7 +46,7 @@ void BalanceChecks::check_against_reports() {
 
 void BalanceChecks::check_against_broker_balances(bool with_cash) const {
   constexpr std::string_view invariant = "books plus open drift equal the broker's balances after a reconciliation";
-  const Balances booked = books_and_drifts();
+  const Balances booked = oracle_.books_and_drifts();
   const Balances& at_broker = broker_.balances();
   for (const ProductDefined& definition : universe().products) {
     const ProductId product = definition.product;

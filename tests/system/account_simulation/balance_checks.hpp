@@ -29,8 +29,6 @@ class BalanceChecks {
   void check_against_broker_balances(bool with_cash) const;
 
  private:
-  Balances books_and_drifts() const;
-
   const ModelBroker& broker_;
   const Oracle& oracle_;
   const TransferChecks& transfers_;

@@ -77,11 +77,13 @@ void EntryChecks::on_signal(const SignalReceived& signal, SubscriptionId subscri
   }
   const bool repeats = std::exchange(model.direction, signal.direction) == signal.direction;
   if (!repeats || !model.purchases.contains(model.signal)) model.ended_signals.insert(model.signal);
-  model.signal = signal.key;
+  const IdempotencyKey previous = std::exchange(model.signal, signal.key);
   if (signal.window) model.wait_deadlines[signal.key] = model.window_end = signal.window->until;
   if (model.terms.group) model.wait_deadlines[signal.key] = signal.received_at + 4 * ns_per_day;
   for (const IdempotencyKey& key : model.purchases)  // a repeated signal does not end their wait
     model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.wait_deadlines[key]);
+  if (repeats && !model.purchases.empty())  // an obstacle may have extended that wait under the previous signal's key
+    model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.wait_deadlines[previous]);
   if (model.deferred && model.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
     model.wait_deadlines[signal.key] = std::max(model.wait_deadlines[signal.key], model.deferred->expires_at);
 }

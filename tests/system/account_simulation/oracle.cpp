@@ -241,6 +241,15 @@ void Oracle::on_correction(const FillCorrected& corrected, Time at) {
 
 // ---- drifts (reconciliation breaks)
 
+Balances Oracle::books_and_drifts() const {
+  Balances sum = total();
+  for (const auto& [number, drift] : open_drifts()) {
+    if (drift.kind == DriftKind::position) sum.add(drift.product, drift.difference, {});
+    if (drift.kind == DriftKind::cash && drift.currency.empty()) sum.cash += drift.amount;
+  }
+  return sum;
+}
+
 void Oracle::on_resolution(const DriftResolved& resolved) {
   constexpr std::string_view invariant = "a drift is assigned as the operator specified";
   const auto open = drifts_.extract(resolved.drift);

@@ -38,6 +38,7 @@ class Oracle {
   const std::map<InvestorId, InvestorBook>& investors() const { return investors_; }
   const std::map<SubscriptionId, SubscriptionBook>& subscriptions() const { return subscriptions_; }
   const std::map<std::uint64_t, DriftDetected>& open_drifts() const { return drifts_; }
+  Balances books_and_drifts() const;
   const Balances& total() const { return total_; }
   bool owns(InvestorId investor, SubscriptionId subscription) const;
   bool holds(InvestorId investor, ProductId product) const;

@@ -85,6 +85,18 @@ TEST_CASE("A purchase whose orders have stalled ends when the broker responds in
   check_seeds(plans_with_faults_kind, {981850});
 }
 
+TEST_CASE("A reversal exits what a bust has added, although its entry is denied afterwards") {
+  check_seeds(plans_with_faults_kind, {990665});
+}
+
+TEST_CASE("The books recover after a surplus has equalled a combination of transfers to the cent") {
+  check_seeds(plans_with_faults_kind, {990974, 1000982});
+}
+
+TEST_CASE("A purchase that has waited for a quote keeps its expiry over two repeated signals") {
+  check_seeds(plans_with_faults_kind, {1000699});
+}
+
 TEST_CASE("A reversal also exits the quantity that is assigned during its exit") { check_seeds(plans_with_faults_kind, {1080}); }
 
 TEST_CASE("An exit is repeated if a drift enlarges its rest, and a stale reconciliation posts no newer deposit") {
@@ -132,6 +144,8 @@ TEST_CASE("A limit order does not rest for ever if another intent arrived during
 TEST_CASE("A position that a fee in the coin has reversed grows by its source's stop ratio") {
   check_seeds(plans_with_accounting_kind, {941934});
 }
+
+TEST_CASE("A deposit can be undone after it has paid overdue fees") { check_seeds(plans_with_accounting_kind, {1001321}); }
 
 TEST_CASE("A payout leaves the reserve of a follower who has withdrawn nearly everything") {
   check_seeds(plans_with_accounting_kind, {951161});
@@ -209,4 +223,8 @@ TEST_CASE("A rebalance enters after a flatten for a held part with dust, and for
 
 TEST_CASE("The checks of plans allow for an unpaid dividend, and for a ceiling on a new subscription's risk") {
   check_seeds(lot_moves_kind, {920113, 920618});
+}
+
+TEST_CASE("Both sides share a posting if a correction has made its accruals cancel out") {
+  check_seeds(lot_moves_kind, {1000233});
 }

@@ -19,12 +19,29 @@ void TransferChecks::on_event(const Message& event) {
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash) {
     has_balance_ = true;
     is_unexplained_ = completed->range->match == BalanceMatch::none;
-    for (const PendingTransfer& posted : completed->range->posted) on_posting(posted);
+    const bool fits_by_chance = is_coincidence(completed->range->posted);
+    for (const PendingTransfer& posted : completed->range->posted) {
+      if (fits_by_chance) exempt_from_transit_check_.insert({posted.investor, posted.key});
+      on_posting(posted);
+    }
   }
   const auto* resolved = std::get_if<DriftResolved>(&event);
   // After an operator assigns an unexplained cash difference, the rest may match any pending transfer, so those are exempt.
   if (resolved && resolved->kind == DriftKind::cash && resolved->resolution == DriftResolution::assigned && is_unexplained_)
     for (const auto& [booking, amount] : pending_) exempt_from_transit_check_.insert(booking);
+}
+
+// Whether the balance equals this posting to the cent, although the transfers that have really moved do not explain it. Nothing
+// that the broker reports can distinguish the two.
+bool TransferChecks::is_coincidence(const std::vector<PendingTransfer>& posted) const {
+  const Money excess = broker_.balances().cash - oracle_.books_and_drifts().cash;
+  Money in_transit, left_pending;
+  for (const auto& [booking, amount] : broker_.in_transit())
+    if (pending_.contains(booking)) in_transit += amount;  // the others were confirmed too early
+  std::map<BookingKey, Money> left = pending_;
+  for (const PendingTransfer& transfer : posted) left.erase({transfer.investor, transfer.key});
+  for (const auto& [booking, amount] : left) left_pending += amount;
+  return abs(excess + in_transit) >= one_cent && abs(excess + left_pending) < one_cent;
 }
 
 void TransferChecks::on_posting(const PendingTransfer& posted) {

@@ -19,16 +19,16 @@ class TransferChecks {
 
  private:
   Money pending_total(int direction) const;
+  bool is_coincidence(const std::vector<PendingTransfer>& posted) const;
   void on_posting(const PendingTransfer& posted);
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
-  std::map<BookingKey, Money> pending_;            // a payout is negative
-  std::set<BookingKey> payouts_without_transfer_;  // booked payouts for which the account lists no transfer yet
-  std::set<BookingKey>
-      exempt_from_transit_check_;  // transfers that match the remainder after an operator assigned an inexact difference
-  bool is_unexplained_ = false;    // pending transfers did not explain the balance at the last reconciliation
-  bool has_balance_ = false;       // the broker has reported a cash balance
+  std::map<BookingKey, Money> pending_;             // a payout is negative
+  std::set<BookingKey> payouts_without_transfer_;   // booked payouts for which the account lists no transfer yet
+  std::set<BookingKey> exempt_from_transit_check_;  // transfers that an unrelated difference may resemble
+  bool is_unexplained_ = false;                     // pending transfers did not explain the balance at the last reconciliation
+  bool has_balance_ = false;                        // the broker has reported a cash balance
 };
 
 }  // namespace tally::account_simulation
