@@ -5,6 +5,7 @@
 #include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
+#include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/plans/restore_hold.hpp"
 
@@ -57,6 +58,17 @@ void drop_from_rebalances(PlanRegister& plans, const std::vector<InvestorId>& in
     rebalance.investors = std::move(rest);
   }
   std::erase_if(plans.rebalances, [](const auto& open) { return open.second.investors.empty(); });
+}
+
+// The deposits that have waited only for a cancelled rebalance must not buy in its place. `investors` must be sorted.
+void await_next_rebalance(TreasuryState& state, const std::vector<InvestorId>& investors) {
+  PlanRegister& plans = state.plans;
+  std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
+    return waiting.step == InvestmentStep::deposit && std::ranges::binary_search(investors, waiting.investor) &&
+           !plans.unposted.contains({waiting.investor, waiting.key}) && !holder_of_moved_deposit(state, waiting);
+  });
+  for (const InvestorId investor : investors)
+    if (const auto follower = plans.followers.find(investor); follower != plans.followers.end()) follower->second.differs = true;
 }
 
 // Records which rebalance waits for this subscription's sale (0 for none), and updates the rebalances' counts of open sales.
@@ -332,11 +344,7 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   std::vector<InvestorId> investors;
   for (const InvestmentRow& row : due.rows) investors.push_back(row.investor);
   drop_from_rebalances(plans, investors);
-  if (due.step == InvestmentStep::cancel)  // the deposits that have waited for the rebalance must not buy in its place
-    std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
-      return waiting.step == InvestmentStep::deposit && std::ranges::binary_search(investors, waiting.investor) &&
-             !plans.unposted.contains({waiting.investor, waiting.key});
-    });
+  if (due.step == InvestmentStep::cancel) await_next_rebalance(state, investors);
   if (due.step == InvestmentStep::restore) {
     drop_waiting_investment(plans, investors.front(), due.key);
     plans.rebalances[due.number] = {due.key, {}, due.plan, investors, 0, due.at, InvestmentStep::refill};

@@ -40,12 +40,14 @@ bool moves_await_market(const TreasuryState& state, const OpenRebalance& rebalan
 
 // The rest of the alert's sentence, or empty if the investor's rebalance continues.
 std::string cancellation_reason(const TreasuryState& state, const OpenRebalance& rebalance, InvestorId investor, Time now) {
+  const bool precedes_sales = rebalance.next == InvestmentStep::move || rebalance.next == InvestmentStep::sale;
+  const std::string stage = precedes_sales ? "before its sales" : "before its purchases";
   if (std::ranges::binary_search(rebalance.flattened, investor))
-    return "before its purchases, because an operator flattened positions. When you want to invest,";
-  if (rebalance.next != InvestmentStep::move && rebalance.next != InvestmentStep::sale) return "";
+    return stage + ", because an operator flattened positions. When you want to invest,";
+  if (!precedes_sales) return "";
   // The command checked the prices, but a split or a drift may have appeared during the pause.
   const auto doubt = check_positions(state, state.account_index.at(investor), now);
-  return doubt ? "before its sales, because " + doubt->reason + ". Then" : "";
+  return doubt ? stage + ", because " + doubt->reason + ". Then" : "";
 }
 
 // Returns the investors whose rebalance ends early.

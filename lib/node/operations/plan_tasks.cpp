@@ -149,7 +149,8 @@ void add_changed_plan_tasks(ShardReading& reading, const PlanRegister& plans, Ta
       differing[follower.plan].emplace_back(investor.text());
   for (const auto& [plan, names] : differing)
     tasks.add(Code::PLAN_DIFFERS, plan.text(),
-              fmt::format("The plan {} has changed for {} since their last rebalance.", plan.text(), first_names(names)),
+              fmt::format("The plan {} has changed for {} since their last rebalance, or that rebalance was cancelled.",
+                          plan.text(), first_names(names)),
               fmt::format("To apply it, run `tally investor rebalance {}`.",
                           names.size() == 1 ? names.front() : "--plan " + std::string(plan.text())));
 }

@@ -298,6 +298,7 @@ TEST_CASE_METHOD(PlanAccount, "A flatten cancels the purchases of a waiting reba
   for (const AlertTriggered& alert : rig.all<AlertTriggered>())
     if (alert.rule == Code::REBALANCE_CANCELLED) alerted.push_back(alert.subject);
   CHECK(alerted == cancelled);
+  CHECK(treasury().plans.followers.at(bob).differs == !cancelled.empty());
   for (const char* name : {"bob", "eve"})
     CHECK(holds(name) == (std::ranges::count(cancelled, name) > 0 ? "10000 free" : "100 C, 0 free"));
   REQUIRE(rebalance().empty());
