@@ -97,7 +97,8 @@ std::set<InvestorId> investors_debited_by_corrections(const TreasuryState& treas
     if (booking.id.kind == BookingKind::deposit) {
       if (booking.reversed_by) investors.insert(owner);
     } else if (booking.reversed_by) {
-      first_owners.emplace(*booking.reversed_by, owner);
+      const auto earlier = first_owners.find(rebooking_key(booking.key));  // it may have been moved before
+      first_owners.emplace(*booking.reversed_by, earlier == first_owners.end() ? owner : earlier->second);
     } else if (const auto first = first_owners.find(rebooking_key(booking.key)); first != first_owners.end()) {
       if (first->second != owner) investors.insert(owner);
     }
