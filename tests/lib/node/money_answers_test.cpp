@@ -67,6 +67,27 @@ TEST_CASE("A withdrawal above the equity reports the paid amount and the shortfa
   CHECK(remark_text.ends_with(" could not be released"));
 }
 
+TEST_CASE("A rebalance in a closed market reports that its sales wait, and no denial") {
+  Invested invested;
+  const OperatorId by("manager");
+  const PlanId plan("main");
+  const PlanPart part{SignalSourceId("trend"),
+                      {ProductId("BTC-USD")},
+                      Ratio::parse("0.1"),
+                      {Ratio::parse("0.01"), Ratio::whole(1), {}, {}, false}};
+  invested.story.say(SetPlan{IdempotencyKey("plan"), by, {plan, {part}}});
+  invested.story.say(FollowPlan{IdempotencyKey("follow"), by, ada, plan});
+  InstrumentReported closed;
+  closed.product = ProductId("BTC-USD");
+  closed.account = AccountId(invested.node.account());
+  closed.lot = Quantity::parse("0.0001");
+  closed.tick = Price::parse("0.01");
+  closed.trades = false;
+  invested.story.node().node().submit_for(invested.story.account(), closed, "venue").get();
+  const CommandResult result = submit_once(invested.node, RebalanceInvestors{IdempotencyKey("r"), by, ada}, "test");
+  CHECK(only_remark(result).starts_with("the sales wait, because "));
+}
+
 TEST_CASE("A cash denial states the available amount, or that the investor is unknown") {
   AccountStory story;
   story.say(DepositFunds{IdempotencyKey("d"), ada, Money::whole(1'500), one_cent});

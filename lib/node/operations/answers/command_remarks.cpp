@@ -142,8 +142,13 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
                       "payment is pending while cash is released from the investor's subscriptions. " +
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +
                       " requested, only the equity is paid. The statement shows the result");
+  const bool defers_sales =
+      any_event(answer.cascade, is_a<RebalanceInvestors>) && any_event(answer.cascade, is_a<ResizeDeferred>);
   for (const DenialsOfRule& denied : denials.by_rule())
-    if (!command_denial_rules.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
+    if (defers_sales && denied.rule == Code::NOT_TRADING)
+      remarks.push_back("the sales wait, because " + denied.reason + ". They continue by themselves");
+    else if (!command_denial_rules.contains(denied.rule))
+      remarks.push_back("denied " + text_of(denied));
   add_cancelled_entries(answer, remarks);
   if (ignored_stop_ratio(answer)) remarks.emplace_back(stop_ratio_ignored);
   if (waiting_payouts.empty() && any_event(answer.cascade, is_a<EntryDeferred>))
