@@ -420,6 +420,8 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   if (payouts_.contains({intent.investor, intent.signal}) &&
       open_at_payout_.contains({intent.signal, intent.source, intent.product}))
     violate("a payout buys nothing", subscription, intent.signal);
+  if (!grows && intent.source == holding_source() && !holding.stays_flat)
+    holding.exit_side = 0;                                     // it enters again, although its exit has left dust
   if (side_of(subscription) == 0) holding.stop_ratio.reset();  // a fee in the coin may have left a fraction of a lot
   if (entity_has_stopped_) return;                             // a stopped entity may have decided on an older state
   holding.direction = static_cast<std::int8_t>(sign(intent.open));
@@ -428,7 +430,6 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   log_.coverage.count(!grows ? "position joined" : holding.must_keep_stop_level ? "protected position grown" : "position grown");
   if (!grows && (holding.stays_flat || stopped_out_.contains({intent.source, intent.product})))
     violate("no plan enters for a subscription that is flat by choice or after a stop", subscription, intent.signal);
-  if (!grows && intent.source == holding_source()) holding.exit_side = 0;  // it enters again, although its exit has left dust
   if (grows && holding.stop_ratio && intent.stop_loss_ratio != holding.stop_ratio)
     violate("a position that grows keeps its stop ratio and level", subscription, "had a ratio of", *holding.stop_ratio);
 }

@@ -218,7 +218,7 @@ TEST_CASE("The status's remedy ends an exit at a spot venue if short fractions a
 TEST_CASE("A roll back into the old contract ends the exit of the first roll") { check_seeds(lot_moves_kind, {930378}); }
 
 TEST_CASE("A rebalance enters after a flatten for a held part with dust, and for a part that joins the plan again") {
-  check_seeds(lot_moves_kind, {940644, 941104});
+  check_seeds(lot_moves_kind, {940644, 941104, 1100300});
 }
 
 TEST_CASE("The checks of plans allow for an unpaid dividend, and for a ceiling on a new subscription's risk") {
