@@ -123,6 +123,9 @@ class PlanStatus(lifecycle_test.Fund):
         self.act("investor withdraw ann 200")
         sale = "`tally investor rebalance bob`, which at the last prices sells 2 SPY"
         self.assertIn(sale, self.run_line("undo withdrawal 1 --to bob --reason typo"))
+        self.tasks("info CASH_OVERDRAWN bob")
+        self.bar("2026-03-05")
+        self.run_line("undo withdrawal 2 --date 2026-03-03 --reason typo")
         self.follow("info CASH_OVERDRAWN bob", 0)
         self.assertEqual(self.position("bob"), 498)
 
