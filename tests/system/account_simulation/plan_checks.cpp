@@ -321,6 +321,7 @@ int PlanChecks::side_of(SubscriptionId subscription) const {
 void PlanChecks::hold_flat(SubscriptionId subscription) {
   Holding& holding = holdings_.at(subscription);
   holding.stays_flat = true;
+  entered_by_operator_.erase(subscription);
   holding.exit_side = side_of(subscription);
 }
 
@@ -359,10 +360,15 @@ void PlanChecks::track_signals(const Message& event) {
     stopped_out_.erase({signal->source, signal->product});
     for (const SubscriptionId subscription : signal->subscriptions) {
       on_signal(*signal, subscription);
+      entered_by_operator_.erase(subscription);
       holdings_.at(subscription).must_keep_stop_level = false;
     }
   }
-  if (const auto* late = std::get_if<LateEntryGranted>(&event)) on_signal(late->signal, late->subscription);
+  if (const auto* late = std::get_if<LateEntryGranted>(&event)) {
+    on_signal(late->signal, late->subscription);
+    entered_by_operator_.insert(late->subscription);
+  }
+  if (const auto* expired = std::get_if<EntryExpired>(&event)) entered_by_operator_.erase(expired->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
     on_flatten(*flatten);
   if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event); accepted && side_of(accepted->subscription) == 0)
@@ -428,7 +434,8 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   if (!grows) holding.stop_ratio = side_of(subscription) == 0 ? intent.stop_loss_ratio : std::nullopt;
   if (!investments_.contains({intent.investor, intent.signal})) return;
   log_.coverage.count(!grows ? "position joined" : holding.must_keep_stop_level ? "protected position grown" : "position grown");
-  if (!grows && (holding.stays_flat || stopped_out_.contains({intent.source, intent.product})))
+  const bool is_stopped = stopped_out_.contains({intent.source, intent.product}) && !entered_by_operator_.contains(subscription);
+  if (!grows && (holding.stays_flat || is_stopped))
     violate("no plan enters for a subscription that is flat by choice or after a stop", subscription, intent.signal);
   if (grows && holding.stop_ratio && intent.stop_loss_ratio != holding.stop_ratio)
     violate("a position that grows keeps its stop ratio and level", subscription, "had a ratio of", *holding.stop_ratio);

@@ -123,6 +123,7 @@ class PlanChecks {
   std::map<std::pair<SignalSourceId, ProductId>, std::int8_t> directions_;
   std::map<std::uint64_t, std::vector<ProductMark>> marks_of_moves_;  // by step
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
+  std::set<SubscriptionId> entered_by_operator_;  // by a late entry since their last signal or stop
   bool entity_has_stopped_ = false;
 };
 

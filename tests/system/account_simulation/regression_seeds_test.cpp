@@ -147,6 +147,10 @@ TEST_CASE("A position that a fee in the coin has reversed grows by its source's 
 
 TEST_CASE("A deposit can be undone after it has paid overdue fees") { check_seeds(plans_with_accounting_kind, {1001321}); }
 
+TEST_CASE("A rebalance continues the entry that an operator has requested after a stop") {
+  check_seeds(plans_with_accounting_kind, {1112834});
+}
+
 TEST_CASE("A payout leaves the reserve of a follower who has withdrawn nearly everything") {
   check_seeds(plans_with_accounting_kind, {951161});
 }
