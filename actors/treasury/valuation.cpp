@@ -212,6 +212,10 @@ std::vector<ProductId> products_to_mark(const TreasuryState& state) {
     if (market.open > 0 && market.terms.contract && !market.terms.contract->underlying.empty())
       products.insert(market.terms.contract->underlying);
   }
+  // The assignment of a drift may open a position and clear a waiting payout in one step.
+  for (const auto& [number, drift] : state.drifts)
+    if (!state.payouts.empty() && drift.kind == DriftKind::position && state.markets.contains(drift.product))
+      products.insert(drift.product);
   return {products.begin(), products.end()};
 }
 

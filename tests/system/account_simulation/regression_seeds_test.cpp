@@ -67,6 +67,10 @@ TEST_CASE("The rejection of a distant stop does not defer its source's stop in t
   check_seeds(distant_stops_kind, {152, 529});
 }
 
+TEST_CASE("A waiting payout values an assigned position at the current price, although nobody held its product") {
+  check_seeds(distant_stops_kind, {1140473});
+}
+
 TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") { check_seeds(distant_stops_kind, {7193}); }
 
 TEST_CASE("Cancelling an announcement that was never paid lets no other one credit a recorded deposit again") {
