@@ -361,6 +361,10 @@ constexpr bool moves_lots(std::uint16_t rules) { return rules >= 10; }
 constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
 // A repeated order opens no more than its entry has left, even if the position has shrunk during its exit.
 constexpr bool caps_repeated_entries(std::uint16_t rules) { return rules >= 10; }
+// If a reversal's entry is released, its exit is sized again for any growth of the position.
+constexpr bool resizes_exits_after_release(std::uint16_t rules) { return rules >= 10; }
+// A deposit can be undone after it has paid overdue fees.
+constexpr bool undoes_deposits_after_fees(std::uint16_t rules) { return rules >= 10; }
 // A flatten cancels the remaining steps of a rebalance, which could otherwise buy a new part.
 constexpr bool flatten_ends_rebalances(std::uint16_t rules) { return rules >= 10; }
 // The correction of a payment may overdraw a follower's cash up to their equity, because a rebalance repays that.

@@ -133,7 +133,7 @@ bool outgrows_exit(const State& state, Quantity released = {}) {
 // A reversal's entry also closes any growth of the position. If that entry is released, the exit must be sized again.
 void after_partial_release(const State& state, Quantity released, const Moment& moment, Outlet& out) {
   const Quantity growth = state.position + state.intent->close - state.intent->filled;
-  if (exits_beyond_dust(moment.rules) && sign(growth) == sign(state.position) && outgrows_exit(state, released))
+  if (resizes_exits_after_release(moment.rules) && sign(growth) == sign(state.position) && outgrows_exit(state, released))
     supersede_intent(state, moment, out);
 }
 

@@ -49,7 +49,7 @@ void note_fee_payments(TreasuryState& state, const CashAttributed& cash) {
   std::map<CashOwnerKey, Money> overdue;
   for (const CashRow& row : cash.rows)
     if (!row.earned && row.cash < Money{}) (booking ? booking->fees_paid : overdue)[{row.investor, row.subscription}] -= row.cash;
-  if (overdue.empty() || !corrects_invested_payments(state.rules)) return;
+  if (overdue.empty() || !undoes_deposits_after_fees(state.rules)) return;
   // The payment of an overdue fee has no booking. Like an overdraft, it must not block the undo of the deposit that covered it.
   for (auto& [serial, deposit] : state.bookings.kept) {
     if (deposit.id.kind != BookingKind::deposit) continue;

@@ -81,7 +81,7 @@ struct Booking {
   Money high_water_mark{};         // opening balance only, like `lots`
   std::vector<ImportedLot> lots{};
   bool pending = false;  // its transfer is open
-  Money overdraft{};     // deposit only: how far the free cash was overdrawn before it
+  Money overdraft{};     // deposit only: how far the free cash was overdrawn before it, plus the overdue fees paid since
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
