@@ -100,7 +100,7 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
                       TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
-  const Money required = request.immediate ? request.minimum_unit : request.amount;
+  const Money required = request.immediate && !funds_paper_deposit(state, request) ? request.minimum_unit : request.amount;
   if (request.deniable && solvency.held_back() > Money{} && available < required)
     return out(PayoutHeld{request.key, request.investor, payout_rule::funds_held_back,
                           recorded_money_text(request.amount) + " was requested, but at most " + recorded_money_text(available) +
@@ -177,8 +177,9 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
     }
     if (solvency.empty()) solvency = solvency_of(state, moment.now);
     const Money amount = std::min(payout.request.amount, whole_units(solvency[index].available, state.minimum_unit).whole);
-    const bool lacks_cash =
-        exceeds_broker_cash(state, cleared + amount) || spends_pending_deposit(state, index, solvency[index], amount);
+    const bool takes_cash = !funds_paper_deposit(state, payout.request);  // or it would wait for the deposit that it pays
+    const bool lacks_cash = (takes_cash && exceeds_broker_cash(state, cleared + amount)) ||
+                            spends_pending_deposit(state, index, solvency[index], amount);
     const bool defers_payment = lacks_cash || awaits_daily_fees(state, investor, moment.now);
     if (defers_payment && payout.request.raised) {
       hold_payout(
@@ -187,7 +188,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
           false, moment, out);
       continue;
     }
-    if (!defers_payment) cleared += amount;
+    if (takes_cash && !defers_payment) cleared += amount;
     pooled = pooled || pool_fractions(state, investor, out);
     authorize_payout(state, payout, solvency[index], defers_payment, out);
   }

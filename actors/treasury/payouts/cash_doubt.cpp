@@ -7,7 +7,9 @@
 #include <algorithm>
 
 #include "actors/rules/proportion.hpp"
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/rules/payments/transfer_match.hpp"
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/rules/wording.hpp"
 
@@ -65,6 +67,10 @@ bool exceeds_broker_cash(const TreasuryState& state, Money payouts) {
   };
   if (payouts > cash && std::ranges::none_of(pending_deposits(state.proof.doubt->range), is_spent)) return false;
   return payouts > cash - state.proof.doubt->range.absent;
+}
+
+bool funds_paper_deposit(const TreasuryState& state, const PayoutRequested& payout) {
+  return state.proof.doubt && state.proof.doubt->fundings.contains({payout.investor, payout.key});
 }
 
 PayoutHold broker_cash_hold() {
@@ -213,6 +219,12 @@ void record_cash_flow_during_hold(TreasuryState& state, const InvestorLedgerUpda
 void update_pending_transfer(TreasuryState& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   if (!state.proof.doubt || transfer.kind > TransferKind::withdrawal) return;
+  const auto& withdrawal = transfer.command.withdrawal;
+  if (transfer.status == TransferStatus::approved && withdrawal && is_paper_funding(*withdrawal, state.rules) &&
+      !is_left_unattended(*withdrawal))
+    state.proof.doubt->fundings.emplace(transfer.investor, transfer.key);
+  else
+    state.proof.doubt->fundings.erase({transfer.investor, transfer.key});
   CashRange& range = state.proof.doubt->range;
   const auto found = std::ranges::find_if(range.pending, [&](const PendingTransfer& pending) {
     return pending.number == 0 ? pending.investor == transfer.investor && pending.key == transfer.key

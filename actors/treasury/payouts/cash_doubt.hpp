@@ -21,6 +21,9 @@ bool missing_cash_stops_payouts(const TreasuryState& state);
 // Whether the payouts need cash that is in the books but not at the broker. A payout that exceeds even the booked cash is a
 // margin loan and is left to the broker, unless a pending deposit has been invested.
 bool exceeds_broker_cash(const TreasuryState& state, Money payouts);
+
+// Whether the payout pays another investor's paper deposit. Its cash then stays at the broker.
+bool funds_paper_deposit(const TreasuryState& state, const PayoutRequested& payout);
 PayoutHold broker_cash_hold();
 
 // These require CashProof::doubt to be set. hold_back_pending_deposits() returns the amount that the depositors cannot cover.

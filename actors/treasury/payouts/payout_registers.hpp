@@ -18,10 +18,11 @@ struct CashDoubt {
   Money income{};           // income that operators booked since the broker's balance last matched
   InvestorAmounts flows{};  // net deposits since the possible loss was first held back from withdrawals
   bool stops_payouts = false;
-  bool is_worse = false;                    // compared with the previous reconciliation
-  std::optional<Time> unexplained_since{};  // no combination of transfers has matched the balance since then
+  bool is_worse = false;                                       // compared with the previous reconciliation
+  std::optional<Time> unexplained_since{};                     // no combination of transfers has matched the balance since then
+  std::set<std::pair<InvestorId, IdempotencyKey>> fundings{};  // approved withdrawals that pay a paper deposit
 };
-BOOST_DESCRIBE_STRUCT(CashDoubt, (), (range, beside_drifts, income, flows, stops_payouts, is_worse, unexplained_since))
+BOOST_DESCRIBE_STRUCT(CashDoubt, (), (range, beside_drifts, income, flows, stops_payouts, is_worse, unexplained_since, fundings))
 
 // Tracks which bookings the broker's cash balance has confirmed (cash_proof.hpp). Reconciliations are numbered in request order,
 // and the first four fields hold such numbers.

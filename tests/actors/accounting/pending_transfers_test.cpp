@@ -1,5 +1,6 @@
 // Tests of pending bank transfers: the range of broker balances that they explain, and the amounts held back from payouts. A
 // transfer is "posted" once it is known to have reached or left the broker.
+#include "actors/rules/payments/paper_funding.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
@@ -203,6 +204,40 @@ TEST_CASE("A payout waits if its cash was spent on a purchase for a deposit that
   CHECK(account.rig.last<PayoutHeld>().rule == Code::CASH_NOT_AT_BROKER);
   account.drift_after_balance_change(60'000);
   CHECK(account.paid("cy") == Money::whole(20'000));
+}
+
+TEST_CASE("A paper funding does not wait for the deposit that it pays") {
+  BankAccount account;
+  account.submit(VenueConnected{VenueId("broker"), "", true, account.rig.now});
+  account.deposit("dee", 40'000);
+  REQUIRE(account.submit(account.subscription("dee", 40'000)).empty());
+  REQUIRE(account.submit(account.subscription("cy", 50'000)).empty());
+  account.signal("dee", 1);
+  account.signal("cy", 1);
+  REQUIRE(account.drift_after_balance_change(-90'000) == 0);  // 10,000 are left at the broker
+
+  const bool funds = GENERATE(true, false);
+  account.submit(WithdrawFunds{account.key(), InvestorId("bob"), Money::whole(40'000), true, one_cent, account.ada,
+                               funds ? paper_payee(InvestorId("dee")) : ""});
+  CHECK(account.drift_after_balance_change(0) == 0);
+  CHECK(account.paid("bob") == Money::whole(funds ? 40'000 : 0));
+  CHECK(account.open().empty() == funds);
+  if (!funds) CHECK(account.rig.last<PayoutHeld>().rule == Code::CASH_NOT_AT_BROKER);
+  CHECK(account.treasury().proof.doubt->fundings.empty());
+}
+
+TEST_CASE("A paper funding is denied if a part of it is held back, because a smaller amount would fund nothing") {
+  BankAccount account;
+  account.submit(VenueConnected{VenueId("broker"), "", true, account.rig.now});
+  account.deposit("bob", 7'000);
+  account.deposit("dee", 55'000);
+  REQUIRE(account.drift_after_balance_change(0) == 0);
+  account.submit(WithdrawFunds{account.key(), InvestorId("bob"), Money::whole(55'000), true, one_cent, account.ada,
+                               paper_payee(InvestorId("dee"))});
+  account.drift_after_balance_change(0);
+  CHECK(account.rig.last<PayoutHeld>().rule == Code::FUNDS_HELD_BACK);
+  CHECK(account.paid("bob") == Money{});
+  CHECK(account.open().size() == 2);  // only the deposits
 }
 
 TEST_CASE("A deposit that never arrives is taken back, and one that was confirmed by mistake stays held back") {

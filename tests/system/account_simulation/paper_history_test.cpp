@@ -415,3 +415,13 @@ TEST_CASE("If fees leave a paper funding short, its task says how to give the mo
     FAIL(log.text << violation.invariant << ": " << violation.detail);
   }
 }
+
+TEST_CASE("A paper funding completes although a purchase's fee has overdrawn a part of its payer's plan") {
+  HistoryLog log(LogDetail::money);
+  try {
+    PaperHistory(1140054, log).run();
+  } catch (const Violation& violation) {
+    FAIL(log.text << violation.invariant << ": " << violation.detail);
+  }
+  CHECK(log.coverage.of("WithdrawalSettled") > 0);
+}
