@@ -205,6 +205,23 @@ class LiveMarks(DailyAccount):
                 self.run_tally(*command, "--reason", "test", "--data", "node")  # a denial needs the prices, too
                 self.assertTrue(quote.called, command)
 
+    def test_a_waiting_payout_values_an_assigned_trade_at_a_fresh_quote(self):
+        self.hold()
+        self.command("reconcile")
+        self.go_to(1, 1)
+        self.command("investor", "withdraw", "ann", 100100, "--immediate")  # its sale waits for the open
+        self.broker.positions["SPY"] += 100  # a purchase that no investor has ordered
+        self.broker.cash -= 10000
+        self.until(lambda: self.run_tally("reconcile", "--data", "node") and "SPY" in self.command("drift", "list"))
+        self.go_to(1, 16)
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        self.until(lambda: self.events("pnl.payout", "node")[-1].get("rule") == "DRIFT_OPEN")
+        self.go_to(2, 16)  # the last close is 103, and the quote is 104
+        earlier = len(self.events("pnl.payout", "node"))
+        self.command("drift", "resolve", 1, "--assign", "ann", "--price", 100, "--reason", "test")
+        cleared = self.until(lambda: [event for event in self.events("pnl.payout", "node")[earlier:] if event.get("marks")])
+        self.assertEqual(int(cleared[0]["marks"][0]["price"]), 104)
+
     def test_a_month_that_ends_in_an_outage_is_valued_at_its_close_although_the_broker_directory_is_lost(self):
         self.command("fee", "set", "--performance", "0.2", "--to", "manager", "--period", "month")
         # The broker's clock is behind, so the fill seems to precede the fee terms, which knew only Friday's price.

@@ -211,6 +211,12 @@ std::vector<ProductId> LiveMarks::held_products(ProductId first) {
 
 void LiveMarks::prepare(const Message& input) {
   if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
+  // The assignment of a drift, or its approval, may open a position and clear a waiting payout in one step.
+  if (holds_one_of<ResolveDrift, AdvanceTransfer>(input) && quotes_.is_supported()) {
+    ShardReading reading(ports_.journal, ports_.account());
+    if (const auto& treasury = reading.state<Treasury>(ports_.account()); !treasury.payouts.empty() && !treasury.drifts.empty())
+      quotes_.refresh(products_to_mark(treasury), PriceNeed::immediate, valuation_price_timeout);
+  }
   if (const auto* late = std::get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
