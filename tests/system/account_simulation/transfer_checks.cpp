@@ -31,9 +31,11 @@ void TransferChecks::on_event(const Message& event) {
     for (const auto& [booking, amount] : pending_) exempt_from_transit_check_.insert(booking);
 }
 
-// Whether the balance equals this posting to the cent, although the transfers that have really moved do not explain it. Nothing
-// that the broker reports can distinguish the two.
+// Whether the balance equals this posting to the cent, because of a change at the broker or an early confirmation. Nothing that
+// the broker reports can distinguish that from a real posting.
 bool TransferChecks::is_coincidence(const std::vector<PendingTransfer>& posted) const {
+  const auto is_confirmed_early = [&](const auto& transfer) { return !pending_.contains(transfer.first); };
+  if (!broker_.has_cause_for_drift() && std::ranges::none_of(broker_.in_transit(), is_confirmed_early)) return false;
   const Money excess = broker_.balances().cash - oracle_.books_and_drifts().cash;
   Money in_transit, left_pending;
   for (const auto& [booking, amount] : broker_.in_transit())
