@@ -41,6 +41,8 @@ bool is_releasing_capital(ShardReading& reading, const TreasuryState& treasury, 
 std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
+  if (treasury.payouts.contains(investor))
+    return "Wait until their withdrawal is booked, because a rebalance is denied until then.";
   if (is_releasing_capital(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
     return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
   const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());

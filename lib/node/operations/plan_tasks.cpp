@@ -134,7 +134,8 @@ bool has_lots_to_adopt(ShardReading& reading, InvestorId investor, const Investm
   return std::ranges::any_of(portfolio.others, [&](const auto& other) { return can_join_plan(reading, portfolio, other); });
 }
 
-void add_changed_plan_tasks(ShardReading& reading, const PlanRegister& plans, TaskList& tasks) {
+void add_changed_plan_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+  const PlanRegister& plans = treasury.plans;
   std::set<InvestorId> waiting;
   for (const auto& [number, rebalance] : plans.rebalances)
     if (rebalance.next == InvestmentStep::move) waiting.insert(rebalance.investors.begin(), rebalance.investors.end());
@@ -144,7 +145,7 @@ void add_changed_plan_tasks(ShardReading& reading, const PlanRegister& plans, Ta
                          std::string(investor.text()), "It continues by itself. Keep the node running when the market opens."));
   std::map<PlanId, std::vector<std::string>> differing;
   for (const auto& [investor, follower] : plans.followers)
-    if (!waiting.contains(investor) &&
+    if (!waiting.contains(investor) && !treasury.payouts.contains(investor) &&  // a withdrawal would deny the rebalance
         (follower.differs || has_lots_to_adopt(reading, investor, plans.offered.at(follower.plan))))
       differing[follower.plan].emplace_back(investor.text());
   for (const auto& [plan, names] : differing)
@@ -313,7 +314,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_idle_holding_tasks(reading, treasury, tasks);
   add_unpaid_fee_tasks(treasury, tasks);
   add_leftover_tasks(reading, treasury, tasks);
-  add_changed_plan_tasks(reading, treasury.plans, tasks);
+  add_changed_plan_tasks(reading, treasury, tasks);
   add_payout_wait_tasks(treasury, tasks);
   add_moved_deposit_tasks(treasury, tasks);
   std::vector<HealthProblem> rows;

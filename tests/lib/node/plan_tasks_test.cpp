@@ -118,6 +118,17 @@ TEST_CASE("A deposit that waits for an open withdrawal is noted") {
   CHECK(account.status(0) == "info INVESTMENT_DELAYED");
 }
 
+TEST_CASE("A changed plan asks for its rebalance only after an open withdrawal") {
+  WatchedPlan account;
+  account.set_market("A", false);
+  account.run(WithdrawFunds{account.key(), account.bob, Money::whole(5'000), true});
+  account.change({account.part("A", "0.3"), account.part("B", "0.4")});
+  CHECK(account.status(0).empty());
+  account.set_market("A", true);
+  account.pass(125);
+  CHECK(account.status(0) == "info PLAN_DIFFERS");
+}
+
 TEST_CASE("A move that waits for its market is noted, and a position that a bust leaves behind it is a warning") {
   WatchedPlan account;
   const FillSplit fill = account.rig.all<FillSplit>().front();

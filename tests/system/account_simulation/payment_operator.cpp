@@ -193,6 +193,7 @@ constexpr RemedyPhrase remedy_phrases[] = {
     {"Order the payment", order_payment},
     {"Then run", run_as_printed},
     {"Run `tally reconcile`", run_as_printed},
+    {"Wait until their withdrawal", skip_sentence},
     {"When the broker is reachable", run_as_printed},
     {"If none will come", run_as_printed},
     {"When the broker shows it", run_if_on_statement},
