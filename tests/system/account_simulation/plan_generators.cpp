@@ -250,6 +250,17 @@ void undo_top_up(AccountingWorld& world, Random& random) {
   approve_reversal(world);
 }
 
+// A bust can leave a short position at a cash venue, which fills its exit only if the account can pay for it.
+void fund_short_covers(World& world) {
+  Money cost;
+  for (const auto& [id, book] : world.oracle().subscriptions())
+    if (const Quantity position = book.balances.position(book.product); position < Quantity{})
+      cost += market_value(book.product, world.broker().price(book.product), -position);
+  if (cost == Money{} || fraction_of(cost, 101, 100) <= world.broker().balances().cash) return;  // 1 % for fees and slippage
+  world.log().note("short cover funded");
+  world.command(DepositFunds{world.next_key(), InvestorId("manager"), Money::whole(100'000'000)});
+}
+
 // Follows the status's remedy for short positions that are each too small to buy, but together block another subscription's exit.
 void buy_missing_lots(World& world) {
   ShardReading& states = world.node().mirror().states();
@@ -362,6 +373,7 @@ void finish_plans(World& world) {
     for (const auto& [id, book] : std::map(world.oracle().subscriptions()))
       if (round == 10 && world.scenario().spot && book.balances.position(book.product) < Quantity{})
         world.command(FlattenPositions{world.next_key(), by, "drill", {ScopeKind::subscription, id.symbol()}});
+    if (round == 20 && world.scenario().spot) plan_steps::fund_short_covers(world);
     if (round == 40) plan_steps::buy_missing_lots(world);
     // For an hour after a rejection as too large, orders are capped at half that size. Each round fills only one of them.
     for (const ProductDefined& product : universe().products)

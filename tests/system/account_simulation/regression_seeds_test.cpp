@@ -91,6 +91,11 @@ TEST_CASE("A purchase whose orders have stalled ends when the broker responds in
   check_seeds(plans_with_faults_kind, {981850});
 }
 
+TEST_CASE("A short position that a bust leaves at a cash venue is closed once the account can pay for it") {
+  const Coverage reached = check_seeds(lot_moves_kind, {1161582});
+  CHECK(reached.of("short cover funded") == 1);
+}
+
 TEST_CASE("A reversal exits what a bust has added, although its entry is denied afterwards") {
   check_seeds(plans_with_faults_kind, {990665});
 }
