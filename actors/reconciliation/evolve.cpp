@@ -140,6 +140,13 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
     note_credit(state, moved.amount);
   }
   if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
+  // A payout that has left already explains the missing cash too if a deposit has offset exactly the rest of it.
+  const auto offsets_rest = [&](const auto& open) {
+    return open.second.kind == PendingKind::deposit && moved.amount + open.second.amount == state.pending.unbooked;
+  };
+  const bool has_left = moved.reason == LedgerReason::withdrawal && moved.value_at && !moved.reverses && !moved.rebooked;
+  if (posts_certain_transfers(state.rules) && has_left && std::ranges::any_of(state.pending.open, offsets_rest))
+    state.pending.unbooked = std::max(state.pending.unbooked, Money{});
   state.pending.note_flow(moved);
   if (!lists_pending_transfers(state.rules)) reconciling::note_legacy_flow(state, moved);
   note_cash_moved(state);

@@ -366,6 +366,20 @@ TEST_CASE("Cash that was already missing does not post an equal payout, and is n
   CHECK(account.drift_after_balance_change(0) == -fee);
 }
 
+TEST_CASE("A dated payout explains missing cash together with a deposit, but a new payout does not") {
+  BankAccount account;
+  REQUIRE(account.drift_after_balance_change(-700 + 300) == -400);
+  account.deposit("cy", 300);
+  REQUIRE(account.drift_after_balance_change(0) == -400);
+  const bool has_left = GENERATE(true, false);
+  if (has_left)
+    REQUIRE(account.submit(account.dated(BookingKind::withdrawal, "bob", 700)).empty());
+  else
+    account.withdraw("bob", "700");
+  CHECK(account.drift_after_balance_change(0) == (has_left ? 0 : -400));
+  CHECK(account.open().size() == (has_left ? 0 : 2));
+}
+
 TEST_CASE("A transfer that the bank returns is attributed to its investor") {
   BankAccount account;
   account.deposit("dee", 1'500);
