@@ -214,8 +214,12 @@ void LiveMarks::prepare(const Message& input) {
   // The assignment of a drift, or its approval, may open a position and clear a waiting payout in one step.
   if (holds_one_of<ResolveDrift, AdvanceTransfer>(input) && quotes_.is_supported()) {
     ShardReading reading(ports_.journal, ports_.account());
-    if (const auto& treasury = reading.state<Treasury>(ports_.account()); !treasury.payouts.empty() && !treasury.drifts.empty())
-      quotes_.refresh(products_to_mark(treasury), PriceNeed::immediate, valuation_price_timeout);
+    const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
+    std::vector<ProductId> products;
+    for (const auto& [number, drift] : treasury.drifts)
+      if (drift.kind == DriftKind::position && treasury.markets.contains(drift.product)) products.push_back(drift.product);
+    // A quote for a valuation would not reach the treasury's price watch.
+    if (!products.empty() && !treasury.payouts.empty()) quotes_.refresh(products, PriceNeed::entry, entry_price_timeout);
   }
   if (const auto* late = std::get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
