@@ -92,7 +92,9 @@ void await_duties(World& world, ProductId product, std::int64_t seconds_max) {
       world.command(ConfirmPrice{world.next_key(), universe().operator_name, product});
       world.command(RequestReconciliation{world.next_key(), "operator"});
     }
-    world.advance((round < 4 ? 2 : 20) * ns_per_s);
+    // After a rejection as too large, an exit takes many orders, and the broker fills only one in each round.
+    const bool is_capped = book_of(world, product).order_cap != Quantity{};
+    world.advance((round < 4 || is_capped ? 2 : 20) * ns_per_s);
     world.let_broker_catch_up();
     assign_every_drift(world);
   }
