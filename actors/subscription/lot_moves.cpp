@@ -18,7 +18,10 @@ bool can_take_part(const State& state, const LotMove& move) {
 
 bool can_give(const State& state, const LotMove& move) {
   if (sign(held(state)) != sign(move.quantity) || abs(state.position) < abs(move.quantity)) return false;
-  return move.retires || !state.loss_limit || equity(state, move.mark) - move.capital > state.loss_limit->level;
+  if (move.retires || !state.loss_limit) return true;
+  Stake stake = state;
+  see_rate(stake, move.rate);  // its own exchange rate may be old
+  return equity(stake, move.mark) - move.capital > state.loss_limit->level;
 }
 
 // A subscription receives lots only if a purchase could have opened the same position.

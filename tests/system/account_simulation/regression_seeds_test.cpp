@@ -71,6 +71,8 @@ TEST_CASE("A waiting payout values an assigned position at the current price, al
   check_seeds(distant_stops_kind, {1140473});
 }
 
+TEST_CASE("An exit in many capped orders leaves no position without its stop") { check_seeds(distant_stops_kind, {1180250}); }
+
 TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") { check_seeds(distant_stops_kind, {7193}); }
 
 TEST_CASE("Cancelling an announcement that was never paid lets no other one credit a recorded deposit again") {
@@ -91,6 +93,10 @@ TEST_CASE("The repeated exit of a position that was busted meanwhile opens nothi
 
 TEST_CASE("A purchase whose orders have stalled ends when the broker responds in time") {
   check_seeds(plans_with_faults_kind, {981850});
+}
+
+TEST_CASE("A lot move does not take a subscription below its loss limit after the exchange rate has fallen") {
+  check_seeds(plans_with_accounting_kind, {1180417});
 }
 
 TEST_CASE("A short position that a bust leaves at a cash venue is closed once the account can pay for it") {
