@@ -217,6 +217,7 @@ class LiveMarks(DailyAccount):
         self.until(lambda: self.broker.positions["SPY"] == 100)
         self.until(lambda: self.events("pnl.payout", "node")[-1].get("rule") == "DRIFT_OPEN")
         self.go_to(2, 16)  # the last close is 103, and the quote is 104
+        self.command("statement", "ann")  # its quote makes the price look fresh
         earlier = len(self.events("pnl.payout", "node"))
         self.command("drift", "resolve", 1, "--assign", "ann", "--price", 100, "--reason", "test")
         cleared = self.until(lambda: [event for event in self.events("pnl.payout", "node")[earlier:] if event.get("marks")])

@@ -10,6 +10,7 @@
 #include "actors/reconciliation/requests.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/subscription/subscription.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/rules/venue_operator.hpp"
@@ -68,6 +69,27 @@ void add_products_awaiting_exit(const Investor::State& investor, ProductId exite
       if (member.group == leaving.group && (member.slot == SlotStatus::held || member.slot == SlotStatus::requested))
         products.insert(member.product);
   }
+}
+
+// The products whose prices the input takes from the shard's price watches, which a quote for a valuation does not reach.
+std::vector<ProductId> watched_prices_needed(const MarkPorts& ports, const Message& input) {
+  if (!holds_one_of<ReleaseCapital, ChangeSubscription, ResolveDrift, AdvanceTransfer>(input)) return {};
+  ShardReading reading(ports.journal, ports.account());
+  if (const auto* release = std::get_if<ReleaseCapital>(&input)) {
+    const auto& subscription = reading.state<Subscription>(release->subscription.symbol());
+    if (subscription.position == Quantity{} && !subscription.foreign) return {};
+    return {subscription.product};
+  }
+  if (const auto* change = std::get_if<ChangeSubscription>(&input)) {
+    const auto& subscription = reading.state<Subscription>(change->subscription.symbol());
+    // Lowering a limit must not trigger the old one.
+    if (!change->loss_limit || (subscription.loss_limit && *change->loss_limit <= subscription.loss_limit->level)) return {};
+    return {subscription.product};
+  }
+  // The assignment of a drift, or its approval, may open a position and clear a waiting payout in one step.
+  const TreasuryState& treasury = reading.state<Treasury>(ports.account());
+  if (treasury.payouts.empty() || treasury.drifts.empty()) return {};
+  return products_to_mark(treasury);
 }
 
 }  // namespace
@@ -211,16 +233,7 @@ std::vector<ProductId> LiveMarks::held_products(ProductId first) {
 
 void LiveMarks::prepare(const Message& input) {
   if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
-  // The assignment of a drift, or its approval, may open a position and clear a waiting payout in one step.
-  if (holds_one_of<ResolveDrift, AdvanceTransfer>(input) && quotes_.is_supported()) {
-    ShardReading reading(ports_.journal, ports_.account());
-    const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
-    std::vector<ProductId> products;
-    for (const auto& [number, drift] : treasury.drifts)
-      if (drift.kind == DriftKind::position && treasury.markets.contains(drift.product)) products.push_back(drift.product);
-    // A quote for a valuation would not reach the treasury's price watch.
-    if (!products.empty() && !treasury.payouts.empty()) quotes_.refresh(products, PriceNeed::entry, entry_price_timeout);
-  }
+  if (quotes_.is_supported()) update_watches(watched_prices_needed(ports_, input));
   if (const auto* late = std::get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
@@ -239,6 +252,16 @@ void LiveMarks::prepare(const Message& input) {
   } else if (const NeededPrices needed = needed_prices(input); needed.needs.quotes == QuoteAge::fresh) {
     if (!needed.product.empty()) return prepare_entry(needed.product);
     prepare_valuation(true);
+  }
+}
+
+void LiveMarks::update_watches(const std::vector<ProductId>& products) {
+  if (products.empty()) return;
+  quotes_.refresh(products, PriceNeed::valuation, valuation_price_timeout);
+  for (const ProductId product : products) {
+    const auto mark = ports_.market.mark(product);
+    const auto top = ports_.market.top(product);
+    if (mark && top) ports_.publish_price(*mark, *top, true);
   }
 }
 

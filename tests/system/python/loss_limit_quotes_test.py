@@ -1,0 +1,53 @@
+"""Commands that check a subscription's loss limit use the current quote, although the account has only daily bars."""
+
+from live_marks_test import DailyAccount
+from support import main
+
+
+class LossLimitsBetweenBars(DailyAccount):
+    """Ann is short 100 shares and Bob is long 100, from a price of 100. The last close is 101, and the quote is 102."""
+
+    def setUp(self):
+        super().setUp()
+        self.signal("bob", "long")
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        self.signal("ann", "short")
+        self.until(lambda: self.broker.positions["SPY"] == 0)
+        self.go_to(1, 1)
+        self.await_problems()
+
+    def subscription(self, action, name, *arguments):
+        result = self.run_tally("subscription", action, name, *arguments, "--data", "node")
+        return result.stdout + result.stderr if result.returncode else "accepted"
+
+    def assert_both_hold(self):
+        self.await_problems()
+        self.assertNotIn("LOSS_LIMIT_REACHED", self.command("alert", "list"))
+        self.assertEqual(len(self.broker.orders), 2)
+
+    def test_a_release_cannot_take_the_current_equity_below_the_limit(self):
+        self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49000), "accepted")
+        self.go_to(1, 16)
+        self.assertIn("LOSS_LIMIT_OUT_OF_RANGE", self.subscription("release", "ann", 850))
+        self.assertEqual(self.subscription("release", "ann", 750), "accepted")
+        self.assert_both_hold()
+
+    def test_a_limit_above_the_current_equity_is_denied(self):
+        self.go_to(1, 16)
+        self.assertIn("LOSS_LIMIT_OUT_OF_RANGE", self.subscription("change", "ann", "--loss-limit", 49850))
+
+    def test_a_new_limit_is_not_triggered_by_the_last_close(self):
+        self.go_to(1, 16)
+        self.command("statement", "bob")
+        self.assertEqual(self.subscription("change", "bob", "--loss-limit", 50150), "accepted")
+        self.assert_both_hold()
+
+    def test_lowering_a_limit_does_not_trigger_the_old_one(self):
+        self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49850), "accepted")
+        self.go_to(1, 16)
+        self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49000), "accepted")
+        self.assert_both_hold()
+
+
+if __name__ == "__main__":
+    main()
