@@ -28,6 +28,7 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
     market_.set(mark);
     if (!boundary::refusal(top, ground())) market_.set(top);
   };
+  ports.notify_watchers = [this](std::vector<MarkCaptured> marks) { tell_marks(std::move(marks)); };
   live_marks_ = std::make_unique<LiveMarks>(std::move(ports));
   options.capture = [this, capture = std::move(options.capture)](const Message& input, std::vector<Message>& captured) {
     // This blocks the shard only for an overdue stock split, which must be booked before any other input.

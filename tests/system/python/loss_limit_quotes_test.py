@@ -1,7 +1,11 @@
 """Commands that check a subscription's loss limit use the current quote, although the account has only daily bars."""
 
+from unittest import mock
+
 from live_marks_test import DailyAccount
 from support import main
+from tallystick.rehearsal.adapter import Connection
+from tallystick.rehearsal.broker import BrokerError
 
 
 class LossLimitsBetweenBars(DailyAccount):
@@ -22,7 +26,7 @@ class LossLimitsBetweenBars(DailyAccount):
 
     def assert_both_hold(self):
         self.await_problems()
-        self.assertNotIn("LOSS_LIMIT_REACHED", self.command("alert", "list"))
+        self.assertNotIn("loss limit", self.command("alert", "list"))
         self.assertEqual(len(self.broker.orders), 2)
 
     def test_a_release_cannot_take_the_current_equity_below_the_limit(self):
@@ -46,6 +50,22 @@ class LossLimitsBetweenBars(DailyAccount):
         self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49850), "accepted")
         self.go_to(1, 16)
         self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49000), "accepted")
+        self.assert_both_hold()
+
+    def test_a_release_without_a_limit_does_not_trigger_another_investors_limit(self):
+        self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49850), "accepted")
+        self.go_to(1, 16)
+        self.assertEqual(self.subscription("release", "bob", 100), "accepted")
+        self.assert_both_hold()
+
+    def test_an_old_quote_triggers_no_limit_when_the_new_one_fails(self):
+        self.assertEqual(self.subscription("change", "ann", "--loss-limit", 49850), "accepted")
+        self.go_to(1, 16)
+        self.command("statement", "ann")
+        self.go_to(1, 17)
+        with mock.patch.object(Connection, "on_quote", side_effect=BrokerError("outage", "503")) as quote:
+            self.assertEqual(self.subscription("change", "bob", "--loss-limit", 40000), "accepted")
+            self.assertTrue(quote.called)
         self.assert_both_hold()
 
 

@@ -71,25 +71,21 @@ void add_products_awaiting_exit(const Investor::State& investor, ProductId exite
   }
 }
 
-// The products whose prices the input takes from the shard's price watches, which a quote for a valuation does not reach.
-std::vector<ProductId> watched_prices_needed(const MarkPorts& ports, const Message& input) {
-  if (!holds_one_of<ReleaseCapital, ChangeSubscription, ResolveDrift, AdvanceTransfer>(input)) return {};
-  ShardReading reading(ports.journal, ports.account());
+// Whether the input depends on the prices of the shard's price watches, which a quote for a valuation does not reach.
+bool needs_watched_prices(const Message& input, ShardReading& reading, const TreasuryState& treasury) {
+  const auto is_exposed = [](const Subscription::State& state) { return state.position != Quantity{} || state.foreign; };
   if (const auto* release = std::get_if<ReleaseCapital>(&input)) {
-    const auto& subscription = reading.state<Subscription>(release->subscription.symbol());
-    if (subscription.position == Quantity{} && !subscription.foreign) return {};
-    return {subscription.product};
+    const auto& state = reading.state<Subscription>(release->subscription.symbol());
+    return is_exposed(state) && state.loss_limit;
   }
   if (const auto* change = std::get_if<ChangeSubscription>(&input)) {
-    const auto& subscription = reading.state<Subscription>(change->subscription.symbol());
+    const auto& state = reading.state<Subscription>(change->subscription.symbol());
     // Lowering a limit must not trigger the old one.
-    if (!change->loss_limit || (subscription.loss_limit && *change->loss_limit <= subscription.loss_limit->level)) return {};
-    return {subscription.product};
+    return is_exposed(state) && change->loss_limit && (!state.loss_limit || *change->loss_limit > state.loss_limit->level);
   }
   // The assignment of a drift, or its approval, may open a position and clear a waiting payout in one step.
-  const TreasuryState& treasury = reading.state<Treasury>(ports.account());
-  if (treasury.payouts.empty() || treasury.drifts.empty()) return {};
-  return products_to_mark(treasury);
+  return !treasury.payouts.empty() &&
+         std::ranges::any_of(treasury.drifts, [](const auto& drift) { return drift.second.kind == DriftKind::position; });
 }
 
 }  // namespace
@@ -233,7 +229,7 @@ std::vector<ProductId> LiveMarks::held_products(ProductId first) {
 
 void LiveMarks::prepare(const Message& input) {
   if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
-  if (quotes_.is_supported()) update_watches(watched_prices_needed(ports_, input));
+  if (holds_one_of<ReleaseCapital, ChangeSubscription, ResolveDrift, AdvanceTransfer>(input)) update_watches(input);
   if (const auto* late = std::get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
@@ -255,14 +251,20 @@ void LiveMarks::prepare(const Message& input) {
   }
 }
 
-void LiveMarks::update_watches(const std::vector<ProductId>& products) {
-  if (products.empty()) return;
+// All held products are updated together, because one leg of a hedge alone could breach a limit of the account.
+void LiveMarks::update_watches(const Message& input) {
+  if (!quotes_.is_supported()) return;
+  ShardReading reading(ports_.journal, ports_.account());
+  const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
+  if (!needs_watched_prices(input, reading, treasury)) return;
+  const std::vector<ProductId> products = products_to_mark(treasury);
   quotes_.refresh(products, PriceNeed::valuation, valuation_price_timeout);
+  std::vector<MarkCaptured> marks;
   for (const ProductId product : products) {
-    const auto mark = ports_.market.mark(product);
-    const auto top = ports_.market.top(product);
-    if (mark && top) ports_.publish_price(*mark, *top, true);
+    if (quotes_.is_stale(product, PriceNeed::valuation)) continue;
+    if (const auto mark = ports_.market.mark(product)) marks.push_back(*mark);
   }
+  ports_.notify_watchers(std::move(marks));
 }
 
 void LiveMarks::prepare_entry(ProductId product) {

@@ -35,7 +35,7 @@ class LiveMarks {
  private:
   std::vector<ProductId> held_products(ProductId first = {});
   void capture_quotes(const Message& input, std::vector<Message>& captured) const;
-  void update_watches(const std::vector<ProductId>& products);
+  void update_watches(const Message& input);
   void prepare_entry(ProductId product);
   void prepare_fill(ProductId product);
   void on_event(const Message& event);

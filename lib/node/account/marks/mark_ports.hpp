@@ -21,6 +21,7 @@ struct MarkPorts {
   std::function<void(Message, std::function<void(bool)> done)> record{};
   // Publishes a price. Entities that watch it, for example for a loss limit, are notified only if `notify_watchers` is set.
   std::function<void(const MarkCaptured&, const MidPriceCaptured&, bool notify_watchers)> publish_price{};
+  std::function<void(std::vector<MarkCaptured>)> notify_watchers{};  // of marks that the market view already has
 
   Symbol account() const { return profile.account.account.symbol(); }
   bool venue_is_remote() const { return !profile.venue_reach.address.empty(); }
