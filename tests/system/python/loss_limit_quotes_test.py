@@ -26,7 +26,7 @@ class LossLimitsBetweenBars(DailyAccount):
 
     def assert_both_hold(self):
         self.await_problems()
-        self.assertNotIn("loss limit", self.command("alert", "list"))
+        self.assertNotIn("LossLimitReached", [event["message"] for event in self.events("pnl.ledger", "node")])
         self.assertEqual(len(self.broker.orders), 2)
 
     def test_a_release_cannot_take_the_current_equity_below_the_limit(self):
