@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/rules/rule_changes.hpp"
+#include "actors/subscription/entry_value.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 
@@ -17,19 +18,41 @@ std::string rules::stop_loss_crossed_text(std::uint16_t rules_version, Price mar
       mark);
 }
 
-std::optional<Money> loss_at_stop_distance(const Subscription::State& state) {
+// A split that is booked after a reversal adds shares at almost no cost, so only traded lots determine the price.
+Money entry_value(const Subscription::State& state) {
+  Money cost;
+  Quantity traded;
+  for (const Lot& lot : state.lots) {
+    if (lot.execution.text().starts_with("fact:")) continue;
+    cost += cost_basis(lot, state.multiplier);
+    traded += lot.quantity;
+  }
+  if (traded == Quantity{}) return cost_basis(state.lots, state.multiplier);
+  const Quantity position = position_of(state.lots);
+  return traded == position ? cost : prorated(cost, abs(position), abs(traded));
+}
+
+namespace {
+
+std::optional<Money> stop_loss_of(const Subscription::State& state, Money entry) {
   if (!state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
   if (state.stop && state.stop->terms && state.stop->terms->level) return std::nullopt;  // the netting book enforces it
-  return scaled(abs(cost_basis(state.lots, state.multiplier)), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
+  return scaled(abs(entry), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
 }
+
+}  // namespace
+
+std::optional<Money> loss_at_stop_distance(const Subscription::State& state) { return stop_loss_of(state, entry_value(state)); }
 
 namespace wishes {
 namespace {
 
 // The position's signed market value at the stop distance. Empty if there is no stop distance to watch, or the alert was raised.
-std::optional<Money> market_value_at_stop(const State& state) {
-  const auto loss = state.stop_alerted ? std::nullopt : loss_at_stop_distance(state);
-  return loss ? std::optional(cost_basis(state.lots, state.multiplier) - *loss) : std::nullopt;
+std::optional<Money> market_value_at_stop(const State& state, bool from_trades = true) {
+  if (state.stop_alerted || !state.stop_loss_ratio) return std::nullopt;
+  const Money entry = from_trades ? entry_value(state) : cost_basis(state.lots, state.multiplier);
+  const auto loss = stop_loss_of(state, entry);
+  return loss ? std::optional(entry - *loss) : std::nullopt;
 }
 
 Money marked_position_value(const State& state) { return notional(state.price, state.position, state.multiplier); }
@@ -37,7 +60,7 @@ Money marked_position_value(const State& state) { return notional(state.price, s
 }  // namespace
 
 void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out) {
-  const auto stop = market_value_at_stop(state);
+  const auto stop = market_value_at_stop(state, measures_stops_from_trades(moment.rules));
   if (!stop || marked_position_value(state) > *stop) return;
   const Severity severity = notes_crossed_stop_distance(moment.rules) ? Severity::info : Severity::warning;
   out(AlertTriggered{rules::stop_loss_crossed, severity, std::string(moment.self.text()),

@@ -4,6 +4,7 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/rules/stop_level.hpp"
+#include "actors/subscription/entry_value.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/operations/health_assessment.hpp"
@@ -17,7 +18,7 @@ constexpr std::int64_t outside_exit_wait_ns = 60 * ns_per_s;
 // subscription measures from its fill price. The result allows at most twice the subscription's stop distance, so that a late
 // entry at a worse price still gets a warning.
 Money value_at_source_stop(const Subscription::State& state, const Signal::State& signal, Money loss) {
-  const Money subscription_stop_value = cost_basis(state.lots, state.multiplier) - loss;
+  const Money subscription_stop_value = entry_value(state) - loss;
   const auto openings = signal.openings.find(state.source);
   if (openings == signal.openings.end()) return subscription_stop_value;
   const Signal::Opening& opening = openings->second.first;
