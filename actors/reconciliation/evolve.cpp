@@ -316,7 +316,15 @@ void Reconciliation::evolve(State& state, const TransferUpdated& updated) {
   const std::size_t pending = state.pending.open.size();
   state.pending.note_step(updated);
   if (!lists_pending_transfers(state.rules)) return reconciling::note_open_transfer(state, updated.transfer);
-  if (state.pending.open.size() < pending) note_cash_moved(state);
+  if (state.pending.open.size() >= pending) return;
+  note_cash_moved(state);
+  // A pending deposit was not part of the missing cash. This offsets the booking that follows `tally transfer reverse`, which
+  // would otherwise seem to explain some of it. An undo has no key here, and note_flow() handles it.
+  const Transfer& transfer = updated.transfer;
+  const bool is_reversed_deposit =
+      transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed && !updated.key.empty();
+  if (posts_certain_transfers(state.rules) && is_reversed_deposit && state.pending.unbooked < Money{})
+    state.pending.unbooked -= transfer.amount;
 }
 
 void Reconciliation::evolve(State& state, const TransferPolicyApplied& applied) {

@@ -85,6 +85,8 @@ TEST_CASE("The task for an overdraft advises no rebalance during a withdrawal") 
 
 TEST_CASE("A payout and a deposit that are both recorded late leave no missing cash") { check_seeds(payments_kind, {1171800}); }
 
+TEST_CASE("Reversing a pending deposit while cash is missing posts no payout") { check_seeds(payments_kind, {1200203}); }
+
 TEST_CASE("An exit at a spot venue ends although another subscription is short by a fraction of a lot") {
   check_seeds(plans_with_faults_kind, {165, 657, 814, 950});
 }
