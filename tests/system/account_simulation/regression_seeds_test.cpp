@@ -73,6 +73,10 @@ TEST_CASE("A waiting payout values an assigned position at the current price, al
 
 TEST_CASE("A split that is booked after a reversal does not move the stop distance") { check_seeds(accounting_kind, {1191607}); }
 
+TEST_CASE("A liquidation after the clock was set back is reconciled before a payout") {
+  check_seeds(distant_stops_kind, {1201956, 1211149});
+}
+
 TEST_CASE("An exit in many capped orders leaves no position without its stop") { check_seeds(distant_stops_kind, {1180250}); }
 
 TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") { check_seeds(distant_stops_kind, {7193}); }

@@ -23,6 +23,14 @@ void SolvencyChecks::on_event(const Message& event) {
     books_unverified_ = true;
     last_query_before_booking_ = last_query_number_;
   }
+  // After a setback, a new trade can seem as old as a forgotten order. Only a new reconciliation can tell, and payouts must wait.
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
+  if (const auto* report = std::get_if<ReportMismatched>(&event); report && was_set_back_ &&
+                                                                  report->rule == Code::UNKNOWN_ORDER &&
+                                                                  !report->execution.empty() && report->quantity == Quantity{}) {
+    books_unverified_ = true;
+    last_query_before_booking_ = last_query_number_;
+  }
   if (const auto* payout = std::get_if<PayoutRequested>(&event))
     last_query_before_payout_.try_emplace({payout->investor, payout->key}, last_query_number_);
   if (const auto* settled = std::get_if<WithdrawalSettled>(&event))

@@ -59,7 +59,8 @@ class SolvencyChecks {
   Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
   bool is_reconciling_ = false;  // the current input is the broker's response to a reconciliation query
-  bool cash_missing_ = false;    // more than 1 % of the equity
+  bool was_set_back_ = false;
+  bool cash_missing_ = false;  // more than 1 % of the equity
   bool cash_alerted_ = false;
   bool books_unverified_ = false;
 };
