@@ -130,6 +130,14 @@ bool outgrows_exit(const State& state, Quantity released = {}) {
   return sign(left) == sign(state.position) && closable(state, left);
 }
 
+// Whether a bust or a drift has left an opposite position that is larger than the open entry.
+bool outweighs_entry(const State& state, const Moment& moment) {
+  if (!resizes_exits_after_release(moment.rules) || !works(state) || !unwanted(state)) return false;
+  if (state.intent->close != Quantity{}) return false;  // see outgrows_exit()
+  const Quantity left = state.position + outstanding(state);
+  return sign(state.intent->open) == -sign(state.position) && sign(left) == sign(state.position) && closable(state, left);
+}
+
 // A reversal's entry also closes any growth of the position. If that entry is released, the exit must be sized again.
 void after_partial_release(const State& state, Quantity released, const Moment& moment, Outlet& out) {
   const Quantity growth = state.position + state.intent->close - state.intent->filled;
@@ -367,6 +375,7 @@ void Subscription::decide(const State& state, const SignalReceived& signal, cons
   if (signal.direction.value == 0 || is_stopped_out(state)) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
   const bool valued = signal.mark != Price{} || state.position == Quantity{};
   if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
+  if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
   // If only the exit of a reversal is left, a signal that may wait enters after it.
   if (works(state) && sign(state.intent->open) == signal.direction.value && (opens(*state.intent) || !signal.window)) return;
   if (withdrawal_awaits_open(state) && unwanted(state) && state.position + outstanding(state) != Quantity{})
@@ -428,6 +437,7 @@ void Subscription::decide(const State& state, const DriftResolved& drift, const 
 
 // A busted closing leaves what it had closed.
 void Subscription::decide(const State& state, const FillCorrected&, Row, const Moment& moment, Out<Events>& out) {
+  if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
   keep_flat(state, moment, out);
 }
 
