@@ -77,6 +77,12 @@ TEST_CASE("A liquidation after the clock was set back is reconciled before a pay
   check_seeds(distant_stops_kind, {1201956, 1211149});
 }
 
+TEST_CASE("A position that a bust restores during the opposite entry is closed") {
+  check_seeds(plans_with_faults_kind, {1231261});
+}
+
+TEST_CASE("The account settles after an exit in hundreds of capped orders") { check_seeds(plans_with_faults_kind, {1231378}); }
+
 TEST_CASE("An exit in many capped orders leaves no position without its stop") { check_seeds(distant_stops_kind, {1180250}); }
 
 TEST_CASE("A stop whose end is reported late is in doubt, and is then placed again") { check_seeds(distant_stops_kind, {7193}); }

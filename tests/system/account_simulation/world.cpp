@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/host/deterministic/verify.hpp"
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/transfers/transfers.hpp"
@@ -106,7 +107,18 @@ void World::end_faults_and_settle() {
   node_.end_injected_failure();
   for (const auto& [booking, amount] : std::map(broker_.in_transit())) broker_.complete_transfer(booking);
 
+  // After a rejection as too large, an exit takes many orders, and the broker fills only a few in each round.
+  const auto is_capped = [&](const ProductDefined& definition) {
+    return node_.state<NettingBook>(definition.product.symbol()).order_cap_until > now_;
+  };
+  const auto fill_capped_orders = [&] {
+    while (!broker_.open_orders().empty() && std::ranges::any_of(universe().products, is_capped)) {
+      let_broker_catch_up();
+      advance(2 * ns_per_s);
+    }
+  };
   for (int round = 0; round < rounds_max; ++round) {
+    if (round >= 10) fill_capped_orders();
     let_broker_catch_up();
     confirm_moved_transfers();
     fully_reconciled_ = false;
