@@ -371,5 +371,7 @@ constexpr bool flatten_ends_rebalances(std::uint16_t rules) { return rules >= 10
 constexpr bool corrects_invested_payments(std::uint16_t rules) { return rules >= 10; }
 // The refusal to cancel a booked transfer names `tally undo`.
 constexpr bool advises_undo(std::uint16_t rules) { return rules >= 10; }
+// The stop distance is measured from a position's traded lots, and not from a lot that a split added.
+constexpr bool measures_stops_from_trades(std::uint16_t rules) { return rules >= 10; }
 
 }  // namespace tally
