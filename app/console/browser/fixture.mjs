@@ -65,7 +65,10 @@ export async function confirm(page, fields) {
   await fill(dialog, fields);
   await dialog.getByRole('button', { name: 'Review…' }).click();
   await dialog.getByRole('button', { name: /^Confirm/ }).click();
-  const result = await dialog.locator('[role=status]:has(> button.main)').innerText();
+  const status = dialog.locator('[role=status]:has(> button.main)');
+  await status.waitFor();
+  await status.getByText('Creating the invitation…').waitFor({ state: 'detached' });
+  const result = await status.innerText();
   if (/ --\w|\btally \w/.test(result)) throw new Error(`the dialog shows terminal text: ${result}`);
   await dialog.locator('[role=status] > button.main').click();
 }

@@ -25,7 +25,8 @@ export function user_tests(world) {
     await page.getByLabel(/^Investor/).selectOption('ann');
     await press(page, 'Create invitation');
     const link = await page.getByLabel('Link', { exact: true }).inputValue();
-    await shows(page.locator('dialog'), /works only on this machine/);
+    await shows(page.locator('dialog'), /works only on this machine\. The Users screen explains/);
+    await shows(page.locator('main'), /To get a public address, run tally proxy NAME/);
 
     await page.goto(link);
     await fill(page, { 'New password': password });

@@ -9,19 +9,24 @@ export function usePublicOrigin(): string {
   return (useFetched<Me>('/me', 'once').answer ?? at_login).public_origin ?? location.origin;
 }
 
+const is_local = (origin: string): boolean => /^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(new URL(origin).hostname);
+
 export function LocalOnly({ origin, noun }: { origin: string; noun: string }): JSX.Element | null {
   const me = useMe();
-  if (!/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(new URL(origin).hostname)) return null;
+  if (!is_local(origin)) return null;
   return (
     <p>
       <strong>This {noun} works only on this machine.</strong>{' '}
-      {is_operator(me) ? (
-        <>
-          To get a public address, run <code>tally proxy NAME</code>.
-        </>
-      ) : (
-        'Ask an operator for a public address.'
-      )}
+      {is_operator(me) ? 'The Users screen explains how to get a public address.' : 'Ask an operator for a public address.'}
+    </p>
+  );
+}
+
+export function PublicAddressAdvice(): JSX.Element | null {
+  if (!is_local(usePublicOrigin())) return null;
+  return (
+    <p className="muted">
+      Invitation links and webhooks work only on this machine. To get a public address, run <code>tally proxy NAME</code> on the node.
     </p>
   );
 }

@@ -4,6 +4,7 @@ import type { PeopleRow, PersonRow } from '../api';
 import { useFetched } from '../request';
 import { is_operator, is_staff, useMe } from '../me';
 import { useFilter } from '../parts/filter';
+import { PublicAddressAdvice } from '../parts/public_address';
 import { Polled } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
@@ -86,6 +87,7 @@ function UserList({ people, reload }: { people: PersonRow[]; reload: () => void 
           { head: '', cell: ({ role }) => <span className="muted">{role_descriptions[role]}</span>, wide: true, grow: true },
         ]}
       />
+      {is_operator(me) && <PublicAddressAdvice />}
       <SecondFactorPolicy />
       {open && <Invite close={close} />}
     </>
