@@ -68,6 +68,10 @@ class LossLimitsBetweenBars(DailyAccount):
             self.assertTrue(quote.called)
         self.assert_both_hold()
 
+    def test_an_old_quote_triggers_no_limit_although_entries_may_use_it(self):
+        self.command("risk", "set", "markAgeMsMax=864000000")
+        self.test_an_old_quote_triggers_no_limit_when_the_new_one_fails()
+
 
 if __name__ == "__main__":
     main()

@@ -261,7 +261,7 @@ void LiveMarks::update_watches(const Message& input) {
   quotes_.refresh(products, PriceNeed::valuation, valuation_price_timeout);
   std::vector<MarkCaptured> marks;
   for (const ProductId product : products) {
-    if (quotes_.is_unpriced(product)) continue;
+    if (!quotes_.has_current_price(product)) continue;
     if (const auto mark = ports_.market.mark(product)) marks.push_back(*mark);
   }
   ports_.notify_watchers(std::move(marks));

@@ -91,11 +91,15 @@ bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   return open_time_between(mark->at, now, closure) > mark_age_ns_max_ - margin;
 }
 
-bool QuoteFetcher::is_unpriced(ProductId product) const {
-  if (!supported_ || !is_stale(product, PriceNeed::valuation) || !is_stale(product, PriceNeed::entry)) return false;
+bool QuoteFetcher::has_current_price(ProductId product) const {
+  if (!is_stale(product, PriceNeed::valuation)) return true;
   const std::lock_guard lock(mutex_);
   const auto attempt = attempts_.find(product);
-  return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
+  return attempt != attempts_.end() && !attempt->second.failed && ports_.now() - attempt->second.at <= valuation_age_ns_max;
+}
+
+bool QuoteFetcher::is_unpriced(ProductId product) const {
+  return supported_ && is_stale(product, PriceNeed::entry) && !has_current_price(product);
 }
 
 // Whether too many quote requests have failed. The error count decides, because the age of a price does not distinguish failed

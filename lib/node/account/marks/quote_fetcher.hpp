@@ -43,7 +43,9 @@ class QuoteFetcher {
   // update of market hours.
   void refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout = {});
   bool is_stale(ProductId product, PriceNeed need) const;
-  // Whether the broker may have a newer price that could not be fetched.
+  // Whether the mark is recent, or the broker has just confirmed it. The risk limit on mark age plays no part.
+  bool has_current_price(ProductId product) const;
+  // Whether the mark is too old for an entry, and the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
   // Whether the product's market is open and its quote requests have been failing for about two minutes.
   bool lacks_quotes(ProductId product) const;
