@@ -145,7 +145,7 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
     return open.second.kind == PendingKind::deposit && moved.amount + open.second.amount == state.pending.unbooked;
   };
   const bool has_left = moved.reason == LedgerReason::withdrawal && moved.value_at && !moved.reverses && !moved.rebooked;
-  if (posts_certain_transfers(state.rules) && has_left && std::ranges::any_of(state.pending.open, offsets_rest))
+  if (offsets_missing_cash(state.rules) && has_left && std::ranges::any_of(state.pending.open, offsets_rest))
     state.pending.unbooked = std::max(state.pending.unbooked, Money{});
   state.pending.note_flow(moved);
   if (!lists_pending_transfers(state.rules)) reconciling::note_legacy_flow(state, moved);
@@ -323,7 +323,7 @@ void Reconciliation::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   const bool is_reversed_deposit =
       transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::reversed && !updated.key.empty();
-  if (posts_certain_transfers(state.rules) && is_reversed_deposit && state.pending.unbooked < Money{})
+  if (offsets_missing_cash(state.rules) && is_reversed_deposit && state.pending.unbooked < Money{})
     state.pending.unbooked -= transfer.amount;
 }
 

@@ -341,6 +341,8 @@ constexpr bool declares_payments(std::uint16_t rules) { return rules >= 10; }
 constexpr bool lists_unposted_deposits(std::uint16_t rules) { return rules >= 10; }
 // If the balance has several explanations, the transfers that have moved in all of them are posted.
 constexpr bool posts_certain_transfers(std::uint16_t rules) { return rules >= 10; }
+// Missing cash can be a dated payout less a deposit, and the reversal of a pending deposit explains none of it.
+constexpr bool offsets_missing_cash(std::uint16_t rules) { return rules >= 10; }
 // A closed period's statements are sealed in layout 5.
 constexpr bool seals_fifth_layout(std::uint16_t rules) { return rules >= 10; }
 // A transfer's alerts leave out bank details, and the approval of a configuration may also concern the notifier.
