@@ -365,6 +365,8 @@ constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
 constexpr bool caps_repeated_entries(std::uint16_t rules) { return rules >= 10; }
 // If a reversal's entry is released, its exit is sized again for any growth of the position.
 constexpr bool resizes_exits_after_release(std::uint16_t rules) { return rules >= 10; }
+// A position that a bust restores against the source's direction is closed.
+constexpr bool closes_restored_positions(std::uint16_t rules) { return rules >= 10; }
 // A deposit can be undone after it has paid overdue fees.
 constexpr bool undoes_deposits_after_fees(std::uint16_t rules) { return rules >= 10; }
 // A flatten cancels the remaining steps of a rebalance, which could otherwise buy a new part.

@@ -123,19 +123,22 @@ bool repeats_spot_sale(const State& state) {
          state.intent->filled - state.intent->close >= state.lot;
 }
 
-// Whether the position has grown during a reversal's exit, so that a part of it would be left.
-bool outgrows_exit(const State& state, Quantity released = {}) {
-  if (!works(state) || !unwanted(state) || sign(state.intent->close) != -sign(state.position)) return false;
+// Whether a part of an unwanted position would be left after the open intent.
+bool outlasts_intent(const State& state, Quantity released = {}) {
+  if (!works(state) || !unwanted(state)) return false;
   const Quantity left = state.position + outstanding(state) - released;
   return sign(left) == sign(state.position) && closable(state, left);
 }
 
+// Whether the position has grown during a reversal's exit.
+bool outgrows_exit(const State& state, Quantity released = {}) {
+  return outlasts_intent(state, released) && sign(state.intent->close) == -sign(state.position);
+}
+
 // Whether a bust or a drift has left an opposite position that is larger than the open entry.
 bool outweighs_entry(const State& state, const Moment& moment) {
-  if (!resizes_exits_after_release(moment.rules) || !works(state) || !unwanted(state)) return false;
-  if (state.intent->close != Quantity{}) return false;  // see outgrows_exit()
-  const Quantity left = state.position + outstanding(state);
-  return sign(state.intent->open) == -sign(state.position) && sign(left) == sign(state.position) && closable(state, left);
+  return closes_restored_positions(moment.rules) && outlasts_intent(state) && state.intent->close == Quantity{} &&
+         sign(state.intent->open) == -sign(state.position);
 }
 
 // A reversal's entry also closes any growth of the position. If that entry is released, the exit must be sized again.
@@ -436,8 +439,11 @@ void Subscription::decide(const State& state, const DriftResolved& drift, const 
 }
 
 // A busted closing leaves what it had closed.
-void Subscription::decide(const State& state, const FillCorrected&, Row, const Moment& moment, Out<Events>& out) {
+void Subscription::decide(const State& state, const FillCorrected& corrected, Row, const Moment& moment, Out<Events>& out) {
   if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
+  const bool opposes_source = !corrected.price && !works(state) && unwanted(state) && !held_flat(state);
+  if (closes_restored_positions(moment.rules) && opposes_source && closable(state, held(state)))
+    return retry_exit(state, moment, out);
   keep_flat(state, moment, out);
 }
 
