@@ -265,3 +265,5 @@ TEST_CASE("The checks of plans allow for an unpaid dividend, and for a ceiling o
 TEST_CASE("Both sides share a posting if a correction has made its accruals cancel out") {
   check_seeds(lot_moves_kind, {1000233});
 }
+
+TEST_CASE("An open exit also sells the shares that a spin-off delivers") { check_seeds(plans_with_accounting_kind, {1251227}); }
