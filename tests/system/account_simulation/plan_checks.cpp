@@ -246,13 +246,13 @@ void PlanChecks::record_allotment(const IdempotencyKey& step, SignalSourceId sou
   const auto found = allocations_.find(step);
   if (found == allocations_.end()) return;
   DepositAllocation& allocation = found->second;
-  if (allocation.added == Money{}) record_starting_equities(allocation);
+  if (!std::exchange(allocation.has_begun, true)) record_starting_equities(allocation);
   allocation.added += amount;
   for (PartAllocation& share : allocation.shares)
     if (share.part.source == source && product == (share.part.slots > 0 ? ProductId{} : share.part.products.front()))
       share.added += amount;
   for (auto& [key, other] : allocations_)
-    if (other.investor == allocation.investor && other.added == Money{}) other.cash.reset();
+    if (other.investor == allocation.investor && !other.has_begun) other.cash.reset();
 }
 
 void PlanChecks::track_capital(const Message& event) {

@@ -72,6 +72,7 @@ class PlanChecks {
     std::vector<PartAllocation> shares{};
     std::optional<Money> cash{};  // includes the deposit; empty if a debt or an unknown part has a claim on it
     Money added{};
+    bool has_begun = false;  // `added` may return to zero, if a part gives up its remainder
   };
   // The cash that a group of subscriptions shares.
   struct Pool {

@@ -267,3 +267,7 @@ TEST_CASE("Both sides share a posting if a correction has made its accruals canc
 }
 
 TEST_CASE("An open exit also sells the shares that a spin-off delivers") { check_seeds(plans_with_accounting_kind, {1251227}); }
+
+TEST_CASE("The check of a deposit keeps its starting equities if one part passes its remainder to another") {
+  check_seeds(plans_with_accounting_kind, {1250473});
+}
