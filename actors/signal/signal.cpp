@@ -223,7 +223,9 @@ void Signal::evolve(State& state, const ProductDefined& product) {
 void Signal::evolve(State& state, const SubscriptionUpdated& subscription) {
   const auto [owner, added] = state.owners.emplace(subscription.subscription, subscription.investor);
   if (added) state.subscribers[subscription.source].insert(subscription.subscription);
-  if (subscription.source == holding_source() && is_plan_step(subscription.key)) state.is_held = true;
+  // An operator may move a held part to another contract. Its risk fraction tells it from a user's source of the same name.
+  const bool is_rolled_part = subscription.previous_product && subscription.terms.risk_fraction == Ratio::whole(1);
+  if (subscription.source == holding_source() && (is_plan_step(subscription.key) || is_rolled_part)) state.is_held = true;
 }
 
 void Signal::evolve(State& state, const SignalReceived& signal) {

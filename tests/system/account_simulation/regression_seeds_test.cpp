@@ -271,3 +271,7 @@ TEST_CASE("An open exit also sells the shares that a spin-off delivers") { check
 TEST_CASE("The check of a deposit keeps its starting equities if one part passes its remainder to another") {
   check_seeds(plans_with_accounting_kind, {1250473});
 }
+
+TEST_CASE("A held part that an operator has moved to another contract takes no signal") {
+  check_seeds(lot_moves_kind, {1250922});
+}
