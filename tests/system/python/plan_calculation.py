@@ -1,4 +1,5 @@
-"""An independent reference model of the books of an investor on an investment plan. It reads nothing from the system.
+"""An independent reference model of the books of an investor on an investment plan. Its only input from the system is
+the size of a leaver's first payout, because it does not compute reserves.
 
 The plan has two single products, a rotation that holds SLOTS of its products at a time, and cash. Every part has a leverage of 1
 and invests all its capital. Costs are per share, so each investor's books are exact to the cent.
@@ -107,12 +108,17 @@ class Books:
                 self._reduce(part, part.capital, prices)
             self._fund(Allocation(self._parts(directions, prices)).spend_free_cash(buys=False), {}, prices, ZERO)
 
-    def leave(self, prices: Prices) -> Decimal:
-        """Returns the payout."""
+    def close_positions(self, prices: Prices) -> None:
         for product, pocket in self.pockets.items():
             self._trade(pocket, -pocket.position, prices[product])
+
+    def leave(self, first_payout: Decimal, prices: Prices) -> Decimal:
+        """Returns the sum of the payouts. A reserve divides it in two, and the fee of each payout is rounded down."""
         self._accrue_performance_fee(prices)
-        payout = self.equity(prices)
+        paid = first_payout if first_payout < self.equity(prices) else ZERO
+        if paid:
+            self._book_payout(paid, prices)
+        payout = paid + self.equity(prices)
         for fee in self.charged:
             self.charged[fee] += self.accrued(fee)
         self.free, self.pockets = Pocket(), {product: Pocket() for product in self.pockets}
@@ -181,7 +187,7 @@ class Books:
         self.charged["performance"] += cents(fee * fraction)
         self.high_water_mark *= 1 - fraction
         self.hurdle *= 1 - fraction
-        self._spread("performance", cents(fee * (1 - fraction)), prices)
+        self._accrue_performance_fee(prices)
         self.pool = max(min(self.pool, self.free.cash), ZERO)
 
     def _parts(self, directions: dict[str, int], prices: Prices, reserved: Decimal = ZERO, sells: bool = False) -> list[Part]:

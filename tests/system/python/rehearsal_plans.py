@@ -113,7 +113,7 @@ class PlanRun:
                 self.withdraw(RETIREE)
             for investor, share in LEAVERS.items():
                 if number == int(len(days) * share):
-                    self.pay(f"investor close {investor} --yes --wait 0", self.books[investor].leave(self.opens))
+                    self.close(investor)
             self.compare()
             if day == days[-1]:
                 return self.rebalance()
@@ -228,10 +228,16 @@ class PlanRun:
         amount = cents(books.equity(self.opens) * [5, 15, 1][self.counts["withdrawals"] % 3] / 100)
         self.counts["withdrawals"] += 1
         books.withdraw(amount, self.directions, self.opens)
-        self.pay(f"investor withdraw {investor} {amount} --immediate", amount)
+        require(sum(self.pay(f"investor withdraw {investor} {amount} --immediate")), amount, f"the payouts to {investor}")
 
-    def pay(self, line: str, amount: Decimal) -> None:
-        """Runs a command that may return before its payout, and sends the money that the account then lists."""
+    def close(self, investor: str) -> None:
+        books = self.books[investor]
+        books.close_positions(self.opens)
+        payouts = self.pay(f"investor close {investor} --yes --wait 0")
+        require(sum(payouts), books.leave(max(payouts), self.opens), f"the payouts to the leaver {investor}")
+
+    def pay(self, line: str) -> list[Decimal]:
+        """Runs a command that may return before its payout. Sends the amounts that the account then lists, and returns them."""
         self.stack.run_as_printed(["tally", *shlex.split(line), "--by", "ada", "--data", "node"])
         self.await_rest("MONEY_TO_SEND", "RESERVE_HELD")
         for task in Observation(self.stack, None).tasks:
@@ -239,10 +245,11 @@ class PlanRun:
                 self.type(f"investor release-reserve {task['subject']}")
                 self.await_rest("MONEY_TO_SEND")
         payouts = [row for row in json.loads(self.stack.operate("transfer", "list")) if row["kind"] == "withdrawal"]
-        require(sum(Decimal(row["amount"]) for row in payouts), amount, f"the payouts of `{line}`")
-        self.broker.transfer(-amount)
+        amounts = [Decimal(row["amount"]) for row in payouts]
+        self.broker.transfer(-sum(amounts))
         self.type("transfer confirm " + " ".join(str(row["number"]) for row in payouts))
         self.await_rest()
+        return amounts
 
     def hold(self, product: str) -> None:
         file = self.stack.directory / "plan.json"
