@@ -234,10 +234,25 @@ class Comparison:
             equity = actual.get(investor, Decimal(0))
             payers = {investor, *(actual if investor in recipients else [])}
             coin_fees = sum(map(self._profit_tolerance, payers)) if self._size_tolerance else 0
-            if abs(expected - equity) > rounding + fee_rounding + coin_fees:
+            if (excess := abs(expected - equity) - rounding - fee_rounding - coin_fees) > 0:
                 cause = "the fills differ" if payers & (self._diverged | self._changed_capital) else UNKNOWN_CAUSE
                 excused = bool(payers & self._changed_capital) and not payers & self._unexcused
+                if excess <= self._effect_of_quotes_on_fees(payers):
+                    cause, excused = "live, fees were set or charged at a quote that was newer than the last close", True
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
+
+    def _effect_of_quotes_on_fees(self, payers: set[str]) -> Decimal:
+        """The most by which performance fees can differ because an operator's commands valued the equity at other prices."""
+        def commands(record: AccountRecord) -> list[Json]:
+            return [body for _, body in record.events("FeeBasisRecorded") if body["occasion"] in ("terms", "command")]
+
+        effect = Decimal(0)
+        for expected, actual in zip(commands(self.backtest), commands(self.live)):
+            if [mark["price"] for mark in expected["marks"]] != [mark["price"] for mark in actual["marks"]]:
+                effect += sum(abs(Decimal(row["equity"]) - Decimal(other["equity"])) * Decimal(row["rate"])
+                              for row, other in zip(expected["rows"], actual["rows"])
+                              if row["kind"] == "performance_fee" and row["investor"] in payers)
+        return effect
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}

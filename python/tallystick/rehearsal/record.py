@@ -13,7 +13,7 @@ from .plan import Json, Plan, RehearsalError
 from .processes import TIMEOUT_SECONDS
 
 EXIT_DIFFERS = 6
-TOPICS = ["strategy.*", "order.*", "risk.*", "pnl.*", "system.drift"]
+TOPICS = ["strategy.*", "order.*", "risk.*", "pnl.*", "system.drift", "system.allocation"]
 
 
 class Signal(NamedTuple):
