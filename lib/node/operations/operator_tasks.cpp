@@ -72,6 +72,12 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     if (investor_solvency.equity < minimum_amount && !uncovered.contains(investor)) continue;
     const bool is_automatic = pays_leavers(treasury.rules) && treasury.supplements.awaited.contains(investor);
     const std::string name(investor.text());
+    if (plan_of(treasury, investor) && !is_automatic) {  // the closing had ended their plan, so they are staying after all
+      if (!has_open_rebalance(treasury, investor))
+        tasks.add(Code::PLAN_DIFFERS, name, name + " was closed and follows a plan again, but is not invested.",
+                  "To invest their money, run `tally investor rebalance " + name + "`.");
+      continue;
+    }
     const Money withheld_share = std::min(total, investor_solvency.held_back() - investor_solvency.shortfall_share -
                                                      investor_solvency.reserve - investor_solvency.unconfirmed);
     delays_leaver = delays_leaver || withheld_share > Money{};

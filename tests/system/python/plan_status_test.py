@@ -55,6 +55,14 @@ class PlanStatus(lifecycle_test.Fund):
             self.act(f"investor deposit ann {amount}")
             self.assertIn(f"{amount}.00 USD", self.follow("info DEPOSIT_IDLE ann", -1))
 
+    def test_a_leaver_who_stays_is_to_be_rebalanced_and_not_paid(self) -> None:
+        self.set_plan("create", 1)
+        self.act("investor add bob 10000", "investor close bob --yes", "undo withdrawal 1 --reason stays")
+        self.tasks("info LEAVER_TO_PAY bob")
+        self.act("investor plan bob main")
+        self.assertIn("follows a plan again", self.follow("info PLAN_DIFFERS bob", 0))
+        self.assertGreater(self.position("bob"), 95)
+
     def test_cash_from_before_the_plan_is_reported_as_idle_but_the_planned_cash_weight_is_not(self) -> None:
         self.set_plan("create", 0.8)
         self.act("investor add bob 10000", "investor add cy 5000 --no-plan", "investor plan cy main")
