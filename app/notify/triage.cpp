@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/core/alert_causes.hpp"
+#include "node/core/payout_alerts.hpp"
 
 namespace tally {
 namespace {
@@ -28,12 +29,6 @@ bool is_of_interruption(const AlertTriggered& alert, const StatusWatch& status) 
   if (alert.rule == Code::BROKER_DISCONNECTED || alert.rule == Code::VENUE_UNREACHABLE) return true;
   return status.is_interrupted() &&
          row_of_code(alert.rule.text()).problem.alert.kind == ProblemAlert::Kind::tracked_after_settling;
-}
-
-// The alert's subject is the investor, so only its text has the transfer's number (TransferSteps::alert).
-std::string transfer_announced_by(const AlertTriggered& alert) {
-  constexpr std::string_view start = "Transfer ";
-  return alert.text.starts_with(start) ? alert.text.substr(start.size(), alert.text.find(',') - start.size()) : "";
 }
 
 }  // namespace

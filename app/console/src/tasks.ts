@@ -101,13 +101,22 @@ export const pending_tasks = ({ current, problems, tasks }: Pick<Condition, 'cur
 export const count_for = (screen: string, waiting: StatusProblem[]): number =>
   waiting.filter((row) => screen === 'now' || screen_for(row) === screen).reduce((count, row) => count + 1 + (row.more ?? 0), 0);
 
-export type RaisedAlert = { rule: string; subject: string; at: string };
+export type RaisedAlert = { rule: string; subject: string; at: string; text?: string };
+type CheckedCauses = Partial<Pick<AccountStatus, 'ended_causes' | 'alerts_checked_through' | 'tasks'>>;
 
-export function has_ended(
-  { rule, subject, at }: RaisedAlert,
-  { ended_causes = [], alerts_checked_through: checked }: Pick<AccountStatus, 'ended_causes' | 'alerts_checked_through'>,
-): boolean {
-  const covered = ended_causes.some((cause) => cause.rule === rule && !cause.except.includes(subject));
+/** The alert of a payout ends with its own transfer, although another payout may still be waiting. */
+function has_payout_ended({ rule, text = '' }: RaisedAlert, tasks: StatusProblem[]): boolean {
+  const [, number] = /^Transfer (\d+),/.exec(text) ?? [];
+  const unsent = tasks.filter(({ code }) => code === 'MONEY_TO_SEND');
+  const is_other = ({ subject, more }: StatusProblem): boolean => subject !== number && !more;
+  return rule === 'WITHDRAWAL_COLLECTED' && number !== undefined && unsent.length > 0 && unsent.every(is_other);
+}
+
+export function has_ended(alert: RaisedAlert, status: CheckedCauses): boolean {
+  const { rule, subject, at } = alert;
+  const { ended_causes = [], alerts_checked_through: checked, tasks = [] } = status;
+  const covered =
+    ended_causes.some((cause) => cause.rule === rule && !cause.except.includes(subject)) || has_payout_ended(alert, tasks);
   return covered && checked !== undefined && ms_of(at) <= ms_of(checked);
 }
 

@@ -43,6 +43,14 @@ test('An alert has not ended while its subject is affected, or before it is chec
     assert.ok(!has_ended({ ...alert, ...change }, status));
 });
 
+test('The alert of a payout stays ended while another payout waits', () => {
+  const at = '2026-01-05T10:00:00Z';
+  const alert = { rule: 'WITHDRAWAL_COLLECTED', subject: 'bob', at, text: 'Transfer 1, a withdrawal of 5.00 by bob, is collected' };
+  const ended = (task: Partial<StatusProblem>) =>
+    has_ended(alert, { alerts_checked_through: at, tasks: [row('MONEY_TO_SEND', task)] });
+  assert.deepEqual([{ subject: '2' }, { subject: '1' }, { subject: '2', more: 3 }].map(ended), [true, false, false]);
+});
+
 test('A task that prevents every entry is an obstacle, but a margin alert that has ended is not', () => {
   const obstacle = (code: string) => trading_obstacle({ problems: [], tasks: [row(code, { severity: 'info' })] });
   for (const code of ['NO_ENTRY_POSSIBLE', 'STRATEGIES_OFF', 'PRICES_NOT_PLAYED']) assert.ok(obstacle(code), code);

@@ -2,6 +2,7 @@
 // the status shows for them.
 #include "files/time_text.hpp"
 #include "node/core/alert_causes.hpp"
+#include "node/core/payout_alerts.hpp"
 #include "node/core/remedies.hpp"
 #include "node/account/marks/broker_prices.hpp"
 #include "node/account/marks/daily_closes.hpp"
@@ -469,6 +470,20 @@ TEST_CASE("If the tasks with one code are truncated, the last one shows how many
   add_alert_tasks(open, health);
   REQUIRE(health.tasks.size() == 20);
   CHECK(health.tasks.back().more == 5);
+}
+
+TEST_CASE("The alert of a payout ends with its own transfer, although another payout waits") {
+  HostedHealth hosted;
+  hosted.alerts_checked_through = 100;
+  hosted.tasks = {{"MONEY_TO_SEND", "info", "", "2"}};
+  const auto ended = [&](const std::string& number, std::int64_t at = 100) {
+    return has_payout_ended(hosted, {Code::WITHDRAWAL_COLLECTED, Severity::info, "bob", "Transfer " + number + ", a", Time{at}});
+  };
+  CHECK(ended("1"));
+  CHECK_FALSE(ended("2"));
+  CHECK_FALSE(ended("3", 101));
+  hosted.tasks.resize(rows_per_code_max, hosted.tasks.front());  // the list may be cut off
+  CHECK_FALSE(ended("1"));
 }
 
 TEST_CASE("The cause of an alert has ended only if a later, complete check does not find it") {
