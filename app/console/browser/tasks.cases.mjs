@@ -54,6 +54,7 @@ export function task_tests(world) {
     await upload(['ida,100', 'ida,100']);
     await page.getByLabel('These are other payments').check();
     await press(page, 'Book deposits');
+    await page.getByText('The deposits are booked.').waitFor();
     await page.locator('dialog [role=status] > button.main').click();
     await press(page, 'Deposits from a file…');
     await upload(['ida,100']);

@@ -32,7 +32,9 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
     <Dialog title="Deposits from a file" close={close}>
       {book.answer ? (
         <div className="fields" role="status">
-          <p>{book.answer.transfer ? 'Nothing is booked until a second operator approves it.' : 'The deposits are booked.'}</p>
+          <p>
+            {book.answer.transfer === '0' ? 'The deposits are booked.' : 'Nothing is booked until a second operator approves it.'}
+          </p>
           <button className="main" onClick={close}>
             Close
           </button>
