@@ -112,6 +112,12 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
         <>
           Withdraw {amount} from the funds of <InvestorName of={investor} />
           {payee && ` to ${payee}`}?
+          {consents && !date && compare(value, statement.virtual_capital) >= 0 && (
+            <strong>
+              {' '}
+              The equity is only <Amount of={statement.virtual_capital} />, so every position is sold.
+            </strong>
+          )}
           {date
             ? ` It is recorded as paid on ${date}. Nothing is sold or sent.`
             : consents

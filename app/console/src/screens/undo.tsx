@@ -74,6 +74,7 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
   const [date, set_date] = useState('');
   const reverse = useRequest((key, sent: object) => post_to_account<Outcome>('/reversals', sent, key));
   const body = { kind, number: Number(number), reason: reason.trim(), ...(to && { to }), ...(date && { date }) };
+  const is_payment = kind === 'deposit' || kind === 'withdrawal';
   const rebooking_text = to || date ? `, and book it${to && ` to ${name_of(to)}`}${date && ` with the value date ${date}`}` : '';
   return (
     <CommandDialog
@@ -88,7 +89,7 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
       <TextField value={reason} set={set_reason}>
         Reason
       </TextField>
-      {(kind === 'deposit' || kind === 'withdrawal') && (
+      {is_payment && (
         <>
           <InvestorField value={to} set={set_to} none="Nobody else" other={kind === 'deposit' ? 'A new investor…' : undefined}>
             Book it instead to (nothing is paid again)
@@ -98,7 +99,10 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
           </DateField>
         </>
       )}
-      <p className="muted">A reversal restores positions, lots and fees. Closed statements do not change.</p>
+      <p className="muted">
+        This corrects the books and the fees, but reverses no trade. Closed statements do not change.
+        {is_payment && ' If the payment has caused trades, rebalance its investor afterwards. Until then, they may be overdrawn.'}
+      </p>
     </CommandDialog>
   );
 }
