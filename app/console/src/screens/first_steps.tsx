@@ -10,7 +10,7 @@ export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
   const subscriptions = useWatch('subscriptions');
   const signals = useWatch('signals', { limit: '1' });
   const subscription = subscriptions.rows.length > 0;
-  const signal = signals.rows.length > 0;
+  const signal = signals.rows.length > 0 || subscriptions.rows.some(({ source }) => source === 'tally:hold'); // it needs none
   const loaded = subscriptions.offset !== undefined && signals.offset !== undefined;
   if (!loaded || (row.investors && subscription && signal)) return null;
   return <Steps key={row.account} of={row} subscription={subscription} signal={signal} />;
