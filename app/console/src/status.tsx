@@ -128,7 +128,7 @@ export function Explanation({ of }: { of: StatusProblem }): JSX.Element {
   return (
     <>
       {with_code(sentence(capitalized(with_names(of.text, name_of))))}
-      {remedy && <span className="remedy">{with_code(remedy)}</span>}
+      {remedy && <span className="remedy">{with_code(with_names(remedy, name_of))}</span>}
     </>
   );
 }

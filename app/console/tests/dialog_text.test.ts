@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dialog_text } from '../src/dialog_text';
-import { names_of, subscription_titles } from '../src/names';
+import { alert_text, names_of, subscription_titles } from '../src/names';
 
 const name_of = names_of(Object.entries({ 'ann-roe': 'Ann Roe', will: 'Will Lee' }));
 const title_of = subscription_titles(
@@ -29,7 +29,16 @@ test('A dialog has names and screens in place of ids and commands', () => {
     'It is pending. See tally subscription mismatches': 'It is pending. See the overview',
     'Set them with `tally fee set`. `tally undo` lists them': 'Set them on the Fees screen. The Money screen lists them',
     'Run `tally investor close will` first': 'Close the investor on the Investors screen first',
+    'Did you mean ann-roe (Ann Roe)?': 'Did you mean Ann Roe?',
+    'Would reverse deposit 8: 5,000.00 by ann-roe': 'Would reverse deposit 8: 5,000.00 by Ann Roe',
     'Run `tally notify setup` on the node': 'Run `tally notify setup` on the node',
   }))
     assert.equal(dialog_text(sent, name_of, title_of), shown);
+});
+
+test('The alert of a payout has no key, id or command', () => {
+  const sent = 'A withdrawal of 5.00 by ann-roe is booked (key 81b2). Send the money only if `tally status` lists it as not sent.';
+  const shown = 'A withdrawal of 5.00 by Ann Roe is booked. Send the money only if the overview lists it as not sent.';
+  assert.equal(alert_text(sent, name_of), shown);
+  assert.equal(alert_text('A withdrawal by will paid 5.00', name_of), 'A withdrawal by Will Lee paid 5.00');
 });

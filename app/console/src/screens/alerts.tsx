@@ -1,6 +1,6 @@
 // The Alerts screen: open alerts, the phone's setup, and the account's full alert history.
 import { is_operator, useMe } from '../me';
-import { with_names } from '../names';
+import { alert_text } from '../names';
 import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { useNames } from '../parts/investor_name';
@@ -51,7 +51,7 @@ export function Alerts(): JSX.Element {
                   cell: (row) => (
                     <>
                       <Ended of={[row]} />
-                      {with_names(row.text, name_of)}
+                      {alert_text(row.text, name_of)}
                     </>
                   ),
                   grow: true,

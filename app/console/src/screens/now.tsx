@@ -3,7 +3,7 @@ import { useContext } from 'react';
 import type { AlertRow, Overview } from '../api';
 import { sign } from '../decimal';
 import { differences_of, no_differences } from '../differences';
-import { with_names } from '../names';
+import { alert_text } from '../names';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
 import { Gain, Money, MoneyPlaces, Price, Quantity, Percentage } from '../parts/figures';
@@ -289,7 +289,7 @@ function Alerts(): JSX.Element {
                   <span>
                     <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
                     {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
-                    {with_names(first.text, name_of).replace(/\. Its root hash is \w+|[:\s]+$/g, '')}
+                    {alert_text(first.text, name_of).replace(/\. Its root hash is \w+|[:\s]+$/g, '')}
                   </span>
                 </li>
               ))}
