@@ -13,10 +13,15 @@ void BalanceChecks::on_event(const Message& event) {
   }
   if (std::holds_alternative<ReconciliationCompleted>(event) && (cause_for_drift_ || broker_.has_cause_for_drift()))
     position_difference_may_change_ = cash_difference_may_change_ = true;
-  // After a setback, a new trade can seem as old as a forgotten order. The reconciliation that it starts then opens the drift.
+  // After a setback, a new trade can seem as old as a forgotten order. A reconciliation then opens the drift.
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
-  if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == "incomplete report" && was_set_back_)
+  const auto* query = std::get_if<VenueStateRequested>(&event);
+  const auto* report = std::get_if<ReportMismatched>(&event);
+  const bool is_undated_trade =
+      report && report->rule == Code::UNKNOWN_ORDER && !report->execution.empty() && report->quantity == Quantity{};
+  if (was_set_back_ && ((query && query->cause == "incomplete report") || (is_undated_trade && is_reconciling_)))
     position_difference_may_change_ = cash_difference_may_change_ = true;
+  is_reconciling_ = query || (is_reconciling_ && !std::holds_alternative<ReconciliationCompleted>(event));
   if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position)
     cash_difference_may_change_ = true;
   // An assigned fee in another asset leaves the books' cash, but not the broker's.

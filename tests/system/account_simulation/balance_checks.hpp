@@ -34,6 +34,7 @@ class BalanceChecks {
   const TransferChecks& transfers_;
   Balances difference_;
   bool was_set_back_ = false;
+  bool is_reconciling_ = false;
   bool position_difference_may_change_ = false;
   bool cash_difference_may_change_ = false;
   bool cause_for_drift_ = false;  // an event within the account may explain a drift

@@ -74,7 +74,8 @@ TEST_CASE("A waiting payout values an assigned position at the current price, al
 TEST_CASE("A split that is booked after a reversal does not move the stop distance") { check_seeds(accounting_kind, {1191607}); }
 
 TEST_CASE("A liquidation after the clock was set back is reconciled before a payout") {
-  check_seeds(distant_stops_kind, {1201956, 1211149});
+  check_seeds(distant_stops_kind, {1201956, 1211149, 1251561});
+  check_seeds(plans_with_faults_kind, {1251561});
 }
 
 TEST_CASE("A position that a bust restores during the opposite entry is closed") {
