@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/paper_funding.hpp"
 #include "actors/rules/payments/transfer_match.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
@@ -197,9 +198,11 @@ void update_payout_stop(TreasuryState& state, Money missing_before) {
   Money equity;
   for (InvestorIndex i = 0; missing > Money{} && i < state.accounts.size(); ++i) equity += equity_of(state, i);
   doubt.stops_payouts = (has_grown || stopped) && missing.units() > equity.units() / equity_per_tolerated_loss;
-  // A position drift may be an unbooked stock split that overstates the equity, so payouts stay stopped while one is open.
+  // A position drift or a price jump may be an unbooked stock split that overstates the equity, so payouts stay stopped.
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
-  if (stopped && missing == missing_before && std::ranges::any_of(state.drifts, is_position)) doubt.stops_payouts = true;
+  const bool is_equity_in_doubt =
+      std::ranges::any_of(state.drifts, is_position) || (offsets_missing_cash(state.rules) && !state.jumps.empty());
+  if (stopped && missing == missing_before && is_equity_in_doubt) doubt.stops_payouts = true;
   // While a position drift is open, the missing amount moves with prices. That does not count as getting worse.
   doubt.is_worse = (has_grown && missing == state.cash_check.missing) || (doubt.stops_payouts && !stopped);
   if (!doubt.flows.empty() && suspense_of(state) + missing == Money{} && !has_uncovered_deposit(state)) doubt.flows.clear();

@@ -276,3 +276,7 @@ TEST_CASE("The check of a deposit keeps its starting equities if one part passes
 TEST_CASE("A held part that an operator has moved to another contract takes no signal") {
   check_seeds(lot_moves_kind, {1250922});
 }
+
+TEST_CASE("An unconfirmed price jump does not restart the payouts that missing cash has stopped") {
+  check_seeds(distant_stops_kind, {1251986});
+}
