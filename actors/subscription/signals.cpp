@@ -438,12 +438,10 @@ void Subscription::decide(const State& state, const DriftResolved& drift, const 
   if (!may_lack_signal_of(state, drift)) keep_flat(state, moment, out);
 }
 
-// A busted closing leaves what it had closed.
-void Subscription::decide(const State& state, const FillCorrected& corrected, Row, const Moment& moment, Out<Events>& out) {
+// A busted closing leaves what it had closed. After a completed reversal that position is only listed, because an operator who
+// corrects a quantity assigns the true trade next, and an exit would double it.
+void Subscription::decide(const State& state, const FillCorrected&, Row, const Moment& moment, Out<Events>& out) {
   if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
-  const bool opposes_source = !corrected.price && !works(state) && unwanted(state) && !held_flat(state);
-  if (closes_restored_positions(moment.rules) && opposes_source && closable(state, held(state)))
-    return retry_exit(state, moment, out);
   keep_flat(state, moment, out);
 }
 

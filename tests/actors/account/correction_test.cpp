@@ -121,28 +121,3 @@ TEST_CASE("A subscription that was flat closes again what a busted closing leave
   CHECK(account.play.subscription().position == Quantity{});
   CHECK(account.play.subscription().realized == Money::whole(18));
 }
-
-TEST_CASE("A bust that restores a position against the source's direction closes it, even after the opposite entry has filled") {
-  Bought account;
-  Play& play = account.play;
-  const auto sell_one = [&] {
-    const ClientOrderId order = play.send_order();
-    play.stage.submit(play.stage.venue.fill(order, Quantity::whole(1), Price::whole(100), 1, play.stage.now));
-  };
-  play.signal(0);
-  account.fill(100);
-  const CorrectFill bust_of_exit = account.correction("bust");
-  SendSignal entry{IdempotencyKey("short"), SignalSourceId("source"), Play::product(), {-1}, {}};
-  entry.stop_loss_ratio = Ratio::parse("0.15");
-  play.send(entry);
-  sell_one();
-  REQUIRE(play.subscription().position == Quantity::whole(-1));
-  play.stage.venue.trade_behind_our_back(Play::product(), Quantity::whole(2));
-  play.stage.submit(bust_of_exit);
-  play.answer_state_requests();
-  REQUIRE(play.subscription().position == Quantity::whole(1));
-  REQUIRE(play.stage.to_venue.size() == 1);
-  sell_one();
-  CHECK(play.subscription().position == Quantity{});
-  CHECK(play.stage.to_venue.empty());
-}
