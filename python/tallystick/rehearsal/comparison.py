@@ -1,6 +1,6 @@
 """The differences between a simulated live run (a rehearsal) and its backtest, each with its cause.
 
-A difference is excused if an injected fault explains it.
+A difference is excused if an injected fault or a known limit of the backtest explains it.
 """
 
 from __future__ import annotations
@@ -242,13 +242,15 @@ class Comparison:
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
 
     def _effect_of_quotes_on_fees(self, payers: set[str]) -> Decimal:
-        """The most by which performance fees can differ because an operator's commands valued the equity at other prices."""
+        """The most by which performance fees can differ because an operator's commands valued the equity at newer prices."""
         def commands(record: AccountRecord) -> list[Json]:
             return [body for _, body in record.events("FeeBasisRecorded") if body["occasion"] in ("terms", "command")]
 
         effect = Decimal(0)
         for expected, actual in zip(commands(self.backtest), commands(self.live)):
-            if [mark["price"] for mark in expected["marks"]] != [mark["price"] for mark in actual["marks"]]:
+            is_newer = [live["at"] > close["at"] for close, live in zip(expected["marks"], actual["marks"])
+                        if live["price"] != close["price"]]
+            if is_newer and all(is_newer):
                 effect += sum(abs(Decimal(row["equity"]) - Decimal(other["equity"])) * Decimal(row["rate"])
                               for row, other in zip(expected["rows"], actual["rows"])
                               if row["kind"] == "performance_fee" and row["investor"] in payers)
