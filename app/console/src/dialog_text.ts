@@ -80,5 +80,5 @@ export function dialog_text(text: string, name_of: NameOf, title_of: NameOf): st
     const is_name = word.includes('-') || (before_name.test(before) && after_name.test(placed.slice(at + word.length)));
     return !is_name ? word : name_of(word) === word ? title_of(word) : name_of(word);
   });
-  return with_names(named, name_of).replace(/([^\s(][^(]*) \(\1\)/g, '$1'); // the server may add the name to an id
+  return with_names(named, name_of).replace(/(?<!\S)([^\s(][^(]*) \(\1\)/g, '$1'); // the server may add the name to an id
 }

@@ -3,6 +3,7 @@ import type { Overview } from '../api';
 import { useDeployments, useProducts } from '../configuration';
 import { first_steps } from '../first_steps';
 import { to } from '../route';
+import { holding_source } from '../sources';
 import { useWatch } from '../watch';
 import './strategy_editor.css';
 
@@ -10,7 +11,8 @@ export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
   const subscriptions = useWatch('subscriptions');
   const signals = useWatch('signals', { limit: '1' });
   const subscription = subscriptions.rows.length > 0;
-  const signal = signals.rows.length > 0 || subscriptions.rows.some(({ source }) => source === 'tally:hold'); // it needs none
+  const only_holds = subscription && subscriptions.rows.every(({ source }) => source === holding_source);
+  const signal = signals.rows.length > 0 || only_holds;
   const loaded = subscriptions.offset !== undefined && signals.offset !== undefined;
   if (!loaded || (row.investors && subscription && signal)) return null;
   return <Steps key={row.account} of={row} subscription={subscription} signal={signal} />;
