@@ -403,7 +403,8 @@ void finish_plans(AccountingWorld& world) {
       if (world.oracle().has_ended(holding.terms.product) && !world.node().state<Subscription>(subscription.symbol()).ended)
         world.command(EnterLate{world.next_key(), universe().operator_name, subscription, 0, true});
     world.publish_all_prices();
-    if (round == 2) {  // a reverse split that is reported late can look like a drawdown
+    // A reverse split that is reported late can look like a drawdown, and so can a commission in an account without equity.
+    if (round >= 2) {
       world.command(RequestRearm{world.next_key(), universe().operator_name, "drill", {}, true});
       world.command(ConfirmRearm{world.next_key(), universe().operator_name, world.last_resume_request()});
     }

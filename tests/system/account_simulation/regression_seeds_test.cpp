@@ -280,3 +280,5 @@ TEST_CASE("A held part that an operator has moved to another contract takes no s
 TEST_CASE("An unconfirmed price jump does not restart the payouts that missing cash has stopped") {
   check_seeds(distant_stops_kind, {1251986});
 }
+
+TEST_CASE("Purchases end although each commission causes another drawdown halt") { check_seeds(lot_moves_kind, {1261635}); }
