@@ -39,6 +39,9 @@ bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
 bool convert_back(const State& state, const Moment& moment, Outlet& out) {
   const Quantity quantity = conversion_back(state);
   if (quantity == Quantity{}) return false;
+  // A purchase that is retried would pay for two conversions each time. A group needs its member's cash back.
+  const bool will_retry = is_resizing(state) && is_purchase(state.resize->kind);
+  if (includes_conversion_back(moment.rules) && will_retry && !state.slot) return false;
   convert(state, quantity, {}, moment, out);
   return true;
 }

@@ -201,19 +201,43 @@ TEST_CASE_METHOD(PlanAccount, "A rebalance raises the cash for unpaid fees, also
   check_settled();
 }
 
-TEST_CASE_METHOD(PlanAccount, "A foreign part buys its currency first, and sells it after a sale or an exit") {
-  ProductDefined pair = share("USDEUR"), us = share("US");
-  pair.base_currency = us.currency = "USD";
-  us.conversion_pair = pair.product;
-  us.conversion_lot = pair.lot;
-  submit(pair);
-  submit(us);
-  price("USDEUR", "0.5");
-  price("US", "100", "0.5");
-  signal("US", 1);
+// The plan holds one share in another currency, and converts for it.
+struct ForeignPlanAccount : PlanAccount {
+  ProductDefined us = share("US");
   PlanPart foreign = part("US", "1");
-  foreign.auto_convert = true;
-  change({foreign});
+
+  ForeignPlanAccount() {
+    ProductDefined pair = share("USDEUR");
+    pair.base_currency = us.currency = "USD";
+    us.conversion_pair = pair.product;
+    us.conversion_lot = pair.lot;
+    submit(pair);
+    submit(us);
+    price("USDEUR", "0.5");
+    price("US", "100", "0.5");
+    signal("US", 1);
+    foreign.auto_convert = true;
+    change({foreign});
+  }
+};
+
+TEST_CASE_METHOD(ForeignPlanAccount, "A purchase that waits for the end of a halt converts its currency only once") {
+  submit(HaltTrading{key(), ada, "test", {}});
+  add("bob", 5'000);
+  for (int day = 0; day < 3; ++day) {
+    wait_seconds(86'400);
+    price("USDEUR", "0.5");
+    price("US", "100", "0.5");
+    pass(60);
+  }
+  CHECK(orders() == 1);
+  resume();
+  CHECK(holds() == "100 US, 0 free");
+  CHECK(orders() == 2);
+  check_settled();
+}
+
+TEST_CASE_METHOD(ForeignPlanAccount, "A foreign part buys its currency first, and sells it after a sale or an exit") {
   add("bob", 5'000);
   deposit(5'000);
   CHECK(holds() == "200 US, 0 free");
