@@ -222,12 +222,13 @@ void assign_every_drift(World& world) {
     world.command(resolve);
     // A surplus that equals a recent payout cannot be assigned. The remedy is to record it as a deposit.
     const auto& recent = world.node().state<Reconciliation>(world.node().shard()).pending.recent;
-    const auto is_equal_payout = [amount = drift.amount](const PendingTransfer& posted) {
-      return posted.kind == PendingKind::payout && posted.amount == amount;
+    const Money surplus = drift.origin ? drift.origin->unexplained : drift.amount;  // without what the broker has reported
+    const auto is_equal_payout = [&](const PendingTransfer& posted) {
+      return posted.kind == PendingKind::payout && posted.amount == surplus;
     };
     if (!world.oracle().open_drifts().contains(number) || std::ranges::none_of(recent, is_equal_payout)) continue;
-    world.broker().change_silently({}, {}, -drift.amount);  // the model broker adds each recorded deposit
-    world.command(DepositFunds{world.next_key(), manager, drift.amount});
+    world.broker().change_silently({}, {}, -surplus);  // the model broker adds each recorded deposit
+    world.command(DepositFunds{world.next_key(), manager, surplus});
   }
 }
 

@@ -20,6 +20,7 @@ struct HistoryKind {
 };
 constexpr HistoryKind faults_kind{"No investor*", scenario_of};
 constexpr HistoryKind accounting_kind{"Each subscription*", accounting_scenario_of};
+constexpr HistoryKind close_outs_kind{"A close-out*", close_out_scenario_of};
 constexpr HistoryKind distant_stops_kind{"A distant stop*", stop_scenario_of};
 constexpr HistoryKind payments_kind{"The remedies*", payment_scenario_of};
 constexpr HistoryKind plans_with_faults_kind{"Plans invest*", plan_scenario_of};
@@ -282,3 +283,7 @@ TEST_CASE("An unconfirmed price jump does not restart the payouts that missing c
 }
 
 TEST_CASE("Purchases end although each commission causes another drawdown halt") { check_seeds(lot_moves_kind, {1261635}); }
+
+TEST_CASE("A surplus that equals a payout is recorded as a deposit, although its drift also has a reported fee") {
+  check_seeds(close_outs_kind, {1280154});
+}
