@@ -35,7 +35,7 @@ export function subscription_titles(subscriptions: Subscribed[], name_of: NameOf
 export const id_of = (typed: string, ids: string[], name_of: NameOf): string =>
   ids.includes(typed) ? typed : (ids.find((id) => name_of(id).toLowerCase() === typed.toLowerCase()) ?? typed);
 
-const before_payer = /((?:^|deposit of |withdrawal of |\d: )[\d,.]+ by |A withdrawal by |on the page of )([^\s,:)]*[^\s,:).])/gi;
+const before_payer = /((?:^|deposit of |withdrawal of )[\d,.]+ by |A withdrawal by |on the page of )([^\s,:)]*[^\s,:).])/gi;
 
 /**
  * Replaces investor ids with display names in server texts: payment titles, such as "deposit of 500.00 by ann", and plan tasks.

@@ -30,7 +30,6 @@ test('A dialog has names and screens in place of ids and commands', () => {
     'Set them with `tally fee set`. `tally undo` lists them': 'Set them on the Fees screen. The Money screen lists them',
     'Run `tally investor close will` first': 'Close the investor on the Investors screen first',
     'Did you mean ann-roe (Ann Roe)?': 'Did you mean Ann Roe?',
-    'Would reverse deposit 8: 5,000.00 by ann-roe': 'Would reverse deposit 8: 5,000.00 by Ann Roe',
     'Run `tally notify setup` on the node': 'Run `tally notify setup` on the node',
   }))
     assert.equal(dialog_text(sent, name_of, title_of), shown);

@@ -25,8 +25,12 @@ export function LocalOnly({ origin, noun }: { origin: string; noun: string }): J
 export function PublicAddressAdvice(): JSX.Element | null {
   if (!is_local(usePublicOrigin())) return null;
   return (
-    <p className="muted">
-      Invitation links and webhooks work only on this machine. To get a public address, run <code>tally proxy NAME</code> on the node.
-    </p>
+    <section className="user-section">
+      <h2>Public address</h2>
+      <p className="muted">
+        Invitation links and webhooks work only on this machine. To get a public address, run <code>tally proxy NAME</code> on the
+        node.
+      </p>
+    </section>
   );
 }
