@@ -287,3 +287,7 @@ TEST_CASE("Purchases end although each commission causes another drawdown halt")
 TEST_CASE("A surplus that equals a payout is recorded as a deposit, although its drift also has a reported fee") {
   check_seeds(close_outs_kind, {1280154});
 }
+
+TEST_CASE("The size after a rebalance allows for the coins that paid other investors' commissions") {
+  check_seeds(lot_moves_kind, {1290127});
+}

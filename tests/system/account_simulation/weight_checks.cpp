@@ -103,8 +103,19 @@ void check_weights(AccountingWorld& world, std::string_view invariant, InvestorI
   }
 }
 
+// The value of the coins that the broker has taken from this holder for commissions. The holder got cash for them.
+Money coins_taken_from(AccountingWorld& world, SubscriptionId subscription, Offset from) {
+  Quantity taken;
+  for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
+    for (const Event& event : entry->events)
+      if (const auto* fee = std::get_if<PositionsConverted>(&event.body); fee && fee->kind == FactKind::broker_fee)
+        for (const ConvertedRow& row : fee->rows) taken += row.subscription == subscription ? row.before - row.after : Quantity{};
+  return dollar_value(world, fee_coin, taken);
+}
+
 // The tolerance is one lot plus the trading costs and the receivables, none of which a rebalance can move between parts.
-bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, const InvestmentPlan& plan, Money costs) {
+bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, const InvestmentPlan& plan, Money costs,
+                               Offset from) {
   const std::optional<Money> total = planned_equity_of(world, investor, plan);
   if (!total) return false;
   const Money slack = capital_of_dearest_lot(world, plan) + costs + world.oracle().receivables(investor);
@@ -117,7 +128,8 @@ bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, cons
     const std::vector<SubscriptionId> members = *world.plans().members_of(investor, part);
     const auto slots = std::max<std::int64_t>({1, part.slots, std::ranges::count_if(members, holds_slot)});
     for (const SubscriptionId member : members)
-      check_rebalanced_size(world, member, fraction_of(times_ratio(*total, part.weight), 1, slots), slack);
+      check_rebalanced_size(world, member, fraction_of(times_ratio(*total, part.weight), 1, slots),
+                            slack + coins_taken_from(world, member, from));
   }
   world.log().coverage.count("weights checked");
   return true;
@@ -189,7 +201,7 @@ std::vector<InvestorId> check_undisturbed_rebalance(AccountingWorld& world, Plan
   std::vector<InvestorId> checked;
   for (const auto& [investor, earlier] : before.investors()) {
     const Money costs = before.equity(investor) - world.oracle().equity(investor);
-    if (takes_part(investor) && check_rebalanced_investor(world, investor, world.plans().plans().at(plan), abs(costs)))
+    if (takes_part(investor) && check_rebalanced_investor(world, investor, world.plans().plans().at(plan), abs(costs), from))
       checked.push_back(investor);
     if (!takes_part(investor) && costs > one_cent && investor != FeeChecks::recipient())  // the payers' fees are assessed again
       violate("a rebalance takes nothing from another investor", investor, "loses", costs);
