@@ -18,6 +18,7 @@
 #include "node/core/alert_causes.hpp"
 #include "node/core/first_and_last_line.hpp"
 #include "node/operations/cash_tasks.hpp"
+#include "node/operations/plan_tasks.hpp"
 #include "node/operations/small_savings.hpp"
 #include "node/storage/users/pending_changes.hpp"
 
