@@ -365,7 +365,7 @@ constexpr bool exits_beyond_dust(std::uint16_t rules) { return rules >= 10; }
 constexpr bool caps_repeated_entries(std::uint16_t rules) { return rules >= 10; }
 // If a reversal's entry is released, its exit is sized again for any growth of the position.
 constexpr bool resizes_exits_after_release(std::uint16_t rules) { return rules >= 10; }
-// A position that a bust restores against the source's direction is closed.
+// If a bust restores a position that is larger than the opposite open entry, that entry is cancelled and the position is closed.
 constexpr bool closes_restored_positions(std::uint16_t rules) { return rules >= 10; }
 // A deposit can be undone after it has paid overdue fees.
 constexpr bool undoes_deposits_after_fees(std::uint16_t rules) { return rules >= 10; }
@@ -377,5 +377,11 @@ constexpr bool corrects_invested_payments(std::uint16_t rules) { return rules >=
 constexpr bool advises_undo(std::uint16_t rules) { return rules >= 10; }
 // The stop distance is measured from a position's traded lots, and not from a lot that a split added.
 constexpr bool measures_stops_from_trades(std::uint16_t rules) { return rules >= 10; }
+// An open exit also sells the shares that a corporate action delivers to its subscription.
+constexpr bool exits_delivered_shares(std::uint16_t rules) { return rules >= 10; }
+// An unconfirmed price jump does not restart the payouts that missing cash has stopped.
+constexpr bool keeps_payout_stop_during_jumps(std::uint16_t rules) { return rules >= 10; }
+// A purchase that will be retried keeps the foreign currency that it has bought.
+constexpr bool keeps_currency_for_retries(std::uint16_t rules) { return rules >= 10; }
 
 }  // namespace tally

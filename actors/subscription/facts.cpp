@@ -198,7 +198,7 @@ void Subscription::evolve(State& state, const LotsReceived& received) {
 // A group sells the shares that a merger delivers, so that their value returns to its pool. An open exit takes them too.
 void Subscription::decide(const State& state, const LotsReceived&, const Moment& moment, Out<Events>& out) {
   const bool is_exiting = wishes::works(state) && held_flat(state);
-  if (resizes_exits_after_release(moment.rules) && is_exiting && wishes::closable(state, state.position + outstanding(state)))
+  if (exits_delivered_shares(moment.rules) && is_exiting && wishes::closable(state, state.position + outstanding(state)))
     return wishes::supersede_intent(state, moment, out);
   if (state.slot && !wishes::works(state) && wishes::closable(state, held(state)))
     wishes::close_position(state, IntentReason::forced_flat, moment, out);

@@ -201,7 +201,8 @@ void update_payout_stop(TreasuryState& state, Money missing_before) {
   // A position drift or a price jump may be an unbooked stock split that overstates the equity, so payouts stay stopped.
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (stopped && missing == missing_before && std::ranges::any_of(state.drifts, is_position)) doubt.stops_payouts = true;
-  if (offsets_missing_cash(state.rules) && stopped && missing > Money{} && !state.jumps.empty()) doubt.stops_payouts = true;
+  if (keeps_payout_stop_during_jumps(state.rules) && stopped && missing > Money{} && !state.jumps.empty())
+    doubt.stops_payouts = true;
   // While a position drift is open, the missing amount moves with prices. That does not count as getting worse.
   doubt.is_worse = (has_grown && missing == state.cash_check.missing) || (doubt.stops_payouts && !stopped);
   if (!doubt.flows.empty() && suspense_of(state) + missing == Money{} && !has_uncovered_deposit(state)) doubt.flows.clear();
