@@ -40,7 +40,7 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
   const Quantity quantity = conversion_back(state);
   if (quantity == Quantity{}) return false;
   // A purchase that is retried would pay for two conversions each time. A group needs its member's cash back.
-  const bool will_retry = is_resizing(state) && is_purchase(state.resize->kind);
+  const bool will_retry = is_resizing(state) && is_purchase(state.resize->kind) && !held_flat(state);
   if (keeps_currency_for_retries(moment.rules) && will_retry && !state.slot) return false;
   convert(state, quantity, {}, moment, out);
   return true;

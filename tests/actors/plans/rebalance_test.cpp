@@ -237,6 +237,18 @@ TEST_CASE_METHOD(ForeignPlanAccount, "A purchase that waits for the end of a hal
   check_settled();
 }
 
+TEST_CASE_METHOD(ForeignPlanAccount, "An exit converts its proceeds back, although a purchase waits for the end of a halt") {
+  add("bob", 5'000);
+  submit(HaltTrading{key(), ada, "test", {}});
+  deposit(5'000);
+  signal("US", 0);
+  pass(60);
+  const OrderCommanded last = rig.all<OrderCommanded>().back();
+  CHECK(last.batch.product == us.conversion_pair);
+  CHECK(last.side == Side::sell);
+  CHECK(last.quantity == Quantity::whole(20'000));
+}
+
 TEST_CASE_METHOD(ForeignPlanAccount, "A foreign part buys its currency first, and sells it after a sale or an exit") {
   add("bob", 5'000);
   deposit(5'000);
