@@ -81,8 +81,9 @@ void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
   Table table({{"LAST"}, {"SEVERITY"}, {"RULE"}, {"SUBJECT"}, {"COUNT", true}, {"TEXT"}});
   for (const auto& [alert, count, first] : groups) {
     const std::string severity(shape::enumerator_name(alert.severity)), rule(alert.rule.text());
-    const bool ended = status && (has_cause_ended(health, *status, rule, alert.subject, alert.at.ns) ||
-                                  (count == 1 && has_payout_ended(status->hosted, alert)));
+    // The row shows the newest payout, which must not read as unsent. An older unsent one stays a task of `tally status`.
+    const bool ended =
+        status && (has_cause_ended(health, *status, rule, alert.subject, alert.at.ns) || has_payout_ended(status->hosted, alert));
     if (arguments.all || !ended) {
       table.row(
           {iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), (ended ? "(ended) " : "") + alert.text});
