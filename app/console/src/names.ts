@@ -43,7 +43,7 @@ const before_payer = /((?:^|deposit of |withdrawal of )[\d,.]+ by |A withdrawal 
 export const with_names = (text: string, name_of: NameOf): string =>
   text
     .replace(before_payer, (_, start, id) => start + name_of(id))
-    .replace(/\S+(?= deposited is not invested| owes \S+ \S+ in fees)/, (id) => name_of(id))
+    .replace(/\S+(?= deposited is not invested| owes \S+ \S+ in fees| was closed and follows)/, (id) => name_of(id))
     .replace(/( has changed for )((?:\S+, )*\S+)/, (_, start, ids) => start + ids.split(', ').map(name_of).join(', '));
 
 /** An alert's text is fixed in the journal, and is written for the command line. */

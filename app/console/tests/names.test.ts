@@ -18,4 +18,5 @@ test('The title of a payment names its investor, and leaves user names alone', (
   assert.equal(with_names('5.00 by ann', name_of), '5.00 by Ann Smith');
   assert.equal(with_names('A deposit of 1,000 by ann. Noted by ann', name_of), 'A deposit of 1,000 by Ann Smith. Noted by ann');
   assert.equal(with_names('5.00 by ann.b', name_of), '5.00 by ann.b');
+  assert.equal(with_names('ann was closed and follows a plan again', name_of), 'Ann Smith was closed and follows a plan again');
 });
