@@ -112,7 +112,7 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
         <>
           Withdraw {amount} from the funds of <InvestorName of={investor} />
           {payee && ` to ${payee}`}?
-          {consents && !date && compare(value, statement.virtual_capital) >= 0 && (
+          {consents && has_positions && !date && compare(value, statement.virtual_capital) >= 0 && (
             <strong>
               {' '}
               The equity is only <Amount of={statement.virtual_capital} />, so every position is sold.

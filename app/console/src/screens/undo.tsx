@@ -100,7 +100,7 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
         </>
       )}
       <p className="muted">
-        This corrects the books and the fees, but reverses no trade. Closed statements do not change.
+        This corrects the books and the fees, but reverses no trade at the broker. Closed statements do not change.
         {is_payment && ' If the payment has caused trades, rebalance its investor afterwards. Until then, they may be overdrawn.'}
       </p>
     </CommandDialog>
