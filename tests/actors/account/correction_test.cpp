@@ -121,3 +121,22 @@ TEST_CASE("A subscription that was flat closes again what a busted closing leave
   CHECK(account.play.subscription().position == Quantity{});
   CHECK(account.play.subscription().realized == Money::whole(18));
 }
+
+TEST_CASE("A bust after a completed reversal sends no order, because the assignment of the true trade may follow") {
+  Bought account;
+  Play& play = account.play;
+  play.signal(0);
+  account.fill(100);
+  const CorrectFill bust_of_exit = account.correction("bust");
+  SendSignal entry{IdempotencyKey("short"), SignalSourceId("source"), Play::product(), {-1}, {}};
+  entry.stop_loss_ratio = Ratio::parse("0.15");
+  play.send(entry);
+  const ClientOrderId order = play.send_order();
+  play.stage.submit(play.stage.venue.fill(order, Quantity::whole(1), Price::whole(100), 1, play.stage.now));
+  play.stage.venue.trade_behind_our_back(Play::product(), Quantity::whole(2));
+  play.stage.submit(bust_of_exit);
+  play.answer_state_requests();
+  CHECK(play.subscription().position == Quantity::whole(1));
+  CHECK(unwanted(play.subscription()));
+  CHECK(play.stage.to_venue.empty());
+}
