@@ -31,7 +31,7 @@ Money dollar_value(AccountingWorld& world, ProductId product, Quantity quantity)
 
 // Checks that the position has the size of a new entry with `target` as capital. Derivatives are skipped, because margins and
 // strikes also limit their size, and AccountingWorld checks that for every entry.
-void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, Money target, Money slack) {
+void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, Money target, Money slack, Money coins_taken) {
   const PlanChecks::Holding& holding = world.plans().holdings().at(subscription);
   const ProductDefined& product = accounting_universe().definition(holding.terms.product);
   const Quantity position = world.oracle().subscriptions().at(subscription).position;
@@ -40,8 +40,9 @@ void check_rebalanced_size(AccountingWorld& world, SubscriptionId subscription, 
   const Ratio exposure =
       std::min(fraction_of(terms.risk_fraction, Ratio::whole(1).units(), holding.stop_ratio->units()), terms.leverage_max);
   const Money value = dollar_value(world, product.product, position);
-  if (abs(value - times_ratio(target, exposure)) >
-      dollar_value(world, product.product, product.lot) + times_ratio(slack, exposure))
+  const Money excess = value - times_ratio(target, exposure);
+  const Money tolerance = dollar_value(world, product.product, product.lot) + times_ratio(slack, exposure);
+  if (excess > tolerance || -excess > tolerance + coins_taken)
     violate("a rebalanced position has the size of an entry, within a lot", subscription, "holds", value, "instead of",
             times_ratio(target, exposure));
   world.log().coverage.count("rebalanced size checked");
@@ -128,8 +129,8 @@ bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, cons
     const std::vector<SubscriptionId> members = *world.plans().members_of(investor, part);
     const auto slots = std::max<std::int64_t>({1, part.slots, std::ranges::count_if(members, holds_slot)});
     for (const SubscriptionId member : members)
-      check_rebalanced_size(world, member, fraction_of(times_ratio(*total, part.weight), 1, slots),
-                            slack + coins_taken_from(world, member, from));
+      check_rebalanced_size(world, member, fraction_of(times_ratio(*total, part.weight), 1, slots), slack,
+                            coins_taken_from(world, member, from));
   }
   world.log().coverage.count("weights checked");
   return true;
