@@ -11,6 +11,7 @@ from typing import Iterator, NamedTuple
 
 from .broker import CENT, MockBroker
 from .clock import DAY, MINUTE
+from .fee_quotes import equity_range_from_quotes
 from .invariants import DIRECTIONS
 from .plan import Json, plain
 from .record import AccountRecord, Signal, Trade
@@ -230,6 +231,8 @@ class Comparison:
         actual = self.live.equity()
         recipients = {terms["recipient"] for _, body in self.backtest.events("FeeTermsSet") for terms in body["terms"]}
         fee_rounding = 2 * CENT if recipients and rounding else Decimal(0)  # a fraction of a cent can tip a rounded fee
+        fee_commands = [[body for _, body in record.events("FeeBasisRecorded") if body["occasion"] in ("terms", "command")]
+                        for record in (self.backtest, self.live)]
         for investor, expected in self.backtest.equity().items():
             equity = actual.get(investor, Decimal(0))
             payers = {investor, *(actual if investor in recipients else [])}
@@ -237,24 +240,10 @@ class Comparison:
             if (excess := abs(expected - equity) - rounding - fee_rounding - coin_fees) > 0:
                 cause = "the fills differ" if payers & (self._diverged | self._changed_capital) else UNKNOWN_CAUSE
                 excused = bool(payers & self._changed_capital) and not payers & self._unexcused
-                if excess <= self._effect_of_quotes_on_fees(payers):
+                least, most = equity_range_from_quotes(fee_commands[0], fee_commands[1], investor)
+                if cause == UNKNOWN_CAUSE and least <= excess.copy_sign(equity - expected) <= most:
                     cause, excused = "live, fees were set or charged at a quote that was newer than the last close", True
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
-
-    def _effect_of_quotes_on_fees(self, payers: set[str]) -> Decimal:
-        """The most by which performance fees can differ because an operator's commands valued the equity at newer prices."""
-        def commands(record: AccountRecord) -> list[Json]:
-            return [body for _, body in record.events("FeeBasisRecorded") if body["occasion"] in ("terms", "command")]
-
-        effect = Decimal(0)
-        for expected, actual in zip(commands(self.backtest), commands(self.live)):
-            is_newer = [live["at"] > close["at"] for close, live in zip(expected["marks"], actual["marks"])
-                        if live["price"] != close["price"]]
-            if is_newer and all(is_newer):
-                effect += sum(abs(Decimal(row["equity"]) - Decimal(other["equity"])) * Decimal(row["rate"])
-                              for row, other in zip(expected["rows"], actual["rows"])
-                              if row["kind"] == "performance_fee" and row["investor"] in payers)
-        return effect
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}

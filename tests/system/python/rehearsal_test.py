@@ -21,6 +21,7 @@ from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, SECOND, ShiftedClock
 from tallystick.rehearsal.faults import Fault, exit_by_hand, halt_the_market, kill_node, process_order_late, stay_off
+from tallystick.rehearsal.fee_quotes import equity_range_from_quotes
 from tallystick.rehearsal.plan import Plan, SizeLimits
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
@@ -46,6 +47,20 @@ class SeedsTest(ProgramTest):
 
     def test_exits_continue_while_a_worker_or_a_child_process_fails(self):
         self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))
+
+
+class FeeQuotesTest(ProgramTest):
+    def test_only_a_newer_quote_explains_a_fee_and_only_in_its_direction(self):
+        def command(terms, at, price):
+            row = {"kind": "performance_fee", "investor": "ann", "recipient": "max", "rate": "0.2", "terms": terms,
+                   "equity": str(1000 * price)}
+            return [{"marks": [{"product": "A", "at": at, "price": str(price)}], "rows": [row]}]
+
+        for terms, at, investor, expected in [("none", 2, "ann", (-200, 0)), ("none", 2, "max", (0, 200)),
+                                              ("first", 2, "ann", (0, 200)), ("none", 2, "bob", (0, 0)),
+                                              ("none", 0, "ann", (0, 0))]:
+            with self.subTest(terms=terms, at=at, investor=investor):
+                self.assertEqual(equity_range_from_quotes(command(terms, 1, 100), command(terms, at, 101), investor), expected)
 
 
 class DrillTest(ProgramTest):
