@@ -291,3 +291,5 @@ TEST_CASE("A surplus that equals a payout is recorded as a deposit, although its
 TEST_CASE("The size after a rebalance allows for the coins that paid other investors' commissions") {
   check_seeds(lot_moves_kind, {1290127});
 }
+
+TEST_CASE("A rebalance moves lots to a held part whose flatten has left dust") { check_seeds(lot_moves_kind, {1330176}); }
