@@ -2,13 +2,17 @@
 #include <algorithm>
 
 #include "actors/rules/entry_obstacles.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally::wishes {
 namespace {
+
+constexpr std::int64_t recent_price_age_ns_max = 120 * ns_per_s;
 
 Sized refused_entry(RuleId rule, const char* reason) { return {{}, rule, reason}; }
 
@@ -52,14 +56,22 @@ Quantity capped_after_split(const State& state, Quantity size) {
   return std::min(size, in_whole_lots(state, signal.split_size));
 }
 
-// The unsigned size of this attempt. An entry that waited for a quote is not sized again, just like an order queued at the
-// broker.
-Quantity attempt_size(const State& state, const Opening& sizing, bool will_convert) {
+// An entry that waited for a quote keeps its size, just like an order queued at the broker. In an open market, however, a new
+// price replaces an old one, such as yesterday's close after a restart.
+bool keeps_waiting_size(const State& state, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
-  const bool has_waited = signal.uncapped_size != Quantity{};
-  Quantity size = has_waited ? in_whole_lots(state, signal.uncapped_size) : size_of(sizing, sizing_terms(state, will_convert));
+  if (signal.uncapped_size == Quantity{}) return false;
+  if (!resizes_waiting_entries(moment.rules) || failures_of(state, order_obstacle::market_closed) > 0) return true;
+  return state.price_at <= signal.price_at || moment.now - signal.price_at <= recent_price_age_ns_max;
+}
+
+// The unsigned size of this attempt.
+Quantity attempt_size(const State& state, const Opening& sizing, const Moment& moment, bool will_convert) {
+  const Subscription::Heard& signal = *state.heard;
+  const bool keeps_size = keeps_waiting_size(state, moment);
+  Quantity size = keeps_size ? in_whole_lots(state, signal.uncapped_size) : size_of(sizing, sizing_terms(state, will_convert));
   // A retry that is due while the node starts has no quote, and so no cash cap.
-  if (has_waited && !state.quote) size = std::min(size, size_of(sizing, sizing_terms(state, will_convert)));
+  if (keeps_size && !state.quote) size = std::min(size, size_of(sizing, sizing_terms(state, will_convert)));
   return signal.funded_size == Quantity{} ? size : std::min(size, in_whole_lots(state, signal.funded_size));
 }
 
@@ -111,7 +123,7 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
     const Opening sizing = sizing_inputs_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
     if (sizing.margin_per_lot > sizing.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = capped_after_split(state, attempt_size(state, sizing, will_convert));
+    const Quantity size = capped_after_split(state, attempt_size(state, sizing, moment, will_convert));
     if (size == Quantity{})
       return refused_entry(rules::below_min_lot,
                            worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));

@@ -103,6 +103,33 @@ TEST_CASE("A waiting entry that is retried without a quote stays within its leve
   CHECK(account.position("A") == "80");
 }
 
+TEST_CASE("An entry that waits for a quote is sized again only if its signal's price is old") {
+  for (const auto& [age_seconds, position] : {std::pair(1, "100"), std::pair(600, "124")}) {
+    CAPTURE(age_seconds);
+    QuotedAccount account;
+    account.quote(QuoteStatus::missing, "0");
+    account.submit(account.timed("A", 1));
+    account.rig.now = account.rig.now + age_seconds * ns_per_s;
+    account.rig.market[ProductId("A")].mark = Price::whole(80);
+    account.quote(QuoteStatus::current, "80");
+    account.restart();
+    account.wait_seconds(5);
+    CHECK(account.position("A") == position);
+  }
+}
+
+TEST_CASE("An entry that has waited for the open keeps its size if the first quote is missing") {
+  QuotedAccount account;
+  account.quote(QuoteStatus::closed, "0");
+  account.submit(account.timed("A", 1));
+  account.quote(QuoteStatus::missing, "0");
+  account.wait_seconds(3'600);
+  account.price("A", "80");
+  account.quote(QuoteStatus::current, "80");
+  account.wait_seconds(5);
+  CHECK(account.position("A") == "100");
+}
+
 TEST_CASE("An entry that waits for the open is not sent after a halt") {
   QuotedAccount account;
   account.quote(QuoteStatus::queueing, "0");
