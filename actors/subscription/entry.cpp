@@ -57,12 +57,12 @@ Quantity capped_after_split(const State& state, Quantity size) {
 }
 
 // An entry that waited for a quote keeps its size, just like an order queued at the broker. In an open market, however, a new
-// price replaces an old one, such as yesterday's close after a restart.
+// mark replaces one that was already old when the signal arrived, such as yesterday's close after a restart.
 bool keeps_waiting_size(const State& state, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size == Quantity{}) return false;
   if (!resizes_waiting_entries(moment.rules) || failures_of(state, order_obstacle::market_closed) > 0) return true;
-  return state.price_at <= signal.price_at || moment.now - signal.price_at <= recent_price_age_ns_max;
+  return state.price_at <= signal.price_at || signal.at - signal.price_at <= recent_price_age_ns_max;
 }
 
 // The unsigned size of this attempt.

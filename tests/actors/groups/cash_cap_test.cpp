@@ -103,31 +103,28 @@ TEST_CASE("A waiting entry that is retried without a quote stays within its leve
   CHECK(account.position("A") == "80");
 }
 
-TEST_CASE("An entry that waits for a quote is sized again only if its signal's price is old") {
-  for (const auto& [age_seconds, position] : {std::pair(1, "100"), std::pair(600, "124")}) {
-    CAPTURE(age_seconds);
+TEST_CASE("An entry that waits for a quote is sized again only if its mark was old and the market is open") {
+  struct Case {
+    std::int64_t mark_age_s;
+    QuoteStatus status;
+    const char* position;
+  };
+  for (const Case& row : std::initializer_list<Case>{
+           {1, QuoteStatus::missing, "100"}, {600, QuoteStatus::missing, "124"}, {600, QuoteStatus::closed, "100"}}) {
+    CAPTURE(row.mark_age_s, static_cast<int>(row.status));
     QuotedAccount account;
-    account.quote(QuoteStatus::missing, "0");
-    account.submit(account.timed("A", 1));
-    account.rig.now = account.rig.now + age_seconds * ns_per_s;
-    account.rig.market[ProductId("A")].mark = Price::whole(80);
-    account.quote(QuoteStatus::current, "80");
+    const ProductId product("A");
+    const MarkCaptured mark{product, Price::whole(100), "test", account.rig.now, {}};
+    account.wait_seconds(row.mark_age_s);
+    account.quote(row.status, "0");
+    account.rig.host().submit({mark, QuoteCaptured{product, *account.rig.market[product].quote}, account.timed("A", 1)},
+                              account.rig.now, "test");
     account.restart();
-    account.wait_seconds(5);
-    CHECK(account.position("A") == position);
+    account.price("A", "80");
+    account.quote(QuoteStatus::current, "80");
+    account.wait_seconds(3'600);
+    CHECK(account.position("A") == row.position);
   }
-}
-
-TEST_CASE("An entry that has waited for the open keeps its size if the first quote is missing") {
-  QuotedAccount account;
-  account.quote(QuoteStatus::closed, "0");
-  account.submit(account.timed("A", 1));
-  account.quote(QuoteStatus::missing, "0");
-  account.wait_seconds(3'600);
-  account.price("A", "80");
-  account.quote(QuoteStatus::current, "80");
-  account.wait_seconds(5);
-  CHECK(account.position("A") == "100");
 }
 
 TEST_CASE("An entry that waits for the open is not sent after a halt") {
