@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "actors/rules/given_back.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
@@ -368,6 +369,8 @@ void PlanChecks::track_signals(const Message& event) {
     on_signal(late->signal, late->subscription);
     entered_by_operator_.insert(late->subscription);
   }
+  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
+    holdings_.at(released->intent.subscription).refused_as_dust = abs(released->quantity);
   if (const auto* expired = std::get_if<EntryExpired>(&event)) entered_by_operator_.erase(expired->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
     on_flatten(*flatten);

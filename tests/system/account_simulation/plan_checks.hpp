@@ -28,6 +28,7 @@ class PlanChecks {
     bool must_keep_stop_level = false;  // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
+    Quantity refused_as_dust{};  // an order of this size was below the broker's minimum
   };
 
   PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, HistoryLog& log)
