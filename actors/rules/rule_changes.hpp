@@ -383,5 +383,7 @@ constexpr bool exits_delivered_shares(std::uint16_t rules) { return rules >= 10;
 constexpr bool keeps_payout_stop_during_jumps(std::uint16_t rules) { return rules >= 10; }
 // A purchase that will be retried keeps the foreign currency that it has bought.
 constexpr bool keeps_currency_for_retries(std::uint16_t rules) { return rules >= 10; }
+// An entry that waits for a quote in an open market is sized again at a newer mark, if its first mark was old.
+constexpr bool replaces_old_marks(std::uint16_t rules) { return rules >= 10; }
 
 }  // namespace tally

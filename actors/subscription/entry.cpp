@@ -61,7 +61,7 @@ Quantity capped_after_split(const State& state, Quantity size) {
 bool keeps_waiting_size(const State& state, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size == Quantity{}) return false;
-  if (!resizes_waiting_entries(moment.rules) || failures_of(state, order_obstacle::market_closed) > 0) return true;
+  if (!replaces_old_marks(moment.rules) || failures_of(state, order_obstacle::market_closed) > 0) return true;
   return state.price_at <= signal.price_at || signal.at - signal.price_at <= recent_price_age_ns_max;
 }
 
