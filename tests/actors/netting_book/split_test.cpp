@@ -118,14 +118,17 @@ TEST_CASE("The fast split of many rows gives what the plain rule gives", "[histo
   for (std::uint64_t seed = seeds.first; seed < seeds.first + seeds.histories; ++seed) {
     Random random(seed);
     Lots weights;
+    std::int64_t total = 0;
     while (weights.size() < 200 + seed % 700) {
       const Lots more = random.one_in(3) ? Lots(20, 1 + random.between(0, 3)) : random_weights(random);
+      if (sum(more) > std::numeric_limits<std::int64_t>::max() - total) continue;
       weights.insert(weights.end(), more.begin(), more.end());
+      total += sum(more);
     }
     std::vector<Share> shares = shares_of(weights);
-    const std::int64_t total = sum(weights);
     for (std::int64_t given = 0, stop = 0; stop < 8; ++stop) {
-      given += random.one_in(2) ? random.between(1, 2'000) : random_step(random, total);
+      const std::int64_t step = random.one_in(2) ? random.between(1, 2'000) : random_step(random, total);
+      if (__builtin_add_overflow(given, step, &given)) break;
       const Lots plain = plain_rule(shares, given);
       if (move_on(shares, given) != plain) FAIL("another allotment; " << Seeds::replay(seed, "The fast split of many*"));
     }
