@@ -73,8 +73,9 @@ TEST_CASE("Both hosts make the same journal of the same inputs, with entities fa
 }
 
 TEST_CASE("Both hosts tell entities of the same prices, and record none of the others", "[histories]") {
-  int reached = 0;
-  for (const std::uint64_t seed : seed_rotation::history_seeds(12)) {
+  int histories = 0, reached = 0;
+  for (const std::uint64_t seed : seed_rotation::history_seeds(48)) {
+    if (++histories > 12 && reached > 100) break;  // further seeds run only if the first reach too few watched prices
     CAPTURE(seed);
     auto journal = std::make_shared<MemoryJournal>();
     auto time = std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest);
