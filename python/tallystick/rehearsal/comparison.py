@@ -13,6 +13,7 @@ from .broker import CENT, MockBroker
 from .clock import DAY, MINUTE
 from .fee_quotes import equity_range_from_quotes
 from .invariants import DIRECTIONS
+from .late_fees import LATE_FEE_MESSAGES, fees_released_before
 from .plan import Json, plain
 from .record import AccountRecord, Signal, Trade
 
@@ -170,6 +171,9 @@ class Comparison:
         cause = self._capital_cause(investor, abs(change), live[-1].time)
         if actual["signal"].startswith("late-") and 0 < abs(change) <= self._exit_cost(expected, reference[-1].price):
             cause = cause or "the exit before the operator's late entry"
+        late_fees = fees_released_before(actual, (body for _, body in self.live.events(*LATE_FEE_MESSAGES)))
+        if 0 < change <= late_fees + self._rounding:
+            cause = cause or f"fees of {late_fees:.2f} that the broker booked after their fills"
         if cause:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")

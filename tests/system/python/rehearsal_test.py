@@ -22,6 +22,7 @@ from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, SECOND, ShiftedClock
 from tallystick.rehearsal.faults import Fault, exit_by_hand, halt_the_market, kill_node, process_order_late, stay_off
 from tallystick.rehearsal.fee_quotes import equity_range_from_quotes
+from tallystick.rehearsal.late_fees import fees_released_before
 from tallystick.rehearsal.plan import Plan, SizeLimits
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
@@ -61,6 +62,22 @@ class FeeQuotesTest(ProgramTest):
                                               ("none", 0, "ann", (0, 0))]:
             with self.subTest(terms=terms, at=at, investor=investor):
                 self.assertEqual(equity_range_from_quotes(command(terms, 1, 100), command(terms, at, 101), investor), expected)
+
+
+class LateFeesTest(ProgramTest):
+    def test_a_fee_counts_only_if_the_investor_released_capital_between_its_fill_and_its_booking(self):
+        fill = [{"message": "FillSplit", "rows": [{"intent": "ann.A#1"}, {"intent": "bob.A#1"}]}]
+        fee = [{"message": "FactRecorded", "number": 1, "fact": {"kind": "broker_fee", "trade": "1", "broker_amount": "-4"}},
+               {"message": "FactAllocated", "fact": 1,
+                "holders": [{"subscription": "ann.A", "position": "-30"}, {"subscription": "bob.A", "position": "-10"}]}]
+        ann, bob = ([{"message": "CapitalReleased", "investor": name, "subscription": f"{name}.A"}] for name in ("ann", "bob"))
+        entry = [{"message": "IntentCreated", "intent": "ann.B#1", "investor": "ann"}]
+        for events, expected in [(fill + ann + entry + fee, 3), (fill + ann + fee + entry, 3), (fill + fee + ann + entry, 0),
+                                 (fill + entry + ann + fee, 0), (fill + bob + entry + fee, 0), (ann + fill + entry + fee, 0),
+                                 (fill + fill + ann + entry + fee + fee, 6), (fill + fill + fee + ann + entry + fee, 3),
+                                 (fill + ann + fee + ann + entry, 0)]:
+            with self.subTest(events=[event["message"] for event in events]):
+                self.assertEqual(fees_released_before(entry[0], events), expected)
 
 
 class DrillTest(ProgramTest):
