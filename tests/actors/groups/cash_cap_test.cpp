@@ -119,12 +119,29 @@ TEST_CASE("An entry that waits for a quote is sized again only if its mark was o
     account.quote(row.status, "0");
     account.rig.host().submit({mark, QuoteCaptured{product, *account.rig.market[product].quote}, account.timed("A", 1)},
                               account.rig.now, "test");
+    account.rig.now = account.rig.now + 600 * ns_per_s;  // so every mark is old at the retry
     account.restart();
     account.price("A", "80");
     account.quote(QuoteStatus::current, "80");
     account.wait_seconds(3'600);
     CHECK(account.position("A") == row.position);
   }
+}
+
+TEST_CASE("An entry that has waited for the open keeps its size if the first quote is missing") {
+  QuotedAccount account;
+  const ProductId product("A");
+  const MarkCaptured mark{product, Price::whole(100), "test", account.rig.now, {}};
+  account.wait_seconds(600);
+  account.quote(QuoteStatus::closed, "0");
+  account.rig.host().submit({mark, QuoteCaptured{product, *account.rig.market[product].quote}, account.timed("A", 1)},
+                            account.rig.now, "test");
+  account.quote(QuoteStatus::missing, "0");
+  account.wait_seconds(3'600);
+  account.price("A", "80");
+  account.quote(QuoteStatus::current, "80");
+  account.wait_seconds(5);
+  CHECK(account.position("A") == "100");
 }
 
 TEST_CASE("An entry that waits for the open is not sent after a halt") {
