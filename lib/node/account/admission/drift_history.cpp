@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/rules/foreign_fee.hpp"
 #include "node/account/admission/position_history.hpp"
 
 namespace tally {
@@ -73,17 +74,21 @@ class DriftPartCollector {
   }
 
   // The fee of a trade placed directly at the broker belongs to the subscriptions to which that trade was assigned.
-  void assign_external_trade_fee(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
-    auto assignees = assignees_.extract(drift);
+  void assign_external_trade_fee(const Entry& entry, const DriftDetected& trade, const DriftOrigin& origin) {
+    auto assignees = assignees_.extract(trade.drift);
     if (!assignees) return;
-    if (drift + 1 == last_drift_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
+    if (trade.drift + 1 == last_drift_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
       differences_.back().part.holders = assignees.mapped();
+    for (DatedDriftPart& fee : differences_)
+      if (trade.product == product_ && fee.when.first == origin.last_at && fee.part.cause.starts_with(foreign_fee_cause))
+        fee.part.holders = assignees.mapped();
     assignees_[origin.replaces] = std::move(assignees.mapped());
   }
 
   void on_drift_detected(const Entry& entry, const DriftDetected& detected) {
     const DriftOrigin origin = detected.origin.value_or(DriftOrigin{0, detected.at, detected.at, {}, {}, {}});
-    if (detected.drift != next_drift_to_find_) return assign_external_trade_fee(entry, detected.drift, origin);
+    if (detected.drift != next_drift_to_find_) return assign_external_trade_fee(entry, detected, origin);
+    product_ = detected.product;
     last_drift_found_ = detected.drift;
     if (!differences_.empty()) {  // each DriftDetected carries the running total
       differences_.back().part.quantity -= detected.difference;
@@ -99,6 +104,7 @@ class DriftPartCollector {
 
   std::uint64_t next_drift_to_find_;  // the next drift to find in the chain of replacements, or 0 when done
   PositionTrail positions_;
+  ProductId product_;
   Time oldest_;
   std::vector<DatedDriftPart> differences_;
   std::uint64_t last_drift_found_ = 0;
