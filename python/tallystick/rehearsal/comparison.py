@@ -136,9 +136,8 @@ class Comparison:
         """Records the effect of an assigned reconciliation break. Only a manual trade and its fee justify an assignment."""
         if all(order.client_id for order in self.broker.orders):
             return
-        self._changed_capital.add(drift.get("investor") or self.plan.subscriptions[drift["subscription"]].investor)
-        if drift["kind"] == "position":
-            self._changed_position.add(drift["subscription"])
+        if drift["kind"] == "position":  # the fee belongs to the same investor, and so excuses nobody else
+            self._mark_changed_by_fault(drift["subscription"])
 
     def _mark_changed_by_fault(self, name: str) -> None:
         self._changed_position.add(name)
