@@ -156,7 +156,7 @@ class Alpaca(BrokerTest):
         self.mock("post", activityType="FEE", netAmount="-10", description="Outgoing wire fee")
         self.reconcile()
         self.assertEqual(self.equity(), {"ann": 60000, "bob": 44975})
-        [drift] = self.read("drift list")
+        [drift] = self.eventually(lambda: self.reconcile() and self.read("drift list"))
         self.do(f"drift resolve {drift['drift']} --investor ann --reason wire")
         self.assert_reconciled()
         self.assertEqual(self.equity(), {"ann": 59990, "bob": 44975})
