@@ -53,6 +53,12 @@ class Part:
         while self.next_size(-1) * self.price >= max(value, ZERO):
             self.shares = self.next_size(-1)
 
+    def sell_to_raise(self, amount: Decimal) -> None:
+        """A part above its target stops when it reaches the target, even if the sale then raises less."""
+        is_overweight = self.gap() < 0
+        while self.capital - self.needs() < amount and self.next_size(-1) >= 0 and (self.gap() < 0 or not is_overweight):
+            self.shares = self.next_size(-1)
+
 
 def level(parts: list[Part], amount: Decimal) -> Decimal:
     """Adds a positive amount to the most underweight parts, or takes a negative one from the overweight. Returns the rest."""
@@ -136,8 +142,7 @@ class Allocation:
                 missing = -level(self.money, -missing)
             if missing <= 0:
                 return
-            seller = [part for part in self.by_gap() if part.next_size(-1) >= 0][-1]
-            seller.shares = seller.next_size(-1)
+            [part for part in self.by_gap() if part.next_size(-1) >= 0][-1].sell_to_raise(missing)
 
     def restore(self, amount_max: Decimal) -> None:
         """After a payout from cash, sells the shares that come closest to the positions' excess."""
