@@ -110,9 +110,10 @@ bool AccountNode::admit(Message& report) {
   if (std::holds_alternative<BrokerTermsReported>(report) || std::holds_alternative<PlacementRequested>(report))
     return can_say(report);
   if (std::holds_alternative<TradeRevisionReported>(report)) return admit_revision(report);
-  if (!std::holds_alternative<FactReported>(report)) return true;
+  if (!std::holds_alternative<FactReported>(report) && !std::holds_alternative<VenueFactReported>(report)) return true;
   AdmissionContext context = admission();
-  admit_report(report, context);
+  if (!admit_report(report, context)) return false;
+  if (std::holds_alternative<VenueFactReported>(report)) return true;
   if (!can_say(report)) return false;  // the next reconciliation finds the difference
   note_history_read(report, context);
   return true;

@@ -7,6 +7,7 @@
 #include "actors/rules/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/rules/foreign_fee.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -72,6 +73,17 @@ void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
                     std::back_inserter(context.notes));
 }
 
+// A broker process reports a trade's fee as a fact or as a drift, depending on its version and on what it knows of the trade. Each
+// form has its own index of ids, so after a failover the same fee could otherwise be booked in both.
+bool is_fee_recorded_in_other_form(const Message& report, AdmissionContext& context) {
+  if (const auto* fact = std::get_if<FactReported>(&report))
+    return (fact->fact->kind == FactKind::broker_fee || fact->fact->kind == FactKind::account_charge) &&
+           context.reading().state<Reconciliation>(context.account).facts.find({{}, IdempotencyKey(fact->id.text())});
+  const auto* drift = std::get_if<VenueFactReported>(&report);
+  return drift && drift->cause.starts_with(foreign_fee_cause) &&
+         context.reading().state<Treasury>(context.account).facts.keys.find(fingerprint_of(drift->execution.text()));
+}
+
 }  // namespace
 
 ShardReading& AdmissionContext::reading() {
@@ -135,6 +147,7 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
 }
 
 bool admit_report(Message& report, AdmissionContext& context) {
+  if (context.journal && is_fee_recorded_in_other_form(report, context)) return false;
   if (const auto* reported = std::get_if<FactReported>(&report)) {
     BookFact command{IdempotencyKey(reported->id.text()), venue_as_operator, reported->fact, {}, true};
     complete_fact(command, context);

@@ -64,7 +64,7 @@ struct AdmissionContext {
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context);
 
 // Converts a venue's report of a fact (a corporate action or non-trade payment) or of a trade revision into a command. Other
-// reports are unchanged. Returns false if the revised trade is unknown.
+// reports are unchanged. Returns false if the revised trade is unknown, or if a fee is already recorded.
 bool admit_report(Message& report, AdmissionContext& context);
 
 // A host that queues commands calls note_history_read() after admission, and readmit() with a new context immediately before it
