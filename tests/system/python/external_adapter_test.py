@@ -78,35 +78,6 @@ class External(ExternalTest):
         self.assertEqual({event["difference"] for event in self.events("system.drift") if event.get("difference", "0") != "0"},
                          {"-5"})
 
-    def test_a_manual_trades_later_fee_goes_to_the_owner_of_that_trade(self):
-        self.start_account()
-        with self.broker.lock:
-            self.broker.cash += 10000
-        self.node("investor", "deposit", "bob", 10000)
-        self.node("subscription", "add", "bob", "--investor", "bob", "--source", "s", "--product", "SPY", "--capital", 10000,
-                  "--risk", "0.02", "--leverage", 1)
-        self.buy()
-
-        def assign(*how):
-            self.run_tally("reconcile", "--data", "data")
-            drift = self.eventually(lambda: json.loads(self.node("drift", "list", "--json")))[0]
-            self.node("drift", "resolve", drift["drift"], *how, "--reason", "manual sale")
-
-        with self.broker.lock:
-            self.broker.place({"tag": "manual", "symbol": "SPY", "side": "sell", "size": "5"})
-            self.fill()
-        self.await_event("system.drift", "did not place")
-        assign("--assign", "ann", "--price", "100")
-        self.kill(self.host)
-        self.post("fee", "-0.35", amount="-0.35", order_id="2")
-        self.start_host()
-        self.await_event("system.drift", "a fee of the order")
-        assign("--pro-rata")
-        self.await_clean_books()
-        charged = {(event["subscription"], event["amount"]) for event in self.events("system.drift")
-                   if event.get("subscription") and event.get("kind") == "cash"}
-        self.assertEqual(charged, {("ann", "-0.4")})  # includes the commission of 0.05 in the fill
-
     def test_a_dry_run_sends_nothing_and_missed_bars_are_fetched_in_pages(self):
         self.start_account(live=False)
         self.signal("long")

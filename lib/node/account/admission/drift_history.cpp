@@ -22,8 +22,8 @@ struct DatedDriftPart {
 // DriftDetected replaces the previous one. This class follows that chain backwards.
 class DriftPartCollector {
  public:
-  DriftPartCollector(std::uint64_t drift, PositionTrail positions)
-      : next_drift_to_find_(drift), positions_(std::move(positions)) {}
+  DriftPartCollector(std::uint64_t drift, ProductId product, PositionTrail positions)
+      : next_drift_to_find_(drift), product_(product), positions_(std::move(positions)) {}
 
   bool needs(const Entry& entry) const { return next_drift_to_find_ != 0 || oldest_ - entry.at <= venue_clock_lead_ns; }
 
@@ -43,6 +43,9 @@ class DriftPartCollector {
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
       if (const auto* trade = positions_.trade(difference.trade)) {
         difference.part.holders = *trade;
+      } else if (const auto owners = owners_at_.find(difference.when.first);
+                 owners != owners_at_.end() && difference.part.cause.starts_with(foreign_fee_cause)) {
+        difference.part.holders = owners->second;
       } else if (difference.part.holders.empty()) {
         for (const auto& [subscription, position] : positions)
           if (position != Quantity{}) difference.part.holders.push_back({subscription, position});
@@ -76,19 +79,20 @@ class DriftPartCollector {
   // The fee of a trade placed directly at the broker belongs to the subscriptions to which that trade was assigned.
   void assign_external_trade_fee(const Entry& entry, const DriftDetected& trade, const DriftOrigin& origin) {
     auto assignees = assignees_.extract(trade.drift);
-    if (!assignees) return;
+    if (!assignees || trade.product != product_) return;
+    // A reversed assignment has no shares. It reopened the drift at its first trade's time, and the new assignment counts instead.
+    if (const auto later = owners_at_.find(origin.first_at); assignees.mapped().empty() && later != owners_at_.end())
+      assignees.mapped() = later->second;
+    if (assignees.mapped().empty()) return;
+    for (const Time at : {origin.first_at, origin.last_at}) owners_at_.try_emplace(at, assignees.mapped());
     if (trade.drift + 1 == last_drift_found_ && differences_.back().when == EffectiveTime{origin.last_at, entry.offset})
       differences_.back().part.holders = assignees.mapped();
-    for (DatedDriftPart& fee : differences_)
-      if (trade.product == product_ && fee.when.first == origin.last_at && fee.part.cause.starts_with(foreign_fee_cause))
-        fee.part.holders = assignees.mapped();
     assignees_[origin.replaces] = std::move(assignees.mapped());
   }
 
   void on_drift_detected(const Entry& entry, const DriftDetected& detected) {
     const DriftOrigin origin = detected.origin.value_or(DriftOrigin{0, detected.at, detected.at, {}, {}, {}});
     if (detected.drift != next_drift_to_find_) return assign_external_trade_fee(entry, detected, origin);
-    product_ = detected.product;
     last_drift_found_ = detected.drift;
     if (!differences_.empty()) {  // each DriftDetected carries the running total
       differences_.back().part.quantity -= detected.difference;
@@ -103,12 +107,13 @@ class DriftPartCollector {
   }
 
   std::uint64_t next_drift_to_find_;  // the next drift to find in the chain of replacements, or 0 when done
-  PositionTrail positions_;
   ProductId product_;
+  PositionTrail positions_;
   Time oldest_;
   std::vector<DatedDriftPart> differences_;
   std::uint64_t last_drift_found_ = 0;
   std::map<std::uint64_t, std::vector<DriftHolder>> assignees_;  // keyed by the number of a position drift
+  std::map<Time, std::vector<DriftHolder>> owners_at_;           // of the assigned trades, by their time
   std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
   std::set<std::uint64_t> reversed_;
 };
@@ -117,7 +122,7 @@ class DriftPartCollector {
 
 std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product) {
   LedgerPositions current = ledger_positions(context);
-  DriftPartCollector collector(drift, PositionTrail(product, std::move(current.drifts)));
+  DriftPartCollector collector(drift, product, PositionTrail(product, std::move(current.drifts)));
   for_each_entry_backwards(context, [&](const Entry& entry) {
     if (!collector.needs(entry)) return false;
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) collector.take(entry, event->body);
