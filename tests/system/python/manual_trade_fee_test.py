@@ -32,10 +32,13 @@ class ManualTradeFee(ExternalTest):
         self.await_event("system.drift", "did not place")
         self.resolve("position", "--assign", "ann", "--price", "100")
 
-    def resolve(self, kind, *how):
+    def open_drift(self, kind):
         self.run_tally("reconcile", "--data", "data")
         drifts = self.eventually(lambda: [row for row in json.loads(self.node("drift", "list", "--json")) if row["kind"] == kind])
-        self.node("drift", "resolve", drifts[0]["drift"], *how, "--reason", "manual sale")
+        return drifts[0]["drift"]
+
+    def resolve(self, kind, *how):
+        self.node("drift", "resolve", self.open_drift(kind), *how, "--reason", "manual sale")
 
     def post_fee(self):
         self.post("fee", "-0.35", amount="-0.35", order_id="2")
@@ -70,7 +73,10 @@ class ManualTradeFee(ExternalTest):
         self.post_fee()
         self.await_event("system.drift", "a fee of the order")
         assignment = next(event["drift"] for event in self.events("system.drift") if event.get("resolution") == "assigned")
-        self.node("undo", "drift", assignment, "--reason", "it was Bob's")
+        self.assertIn("undo that too", self.node("undo", "drift", assignment, "--reason", "it was Bob's"))
+        denied = self.run_tally("drift", "resolve", self.open_drift("cash"), "--pro-rata", "--reason", "fee", "--data", "data")
+        self.assertEqual(denied.returncode, 3)
+        self.assertIn("Assign that trade first", denied.stdout + denied.stderr)
         self.resolve("position", "--assign", "bob", "--price", "100")
         self.resolve_fee()
         self.assert_charged("bob")

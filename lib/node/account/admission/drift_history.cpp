@@ -43,9 +43,8 @@ class DriftPartCollector {
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
       if (const auto* trade = positions_.trade(difference.trade)) {
         difference.part.holders = *trade;
-      } else if (const auto owners = owners_at_.find(difference.when.first);
-                 owners != owners_at_.end() && difference.part.cause.starts_with(foreign_fee_cause)) {
-        difference.part.holders = owners->second;
+      } else if (difference.part.cause.starts_with(foreign_fee_cause)) {
+        difference.part.holders = owners_at_[difference.when.first];  // empty while the trade has no owner
       } else if (difference.part.holders.empty()) {
         for (const auto& [subscription, position] : positions)
           if (position != Quantity{}) difference.part.holders.push_back({subscription, position});

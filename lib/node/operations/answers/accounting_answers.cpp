@@ -97,6 +97,8 @@ void add_reversal_lines(const BookingReversed& reversed, AnswerLines& lines) {
   if (reversed.booking.kind == BookingKind::fact) return;
   lines.push_back("Reversed " + booking_name(reversed.booking) + ": " + reversed.title);
   if (reversed.drift) lines.emplace_back("The drift is open again under a new number. See tally drift list");
+  if (reversed.drift && reversed.drift->kind == DriftKind::position)
+    lines.emplace_back("If you have assigned this trade's fee as a cash drift, undo that too. tally undo lists it");
   if (reversed.booking.kind == BookingKind::fee)
     lines.emplace_back("The fees have accrued again, and are charged when their period next ends");
 }
