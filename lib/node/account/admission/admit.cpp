@@ -73,11 +73,13 @@ void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
                     std::back_inserter(context.notes));
 }
 
-// A broker process reports a trade's fee as a fact or as a drift, depending on its version and on what it knows of the trade. Each
-// form has its own index of ids, so after a failover the same fee could otherwise be booked in both.
+// A broker process reports a trade's fee as a fact or as a drift, depending on its version and on what it knows of the trade.
+// Each form has its own index of ids, so after a failover the same fee could otherwise be booked in both. Reading the state is
+// slow, so the fee of a known fill is not checked.
 bool is_fee_recorded_in_other_form(const Message& report, AdmissionContext& context) {
   if (const auto* fact = std::get_if<FactReported>(&report))
     return (fact->fact->kind == FactKind::broker_fee || fact->fact->kind == FactKind::account_charge) &&
+           fact->fact->trade.empty() &&
            context.reading().state<Reconciliation>(context.account).facts.find({{}, IdempotencyKey(fact->id.text())});
   const auto* drift = std::get_if<VenueFactReported>(&report);
   return drift && drift->cause.starts_with(foreign_fee_cause) &&

@@ -79,7 +79,7 @@ class DriftPartCollector {
   void assign_external_trade_fee(const Entry& entry, const DriftDetected& trade, const DriftOrigin& origin) {
     auto assignees = assignees_.extract(trade.drift);
     if (!assignees || trade.product != product_) return;
-    // A reversed assignment has no shares. It reopened the drift at its first trade's time, and the new assignment counts instead.
+    // A reversed assignment has no shares. It reopened the drift at its first trade's time, so use the new assignment.
     if (const auto later = owners_at_.find(origin.first_at); assignees.mapped().empty() && later != owners_at_.end())
       assignees.mapped() = later->second;
     if (assignees.mapped().empty()) return;
