@@ -78,6 +78,8 @@ strategy::ProgramPtr compile_feature(const FeatureDefinition& definition, const 
 
 // Generates the fixed bar series that goes into a feature set's hash. The bars start one base timeframe apart and then spread
 // out, so that higher timeframes get bars too. Prices are multiples of 1/64, which doubles represent exactly.
+// From a timeframe of two hours, the time wraps around, and Features::take() ignores the bars that then seem older. The hashes of
+// stored models depend on this.
 template <class OnBar>
 void generate_fixed_bars(std::int64_t bar_interval_ns, const OnBar& on_bar) {
   constexpr std::int64_t begin = 19'724 * ns_per_day;
@@ -85,9 +87,10 @@ void generate_fixed_bars(std::int64_t bar_interval_ns, const OnBar& on_bar) {
   Draws draws(1);
   const auto draw = [&](std::size_t bound) { return static_cast<std::int64_t>(draws.below(bound)); };
   std::int64_t closed_at = begin, price = 6'400;
-  for (const std::int64_t spacing : {1, 30, 720})
+  for (const std::uint64_t spacing : {1U, 30U, 720U})
     for (int i = 0; i < bars_per_spacing; ++i) {
-      closed_at += spacing * bar_interval_ns;
+      closed_at = static_cast<std::int64_t>(static_cast<std::uint64_t>(closed_at) +
+                                            spacing * static_cast<std::uint64_t>(bar_interval_ns));
       const std::int64_t open = price;
       price = std::max<std::int64_t>(640, open + draw(129) - 64);
       const std::int64_t high = std::max(open, price) + draw(33), low = std::min(open, price) - draw(33);

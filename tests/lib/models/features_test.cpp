@@ -113,6 +113,18 @@ TEST_CASE("The hash covers everything that affects the rows, but not the feature
   CHECK(own == "2e8403e8731797b6");
 }
 
+TEST_CASE("The hashes of long timeframes stay the same, although the times of their bars wrap around") {
+  const auto hash = [](const char* anchor) {
+    FeatureDefinition definition = sample();
+    definition.anchor = anchor;
+    definition.timeframes = {"1w"};
+    definition.values[2].expression = "close@1w";
+    return std::string(FeatureSet::compile(definition)->hash().text());
+  };
+  CHECK(hash("4h") == "41ea2ff2d6466191");
+  CHECK(hash("1d") == "f9e9e189ee881acb");
+}
+
 TEST_CASE("Each error in a feature definition is reported with its location") {
   FeatureDefinition definition = sample();
   definition.values = {
