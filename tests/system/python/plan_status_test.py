@@ -38,6 +38,13 @@ class PlanStatus(lifecycle_test.Fund):
         self.tasks()
         return task["text"]
 
+    def assert_lists_sale(self, line: str, sale: str) -> None:
+        """The node releases idle cash just after the command. An answer before that says to wait, so it is requested again."""
+        def answer() -> str:
+            text = self.run_line(f"{line} --key {line.split()[0]}")
+            return "" if "Wait until their idle cash is released" in text else text
+        self.assertIn(sale, self.eventually(answer))
+
     def position(self, investor: str) -> int:
         return sum(int(row["position"]) for row in self.investors()[investor]["subscriptions"])
 
@@ -116,13 +123,13 @@ class PlanStatus(lifecycle_test.Fund):
         self.act("investor add bob 10000")
         self.act("investor deposit bob 3050")
         sale = "`tally investor rebalance bob`, which at the last prices sells 30 SPY"
-        self.assertIn(sale, self.run_line("undo deposit 3 --reason typo"))
+        self.assert_lists_sale("undo deposit 3 --reason typo", sale)
         self.assertIn("3,000.00 USD", self.follow("warning CASH_OVERDRAWN bob", 0))
         self.assertEqual(self.position("bob"), 100)
         self.act("transfer policy --on", "transfer announce bob 2000")
         number = self.json("transfer list")[0]["number"]
         self.act(f"transfer confirm {number}")
-        self.assertIn("sells 20 SPY", self.run_line(f"transfer reverse {number} --reason returned"))
+        self.assert_lists_sale(f"transfer reverse {number} --reason returned", "sells 20 SPY")
         self.follow("warning CASH_OVERDRAWN bob", 0)
 
     def test_even_a_small_payout_that_is_moved_to_a_follower_lists_their_sale(self) -> None:
@@ -130,7 +137,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.act("investor add bob 50000", "investor deposit ann 200 --keep-cash")
         self.act("investor withdraw ann 200")
         sale = "`tally investor rebalance bob`, which at the last prices sells 2 SPY"
-        self.assertIn(sale, self.run_line("undo withdrawal 1 --to bob --reason typo"))
+        self.assert_lists_sale("undo withdrawal 1 --to bob --reason typo", sale)
         self.tasks("info CASH_OVERDRAWN bob")
         self.bar("2026-03-05")
         self.run_line("undo withdrawal 2 --date 2026-03-03 --reason typo")
