@@ -54,8 +54,9 @@ class Part:
             self.shares = self.next_size(-1)
 
     def sell_to_raise(self, amount: Decimal) -> None:
-        """A part above its target stops when it reaches the target, even if the sale then raises less."""
+        """Sells at least one order. A part above its target stops at the target, even if the sale then raises less."""
         is_overweight = self.gap() < 0
+        self.shares = self.next_size(-1)
         while self.capital - self.needs() < amount and self.next_size(-1) >= 0 and (self.gap() < 0 or not is_overweight):
             self.shares = self.next_size(-1)
 
