@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "messages/foreign_trade.hpp"
 #include "venues/fix/fix_values.hpp"
 
 namespace tally {
@@ -231,7 +232,7 @@ VenueFactReported to_external_fill(const FixReport& report, const ProductId& pro
   fact.price = report.last_price;
   for (const FixFee& fee : report.fees)
     if (fee.currency.empty()) fact.amount += busted ? fee.amount : -fee.amount;
-  fact.cause = "order " + report.venue_order + " placed outside this node" + (busted ? ", busted" : "");
+  fact.cause = cause_with_order(foreign_fill_cause, report.venue_order) + (busted ? ", busted" : "");
   fact.at = report.at;
   return fact;
 }

@@ -1,5 +1,7 @@
 // Tests that `drift resolve --pro-rata` divides each payment in a drift (reconciliation break) among the holders at its time.
 #include "node/account/admission/pro_rata.hpp"
+
+#include "messages/foreign_trade.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 
 using namespace tally;
@@ -108,4 +110,55 @@ TEST_CASE("The fee of a trade made at the broker goes to the subscription that w
   assignment.price = Price::whole(100);
   REQUIRE(account.submit(assignment).empty());
   CHECK(shares_of(account) == "ann=-3 ");
+}
+
+TEST_CASE("The holders share no cost of a manual trade that has no owner") {
+  PooledAccount account;
+  for (const char* name : {"ann", "bob"}) {
+    account.join(name, 1'000);
+    trade(account, name, 1);
+  }
+  const bool is_unknown_order = GENERATE(false, true);
+  CAPTURE(is_unknown_order);
+  const auto trade_manually = [&](const char* id, std::int64_t quantity, std::int64_t price) {
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(quantity));
+    ExecutionReported fill;
+    fill.order = ClientOrderId(id);
+    fill.execution = ExecutionId(id);
+    fill.type = ExecutionType::trade;
+    fill.product = account.product;
+    fill.side = quantity > 0 ? Side::buy : Side::sell;
+    fill.last_quantity = abs(Quantity::whole(quantity));
+    fill.last_price = Price::whole(price);
+    fill.fee = Money::whole(3);
+    fill.at = account.rig.now;
+    if (is_unknown_order) return account.submit(fill);
+    return account.submit(VenueFactReported{fill.execution,
+                                            {},
+                                            fill.product,
+                                            Quantity::whole(quantity),
+                                            fill.last_price,
+                                            -fill.fee,
+                                            "",
+                                            cause_with_order(foreign_fill_cause, id),
+                                            fill.at});
+  };
+  const auto assign_to = [&](const char* name) {
+    ResolveDrift assignment = account.resolution();
+    assignment.drift = 1;
+    assignment.subscription = SubscriptionId(name);
+    assignment.price = Price::whole(100);
+    REQUIRE(account.submit(assignment).empty());
+  };
+
+  trade_manually("mistake", -10, 100);
+  CHECK(shares_of(account).empty());
+  SECTION("assigned") {
+    assign_to("bob");
+    CHECK(shares_of(account) == "bob=-3 ");
+  }
+  SECTION("reversed at a loss") {
+    trade_manually("reversal", 10, 101);
+    CHECK(shares_of(account).empty());
+  }
 }

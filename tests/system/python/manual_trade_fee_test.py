@@ -81,6 +81,19 @@ class ManualTradeFee(ExternalTest):
         self.resolve_fee()
         self.assert_charged("bob")
 
+    def test_the_holders_do_not_pay_for_a_trade_that_was_reversed_at_the_broker(self):
+        self.resolve("cash", "--pro-rata")
+        for side in ("buy", "sell"):
+            with self.broker.lock:
+                self.broker.place({"tag": side, "symbol": "SPY", "side": side, "size": "20"})
+                self.fill()
+            self.await_event("system.drift", "20 SPY" if side == "buy" else ": -20 SPY")
+            denied = self.run_tally("drift", "resolve", self.open_drift("cash"), "--pro-rata", "--reason", "x", "--data", "data")
+            self.assertEqual(denied.returncode, 3)
+            self.assertIn("--investor NAME", denied.stdout + denied.stderr)
+        self.resolve("cash", "--investor", "ann")
+        self.await_clean_books()
+
     def test_a_drift_is_not_booked_again_as_a_fact_after_a_failover(self):
         self.post_fee()
         self.resolve_fee()

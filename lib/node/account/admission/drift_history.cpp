@@ -6,7 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/rules/foreign_fee.hpp"
+#include "actors/rules/drift_facts.hpp"
+#include "messages/foreign_trade.hpp"
 #include "node/account/admission/position_history.hpp"
 
 namespace tally {
@@ -31,6 +32,8 @@ class DriftPartCollector {
     positions_.take(entry, event);
     if (const auto* detected = std::get_if<DriftDetected>(&event)) on_drift_detected(entry, *detected);
     if (const auto* resolved = std::get_if<DriftResolved>(&event)) on_drift_assigned(*resolved);
+    if (const auto* report = std::get_if<ReportMismatched>(&event); report && report->rule == unknown_order)
+      unknown_trades_.insert(report->execution);
   }
 
   std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
@@ -43,8 +46,9 @@ class DriftPartCollector {
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
       if (const auto* trade = positions_.trade(difference.trade)) {
         difference.part.holders = *trade;
-      } else if (difference.part.cause.starts_with(foreign_fee_cause)) {
-        difference.part.holders = owners_at_[difference.when.first];  // empty while the trade has no owner
+      } else if (is_of_manual_trade(difference)) {
+        difference.part.is_of_manual_trade = true;
+        if (difference.part.holders.empty()) difference.part.holders = owners_at_[difference.when.first];
       } else if (difference.part.holders.empty()) {
         for (const auto& [subscription, position] : positions)
           if (position != Quantity{}) difference.part.holders.push_back({subscription, position});
@@ -55,6 +59,13 @@ class DriftPartCollector {
   }
 
  private:
+  bool is_of_manual_trade(const DatedDriftPart& difference) const {
+    const DriftPart& part = difference.part;
+    return part.amount != Money{} && part.quantity == Quantity{} &&
+           (part.cause.starts_with(foreign_fill_cause) || part.cause.starts_with(foreign_fee_cause) ||
+            (!difference.trade.empty() && unknown_trades_.contains(difference.trade)));
+  }
+
   static void append_or_merge(std::vector<DriftPart>& all, DriftPart part) {
     const auto same = [](const DriftHolder& a, const DriftHolder& b) {
       return a.subscription == b.subscription && a.position == b.position;
@@ -115,6 +126,7 @@ class DriftPartCollector {
   std::map<Time, std::vector<DriftHolder>> owners_at_;           // of the assigned trades, by their time
   std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
   std::set<std::uint64_t> reversed_;
+  std::set<ExecutionId> unknown_trades_;  // the Binance adapter reports a manual trade as the fill of an unknown order
 };
 
 }  // namespace

@@ -13,6 +13,8 @@ struct DriftPart {
   std::string cause;
   // Sorted by subscription. For a trade's fee, the subscriptions in that trade with their quantities.
   std::vector<DriftHolder> holders;
+  // The fee or round-trip P&L of a trade that this account did not place. `holders` is empty while that trade has no owner.
+  bool is_of_manual_trade = false;
 };
 
 // The parts add up to the drift. Consecutive differences with the same cause and holders are merged.

@@ -6,7 +6,6 @@
 
 #include "actors/reconciliation/restore.hpp"
 #include "actors/rules/drift_facts.hpp"
-#include "actors/rules/foreign_fee.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/netting_book/split.hpp"
 #include "actors/rules/proportion.hpp"
@@ -131,10 +130,10 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
     const ProRataBasis by_reason = infer_pro_rata_basis(command.reason).value_or(ProRataBasis::net_side);
     const auto shares =
         pro_rata(partial_drift, part.holders, lot, command.among.value_or(infer_pro_rata_basis(part.cause).value_or(by_reason)));
-    if (shares.empty() && part.cause.starts_with(foreign_fee_cause))
+    if (shares.empty() && part.is_of_manual_trade)
       context.notes.emplace_back(
-          "the drift includes the fee of a manual trade that has no owner. Assign that trade first, if its drift is open. "
-          "Otherwise pass --investor NAME for the whole amount, or --share SUBSCRIPTION=AMOUNT for each owner");
+          "the drift includes the fee or P&L of a manual trade that has no owner. Assign that trade first, if its drift is "
+          "open. Otherwise pass --investor NAME for the whole amount, or --share SUBSCRIPTION=AMOUNT for each owner");
     if (shares.empty()) return {};
     for (const DriftShare& share : shares) {
       sums[share.subscription].first += share.quantity.value_or(Quantity{});
