@@ -41,6 +41,14 @@ TEST_CASE("Each payment in a drift is shared by those who held the product when 
   account.submit(
       VenueFactReported{ExecutionId("late"), {}, account.product, {}, {}, Money::whole(-5), "", "funding", while_ann_held_alone});
   CHECK(shares_of(account) == "ann=-65 bob=-30 ");
+
+  for (const char* expected : {"ann=-65 bob=-31 ", "ann=-65 bob=-32 "}) {  // also after a wrong assignment is undone
+    const std::uint64_t drift = account.resolution().drift;
+    REQUIRE(account.assign("bob").empty());
+    REQUIRE(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::drift, drift, "typo"}).empty());
+    account.broker_books("-1", "funding");
+    CHECK(shares_of(account) == expected);
+  }
 }
 
 TEST_CASE("Shorts pay a dividend, and only the net side pays a tax") {

@@ -17,6 +17,7 @@ struct DatedDriftPart {
   EffectiveTime when;
   ExecutionId trade;
   DriftPart part;
+  Offset causation = 0;
 };
 
 // Reconstructs the parts of a drift from the account's events, which must be passed newest first. Whenever a drift changes, a new
@@ -34,9 +35,11 @@ class DriftPartCollector {
     if (const auto* resolved = std::get_if<DriftResolved>(&event)) on_drift_assigned(*resolved);
     if (const auto* report = std::get_if<ReportMismatched>(&event); report && report->rule == unknown_order)
       unknown_trades_.insert(report->execution);
+    if (const auto* undo = std::get_if<BookingReversed>(&event); undo && undo->drift && undo->drift->kind == DriftKind::cash)
+      undone_cash_drifts_[entry.offset] = undo->booking.number;
   }
 
-  std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
+  std::vector<DriftPart> parts(AdmissionContext& context, std::map<SubscriptionId, Quantity> positions) && {
     const std::vector<PositionChange> changes = positions_.changes();
     std::ranges::stable_sort(differences_, std::greater{}, &DatedDriftPart::when);
     std::vector<DriftPart> all;
@@ -44,6 +47,11 @@ class DriftPartCollector {
     for (DatedDriftPart& difference : differences_) {
       for (; change != changes.end() && change->when > difference.when; ++change)
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
+      // An undo reopens one sum, whose parts may have different owners.
+      if (const auto undone = undone_cash_drifts_.find(difference.causation); undone != undone_cash_drifts_.end()) {
+        for (DriftPart& part : drift_history(context, undone->second, product_)) append_or_merge(all, std::move(part));
+        continue;
+      }
       if (const auto* trade = positions_.trade(difference.trade)) {
         difference.part.holders = *trade;
       } else if (is_of_manual_trade(difference)) {
@@ -111,7 +119,8 @@ class DriftPartCollector {
     const std::string cause =
         detected.cause.substr(0, detected.cause.find(':'));  // without the quantity and price that may follow
     const ExecutionId fee_execution = detected.kind == DriftKind::cash ? origin.trade : ExecutionId{};
-    differences_.push_back({{origin.last_at, entry.offset}, fee_execution, {detected.difference, detected.amount, cause, {}}});
+    differences_.push_back(
+        {{origin.last_at, entry.offset}, fee_execution, {detected.difference, detected.amount, cause, {}}, entry.causation});
     if (differences_.size() == 1) oldest_ = origin.first_at;
     next_drift_to_find_ = origin.replaces;
   }
@@ -126,6 +135,7 @@ class DriftPartCollector {
   std::map<Time, std::vector<DriftHolder>> owners_at_;           // of the assigned trades, by their time
   std::vector<DriftHolder> shares_;                              // shares of the assignment that is being read
   std::set<std::uint64_t> reversed_;
+  std::map<Offset, std::uint64_t> undone_cash_drifts_;  // by the entry of the undo
   std::set<ExecutionId> unknown_trades_;  // the Binance adapter reports a manual trade as the fill of an unknown order
 };
 
@@ -139,7 +149,7 @@ std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t dr
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) collector.take(entry, event->body);
     return true;
   });
-  return std::move(collector).parts(std::move(current.positions[product]));
+  return std::move(collector).parts(context, std::move(current.positions[product]));
 }
 
 std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
