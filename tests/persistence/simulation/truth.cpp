@@ -81,8 +81,16 @@ void Truth::within_bounds(const Core& core, const consensus::Settings& settings)
     const consensus::Progress* follower = core.progress_of(member.id);
     if (!follower) continue;
     hold(follower->on_the_way.size() <= settings.window_messages_max, "memory: a window has too many messages", member.id);
-    const std::size_t bytes_max = settings.window_bytes_max + settings.append_bytes_max + consensus::entry_overhead;
-    hold(follower->on_the_way_bytes <= bytes_max, "memory: a window is too large", member.id);
+    std::size_t bytes_before = 0;
+    Index previous = follower->match;
+    for (const auto& sent : follower->on_the_way) {
+      hold(bytes_before < settings.window_bytes_max, "memory: a window is too large", member.id);
+      const bool is_one_entry = sent.last == previous + 1;  // an entry is never split
+      hold(sent.bytes <= settings.append_bytes_max || is_one_entry, "memory: an append is too large", member.id);
+      bytes_before += sent.bytes;
+      previous = sent.last;
+    }
+    hold(follower->on_the_way_bytes == bytes_before, "memory: a window's size is miscounted", member.id);
   }
 }
 
