@@ -154,8 +154,8 @@ class Episodes:
         def rests():
             size = min(sum(self.held().values()), self.broker.positions[PRODUCT], key=abs)
             level = self.price * (1 - self.side * Decimal("0.05"))
-            return [(stop.quantity, abs(stop.stop - level) <= Decimal("0.01")) for stop in self.broker.resting_stops()] == [
-                (-size, True)]
+            return [(stop.quantity, abs(stop.stop - level) <= Decimal("0.01"), stop.cancel_is_pending)
+                    for stop in self.broker.resting_stops()] == [(-size, True, False)]
         self.until("the stop to rest", lambda: all(self.held().values()) and rests() and condition())
 
     def send_entry(self, side=0):
