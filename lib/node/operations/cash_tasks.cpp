@@ -229,7 +229,6 @@ bool may_have_had_holders(const TreasuryState& treasury, const UnassignedDrift& 
 // Returns the option of `tally drift resolve` that names the owner of a cash drift. Only a subscription can take a fraction of
 // the minimum unit.
 std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrift& drift) {
-  if (!treasury.restore.active && may_have_had_holders(treasury, drift)) return "--pro-rata";
   const std::string investor = investor_of_drift(treasury, drift);
   if (whole_units(drift.amount, treasury.minimum_unit).residual == Money{}) return "--investor " + investor;
   const auto market = treasury.markets.find(drift.product);
@@ -240,6 +239,18 @@ std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrif
         return "--assign " + std::string(name.text());
   }
   return "--assign SUBSCRIPTION";
+}
+
+// The state does not show whether the drift came from a manual trade that has no owner, for which `--pro-rata` is denied. So
+// that case is left to the operator.
+std::string cash_drift_assignment(const TreasuryState& treasury, std::uint64_t number, const UnassignedDrift& drift) {
+  const auto run_with = [&](const std::string& owner) {
+    return "run `tally drift resolve " + std::to_string(number) + ' ' + owner + " --reason 'booked by the broker'`.";
+  };
+  const std::string owner = cash_drift_owner(treasury, drift);
+  if (treasury.restore.active || !may_have_had_holders(treasury, drift)) return run_with(owner);
+  return run_with("--pro-rata") +
+         " If all of it came from a manual trade that you reversed at the broker, replace `--pro-rata` with `" + owner + "`.";
 }
 
 std::string backdated_withdrawal_command(const CashView& cash, std::string_view investor, Money amount,
@@ -316,8 +327,7 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
   const std::string investor = investor_of_drift(cash.treasury, drift);
   // The broker has reported this payment, so booking it by hand would count it twice.
   if (drift.origin.unexplained == Money{} && drift.product.empty())
-    return "Find its owner in the broker's statement, and run `tally drift resolve " + std::to_string(number) + ' ' +
-           cash_drift_owner(cash.treasury, drift) + " --reason 'booked by the broker'`.";
+    return "Find its owner in the broker's statement, and " + cash_drift_assignment(cash.treasury, number, drift);
   if (drift.origin.unexplained != Money{}) {
     const CashCheck& check = cash.treasury.cash_check;
     if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
@@ -332,8 +342,7 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
                   : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
                         cash.command_argument(drift.amount) + '`';
   }
-  return remedy + ". Otherwise run `tally drift resolve " + std::to_string(number) + ' ' +
-         cash_drift_owner(cash.treasury, drift) + " --reason 'booked by the broker'`.";
+  return remedy + ". Otherwise " + cash_drift_assignment(cash.treasury, number, drift);
 }
 
 void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {

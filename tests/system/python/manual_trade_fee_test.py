@@ -2,6 +2,8 @@
 
 import json
 import os
+import re
+import shlex
 import shutil
 import time
 from decimal import Decimal
@@ -39,6 +41,10 @@ class ManualTradeFee(ExternalTest):
 
     def resolve(self, kind, *how):
         self.node("drift", "resolve", self.open_drift(kind), *how, "--reason", "manual sale")
+
+    def remedies(self):
+        status = json.loads(self.run_tally("status", "--json", "--data", "data").stdout)
+        return [task["remedy"] for task in status["accounts"][0]["hosted"].get("tasks", [])]
 
     def post_fee(self):
         self.post("fee", "-0.35", amount="-0.35", order_id="2")
@@ -91,7 +97,9 @@ class ManualTradeFee(ExternalTest):
             denied = self.run_tally("drift", "resolve", self.open_drift("cash"), "--pro-rata", "--reason", "x", "--data", "data")
             self.assertEqual(denied.returncode, 3)
             self.assertIn("--investor NAME", denied.stdout + denied.stderr)
-        self.resolve("cash", "--investor", "ann")
+        remedy, = self.eventually(lambda: [text for text in self.remedies() if "reversed at the broker" in text])
+        command, replaced, owner = re.findall("`([^`]*)`", remedy)[-3:]
+        self.tally(*shlex.split(command.replace(replaced, owner).replace("INVESTOR", "ann"))[1:])
         self.await_clean_books()
 
     def test_a_drift_is_not_booked_again_as_a_fact_after_a_failover(self):

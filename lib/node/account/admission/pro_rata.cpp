@@ -132,8 +132,9 @@ std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& 
         pro_rata(partial_drift, part.holders, lot, command.among.value_or(infer_pro_rata_basis(part.cause).value_or(by_reason)));
     if (shares.empty() && part.is_of_manual_trade)
       context.notes.emplace_back(
-          "the drift includes the fee or P&L of a manual trade that has no owner. Assign that trade first, if its drift is "
-          "open. Otherwise pass --investor NAME for the whole amount, or --share SUBSCRIPTION=AMOUNT for each owner");
+          "the drift includes the fee or P&L of a manual trade that has no owner, and other positions in the product do not "
+          "count. Assign that trade first, if its drift is open. Otherwise pass --investor NAME for the whole amount, or "
+          "--share SUBSCRIPTION=AMOUNT for each owner");
     if (shares.empty()) return {};
     for (const DriftShare& share : shares) {
       sums[share.subscription].first += share.quantity.value_or(Quantity{});
