@@ -35,6 +35,10 @@ function(compile_test target)
   if(NOT arg_HEADERS)
     set(arg_HEADERS messages)
   endif()
+  if(TALLY_SANITIZE AND arg_OPTIMIZED)  # without a precompiled header, because those are unoptimized
+    target_compile_options(${target} PRIVATE -O1)
+    return()
+  endif()
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT (arg_COMPUTES OR arg_OPTIMIZED))
     compile_unoptimized(${target})
     if(NOT arg_HEADERS STREQUAL "none")
@@ -86,7 +90,7 @@ endfunction()
 #   SLOTS        each test counts as this many in ctest's limit on parallel tests, because it runs a cluster under load
 #   PROGRAMS     the tests run tally or tallyd
 #   COMPUTES     the tests' own code is too slow at -O0, so it gets -Og
-#   OPTIMIZED    the tests compute for long, so they get the product's optimization level
+#   OPTIMIZED    the tests compute for long, so they get the product's optimization level, or -O1 under a sanitizer
 #   HEADERS      the file of precompiled/ to begin with: messages (the default), entities, node, or none
 function(tally_test folder)
   cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;COMPUTES;OPTIMIZED" "SLOTS;HEADERS" "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
