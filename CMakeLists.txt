@@ -22,7 +22,7 @@ set(include_roots ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
 include_directories(${include_roots})
 
 # The libraries, lowest layer first. A library whose packages are missing is left out (tools/cmake/packages.cmake).
-foreach(layer messages lib/market lib/strategy persistence actors lib/venues lib/files lib/node)
+foreach(layer messages lib/market lib/strategy persistence actors lib/venues lib/files node)
   add_subdirectory(${layer})
 endforeach()
 include(tools/cmake/libraries.cmake)

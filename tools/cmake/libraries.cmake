@@ -50,7 +50,7 @@ endif()
 set(described ${CMAKE_INSTALL_LIBDIR}/cmake/tallystick)
 install(TARGETS ${offered} EXPORT tallystick ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT library)
 install(EXPORT tallystick NAMESPACE tallystick:: DESTINATION ${described} FILE tallystick-targets.cmake COMPONENT library)
-install(DIRECTORY messages persistence actors lib/ ${forwarding_headers_dir}/
+install(DIRECTORY messages persistence actors lib/ node ${forwarding_headers_dir}/
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/tallystick COMPONENT library FILES_MATCHING PATTERN "*.hpp" PATTERN "*.def")
 configure_package_config_file(tools/cmake/tallystick-config.cmake.in generated/tallystick-config.cmake INSTALL_DESTINATION ${described})
 write_basic_package_version_file(generated/tallystick-config-version.cmake COMPATIBILITY SameMajorVersion)
