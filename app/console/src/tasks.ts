@@ -33,7 +33,7 @@ export function rebalance_in({ remedy = '' }: StatusProblem): RebalanceScope | u
 }
 
 // Rewrites the CLI commands in the server's remedies as console steps. The texts come from cash_tasks.cpp, plan_tasks.cpp,
-// overdraft_tasks.cpp and answers/plan_answers.cpp in lib/node/operations.
+// overdraft_tasks.cpp and answers/plan_answers.cpp in node/operations.
 const console_steps: [RegExp, string][] = [
   [/run `tally transfer sent [^`]*`/g, 'mark it as sent'],
   [/run `tally transfer confirm \d+ --amount ([\d.]+)[^`]*`/g, 'mark it as seen at the broker, with the amount $1'],

@@ -149,7 +149,7 @@ TEST_CASE("How a program ends is known to programs alone: below app/ a failure i
   static const std::regex number(
       R"(\b(CommandFailed|ExitCode|exit_(done|failed|usage|denied|refused|not_found|differs|busy|interrupted))\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const char* room : {"messages", "persistence", "actors", "lib", "app/gateway"})
+  for (const char* room : {"messages", "persistence", "actors", "lib", "node", "app/gateway"})
     for (const auto& found : fs::recursive_directory_iterator(root / room)) {
       if (!found.is_regular_file()) continue;
       std::ifstream in(found.path());

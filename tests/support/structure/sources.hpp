@@ -18,7 +18,7 @@ inline std::string include_path(const std::string& path) { return path.starts_wi
 
 // The layers of the product. Each may include only itself and the folders before it.
 inline const std::vector<std::string> layers{"messages",  "lib/market", "lib/strategy", "persistence",  "actors", "lib/venues",
-                                             "lib/files", "lib/node",   "app/gateway",  "app/training", "app"};
+                                             "lib/files", "node",       "app/gateway",  "app/training", "app"};
 
 struct SourceFile {
   std::string path;  // relative to the project

@@ -12,7 +12,7 @@ CHECK = ROOT / "tools/check_abi"
 
 class Abi(ScriptTest):
     def test_the_programs_and_libraries_have_no_affected_function(self):
-        libraries = [file for folder in ("messages", "persistence", "actors", "lib")
+        libraries = [file for folder in ("messages", "persistence", "actors", "lib", "node")
                      for file in (TALLY.parent / folder).rglob("libtally_*.a")]
         self.assertRegex(self.output(CHECK, TALLY, TALLY.with_name("tallyd"), *libraries), r": 0 of \d\d+ functions")
 

@@ -5,7 +5,7 @@ import unittest
 
 from support import ROOT, main
 
-PRODUCT = "actors", "app", "lib/market", "lib/node", "lib/strategy", "lib/venues", "messages"
+PRODUCT = "actors", "app", "lib/market", "node", "lib/strategy", "lib/venues", "messages"
 CODE = r"[A-Z]+(?:_[A-Z]+)+"
 NO_CODE = r"(TALLY|LC|LD|OMP|SSL|SUDO|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS|PER_SHARE|PAPER_LIVE"
 CATALOGUE = (ROOT / "messages/codes.def").read_text()

@@ -303,7 +303,7 @@ class PageSource(unittest.TestCase):
         report = (ROOT / "app/backtest/output/report_style.hpp").read_text()
         self.assertEqual(re.findall(r"--up:(#\w+);\s*--down:(#\w+);", report), [light, dark])
         for colour in light:
-            self.assertIn(colour, (ROOT / "lib/node/views/statements/statement_html.cpp").read_text())
+            self.assertIn(colour, (ROOT / "node/views/statements/statement_html.cpp").read_text())
 
     def test_only_allow_listed_console_files_do_decimal_arithmetic(self):
         allowed = {"typed_number.ts", "fact_forms.ts", "number_field.tsx", "assign_drift.tsx",  # typed input
@@ -311,7 +311,7 @@ class PageSource(unittest.TestCase):
         arithmetic = re.compile(r"import \{[^}]*\b(sum|minus|times|ratio)\b[^}]*\} from '[./]+decimal'")
         calculating = {file.name for file in (ROOT / "app/console/src").rglob("*.ts*") if arithmetic.search(file.read_text())}
         self.assertIn("typed_number.ts", calculating)
-        self.assertEqual(calculating - allowed, set(), "add the figure to a read in lib/node/views/ instead")
+        self.assertEqual(calculating - allowed, set(), "add the figure to a read in node/views/ instead")
 
 
 if __name__ == "__main__":
