@@ -3,7 +3,7 @@
 
 namespace tally {
 
-inline constexpr const char* build_version = "0.4.0";  // tools/cmake/version.cmake reads this line
+inline constexpr const char* build_version = "0.5.0";  // tools/cmake/version.cmake reads this line
 
 // A generated source sets this before main(). Only tally and tallyd link it, so a commit rebuilds no library.
 inline constinit const char* build_commit = "unknown";

@@ -204,7 +204,7 @@ class Lint(ScriptTest):
             name = program.split("/")[-1]
             self.put(program, f'#!/bin/sh\necho "$@" >calls/{name}\n[ "$BROKEN" != {name} ]\n', executable=True)
         (self.folder / "calls").mkdir()
-        self.put("tools/lint", (ROOT / "tools/lint").read_text().replace("18ac66f", self.commit()), executable=True)
+        self.put("tools/lint", (ROOT / "tools/lint").read_text().replace("3434294", self.commit()), executable=True)
         self.put(".ci/linted", self.commit())
 
     def given_to(self, linter):
