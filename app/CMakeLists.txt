@@ -19,7 +19,8 @@ target_link_libraries(tally_demo PUBLIC tally_arguments)
 # The sources in this folder that tallyd needs. They exclude CLI commands, failover drills and the backtest runner.
 tally_library(service
   "COLD notify/*.cpp installation/*.cpp backup/backup_folder.cpp backtest/config/config_broker.cpp"
-  "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
+  "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp
+        terminal_user.cpp")
 target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
 
 # Each main() is in a library. Otherwise a program's own objects would be linked before the optimized ones (see programs.cmake).

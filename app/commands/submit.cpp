@@ -94,7 +94,7 @@ void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& 
 
 void submit_payment_and_print(const CommandLine& line, NodeAccess& node, Message message, bool has_own_key, bool another,
                               bool keep_cash) {
-  const bool can_ask = !line.json && has_terminal_user();
+  const bool can_ask = !line.json && is_person_typing();
   PaymentFlags flags{has_own_key && !can_ask ? PaymentOrigin::script : PaymentOrigin::person, another, keep_cash};
   CommandResult result = submit_payment(node, message, flags, line.producer());
   const auto denied = denial_in(result.answer.cascade, key_of(message));

@@ -1,26 +1,20 @@
 // The confirmation of a command that cannot be undone.
 #pragma once
 
-#include <unistd.h>
-
 #include <iostream>
 
 #include "app/exit_code.hpp"
+#include "app/terminal_user.hpp"
 
 namespace tally {
 
 // `action` is a verb phrase, such as "book these balances". Throws CommandFailed unless the user types yes.
 inline void require_typed_yes(const std::string& action) {
-  if (::isatty(STDIN_FILENO) == 0)
+  if (!can_prompt())
     throw CommandFailed(exit_usage, "cannot ask for confirmation: stdin is not a terminal. Pass --yes to " + action + '.');
   std::cerr << "Type yes to " << action << ": ";
   std::string answer;
   if (!std::getline(std::cin, answer) || answer != "yes") throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
-}
-
-// Whether somebody can see a question and answer it.
-inline bool has_terminal_user() {
-  return ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
 }
 
 inline bool answers_yes(const std::string& question) {

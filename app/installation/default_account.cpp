@@ -46,13 +46,7 @@ bool is_same_directory(const fs::path& one, const fs::path& other) {
   return fs::equivalent(one, other, missing) || full_path({one}) == full_path({other});
 }
 
-// A script that was started from a terminal must not hang on a question that nobody sees, and neither must a background job.
-bool may_ask(const SelectedCommand& command) {
-  if (command.name == "tallyd" || command.has("--yes") || ::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1)
-    return false;
-  const pid_t foreground = ::tcgetpgrp(STDIN_FILENO);
-  return foreground < 0 || foreground == ::getpgrp();
-}
+bool may_ask(const SelectedCommand& command) { return command.name != "tallyd" && !command.has("--yes") && is_person_typing(); }
 
 // A command may open the directory itself and run the account's programs. It must not do that with root's rights.
 void continue_as_owner(const InstalledService& service) {

@@ -125,8 +125,11 @@ class AccountSetup {
     answer_question(question, given, interactive_, accept_answer);
   }
 
+  // Whether to ask a question that the first release of this command lacked. A script that gives all its answers gets none.
+  bool is_attended() const { return interactive_ && (has_asked_question() || is_person_typing()); }
+
   // Whether to prompt for optional settings. An account without a broker is only a trial, so it uses their defaults.
-  bool asks_details() const { return interactive_ && plan_.broker; }
+  bool asks_details() const { return is_attended() && plan_.broker; }
   void ask_detail(const SetupQuestion& question, const std::string& given,
                   const std::function<void(const std::string&)>& accept_answer) const {
     answer_question(question, given, asks_details(), accept_answer);
@@ -142,7 +145,7 @@ class AccountSetup {
       } catch (const std::runtime_error& error) {
         // The input has ended, or the broker demands a pause.
         if (const auto* failed = dynamic_cast<const CommandFailed*>(&error); failed && failed->code == exit_failed) throw;
-        const Questions repeat = interactive_ && attempt < typed_attempts_max ? correction(error.what()) : nullptr;
+        const Questions repeat = is_attended() && attempt < typed_attempts_max ? correction(error.what()) : nullptr;
         if (!repeat) throw;
         std::cerr << "  " << error.what() << '\n';
         repeat();
@@ -202,11 +205,11 @@ class AccountSetup {
 
   void ask_for_okx_region() {
     if (std::ranges::any_of(answers_.settings, [](const std::string& setting) { return setting.starts_with("region="); })) return;
-    ask({"--setting", "Region of your OKX account (eu for the EEA, us, or global)", "global"}, "",
-        [&](const std::string& region) {
-          if (region != "eu" && region != "us" && region != "global") throw BadRequest("choose eu, us or global");
-          plan_.broker->set("region=" + region);
-        });
+    ask_detail({"--setting", "Region of your OKX account (eu for the EEA, us, or global)", "global"}, "",
+               [&](const std::string& region) {
+                 if (region != "eu" && region != "us" && region != "global") throw BadRequest("choose eu, us or global");
+                 plan_.broker->set("region=" + region);
+               });
   }
 
   void ask_for_products() {
@@ -274,7 +277,7 @@ class AccountSetup {
   void ask_for_slots(ChosenStrategy& strategy) const {
     const std::int64_t products = std::ssize(strategy.bind);
     if (answers_.slots.empty()) {
-      if (!interactive_ || !strategy.ranks) return;
+      if (!is_attended() || !strategy.ranks) return;
       if (std::int64_t slots = 0; yaml_text::read_number(strategy.slots_parameter, slots) && slots > 0) {
         strategy.slots = std::min(slots, products);
         return;
@@ -354,10 +357,11 @@ class AccountSetup {
   }
 
   void ask_for_investor() {
-    ask_detail({"--investor", "First investor", "me"}, answers_.investor, [&](const std::string& name) {
-      plan_.investor = InvestorId(name);
-      first_subscriptions(plan_, {});  // validates the derived subscription names
-    });
+    answer_question({"--investor", "First investor", "me"}, answers_.investor, interactive_ && plan_.broker,
+                    [&](const std::string& name) {
+                      plan_.investor = InvestorId(name);
+                      first_subscriptions(plan_, {});  // validates the derived subscription names
+                    });
   }
 
   void ask_for_protection() const {
@@ -366,7 +370,7 @@ class AccountSetup {
         profile, with_protection(read_file(profile), plan_, answers_.protection, draft_command_line_.by, asks_details()));
   }
 
-  // A script that gives every other answer is not asked, even if it was started from a terminal.
+  // A command line that gives every other answer is not asked.
   void ask_for_backups() const {
     answer_question({"--backup", "Folder for automatic backups (its full path on another disk, or none)", "none"},
                     answers_.backup, asks_details() && has_asked_question(), [&](const std::string& typed) {

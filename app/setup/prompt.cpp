@@ -1,8 +1,6 @@
 // Terminal prompts for setup. An answer comes from a command-line option (`given`), from the user, or from the default.
 #include "app/setup/prompt.hpp"
 
-#include <unistd.h>
-
 #include <iostream>
 
 #include "app/exit_code.hpp"
@@ -23,8 +21,6 @@ std::string typed_answer(const SetupQuestion& question) {
 }
 
 }  // namespace
-
-bool can_prompt() { return ::isatty(STDIN_FILENO) == 1; }
 
 bool has_asked_question() { return question_was_asked; }
 

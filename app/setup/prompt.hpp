@@ -4,11 +4,12 @@
 #include <functional>
 #include <string>
 
+#include "app/terminal_user.hpp"
+
 namespace tally {
 
 inline constexpr int typed_attempts_max = 50;  // stops a script that repeats a wrong answer forever
 
-bool can_prompt();          // standard input is a terminal
 bool has_asked_question();  // answer_question() has prompted in this process
 
 struct SetupQuestion {

@@ -1,8 +1,8 @@
 #include "app/commands/accounting/confirm_booking.hpp"
 
-#include <unistd.h>
-
 #include <iostream>
+
+#include "app/terminal_user.hpp"
 
 namespace tally {
 namespace {
@@ -14,7 +14,7 @@ void print_booking_preview(const BookingPreview& preview) {
 
 }  // namespace
 
-bool can_confirm(const CommandLine& line) { return !line.json && ::isatty(STDIN_FILENO) == 1 && on_terminal(); }
+bool can_confirm(const CommandLine& line) { return !line.json && can_prompt() && on_terminal(); }
 
 void confirm_booking(const BookingPreview& preview) {
   std::cout << "Nothing is recorded yet. The result would be:\n";

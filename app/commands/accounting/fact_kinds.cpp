@@ -9,6 +9,7 @@
 #include "app/commands/accounting/confirm_booking.hpp"
 #include "app/commands/accounting/fact_import.hpp"
 #include "app/commands/submit.hpp"
+#include "app/terminal_user.hpp"
 #include "files/time_text.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/core/failure.hpp"
@@ -393,7 +394,7 @@ void add_fact_command(Command group, const FactCommand& described, CommandLine& 
     const AccountFact fact = fact_of_options(line, described, *options);
     if (options->dry_run) return print_fact_dry_run(line, fact);
     const BookFact booking{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"), fact};
-    if (!options->yes && can_confirm(line)) confirm_fact(line, booking);
+    if (!options->yes && can_confirm(line) && is_person_typing()) confirm_fact(line, booking);
     submit_and_print(line, booking);
   });
 }

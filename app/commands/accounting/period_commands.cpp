@@ -61,7 +61,7 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   if (const std::string warning = open_periods_warning({opened.journal.get(), opened.account}, options.period);
       !warning.empty()) {
     std::cerr << "tally: warning: " << warning << ".\n";
-    if (!line.json && on_terminal() && ::isatty(STDIN_FILENO) != 0) require_typed_yes("close " + options.period + " anyway");
+    if (!line.json && on_terminal() && is_person_typing()) require_typed_yes("close " + options.period + " anyway");
   }
   command.key = key;
   command.by = by;

@@ -9,6 +9,7 @@
 #include "app/commands/cluster/cluster_address_command.hpp"
 #include "app/commands/cluster/cluster_member_commands.hpp"
 #include "app/setup/alert_setup.hpp"
+#include "app/terminal_user.hpp"
 #include "node/cluster/access_list.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/cluster_address.hpp"
@@ -146,7 +147,7 @@ void join_by_token(const CommandLine& line, const ClusterArguments& arguments) {
   const DataDirectory data = data_directory(line.where);
   const JoinOptions options{arguments.name, arguments.listen, arguments.witness, arguments.announce};
   const JoinedCluster joined = join_with_token(data, arguments.token, options, arguments.keys);
-  if (!arguments.witness) offer_alerts_after_join(data.path, joined.notifiers, arguments.alerts, !line.json);
+  if (!arguments.witness) offer_alerts_after_join(data.path, joined.notifiers, arguments.alerts, !line.json && is_person_typing());
   say_what_is_next(line, joined.settings, data);
 }
 
@@ -166,7 +167,7 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
   const consensus::Duty duty = arguments.witness ? consensus::Duty::witness : consensus::Duty::voter;
   settings.book = {{replication::node_identity(data.journal()), settings.name, settings.listen, duty, false, 0}};
   write_cluster_settings(data, settings);
-  if (!arguments.witness) offer_alerts_after_join(data.path, {}, arguments.alerts, !line.json);
+  if (!arguments.witness) offer_alerts_after_join(data.path, {}, arguments.alerts, !line.json && is_person_typing());
   say_what_is_next(line, settings, data);
 }
 

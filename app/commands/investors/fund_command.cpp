@@ -70,8 +70,8 @@ std::optional<FundOptions> choose_funding(const CommandLine& line, const Idempot
   const std::optional<InvestorId> payer = paper_payer(transfers, treasury, deposit);
   if (!payer) return std::nullopt;
   const std::string name(payer->text());
-  if (has_terminal_user() && answers_yes("This is a paper account. Take the " + task_amount(treasury, deposit.amount) + " from " +
-                                         name + ", and sell positions if necessary?"))
+  if (is_person_typing() && answers_yes("This is a paper account. Take the " + task_amount(treasury, deposit.amount) + " from " +
+                                        name + ", and sell positions if necessary?"))
     return FundOptions{deposit.number, name, ""};
   std::cout << paper_funding_advice(deposit, *payer, line.where.data ? " --data " + shell_word(*line.where.data) : "") << '\n';
   return std::nullopt;

@@ -66,7 +66,7 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   command.immediate = asked.immediate;
   command.by = parsed<OperatorId>(line.by, "--by");
   command.payee = asked.payee;
-  if (asked.immediate && asked.key.empty() && !line.json && has_terminal_user()) confirm_sale_of_everything(line, command);
+  if (asked.immediate && asked.key.empty() && !line.json && is_person_typing()) confirm_sale_of_everything(line, command);
   submit_and_print(line, command);
 }
 

@@ -82,11 +82,12 @@ void resolve_investor_names(const SelectedCommand& command, const CommandLine& l
                                           .append(": there is ")
                                           .append(unknown)
                                           .append(" See `tally investor list`, or use `tally investor add`."));
+    if (suggestion.empty()) continue;
     const bool creates = creates_investor(command, option);
-    if (creates && !line.json && !command.has("--key") && has_terminal_user()) {
+    if (creates && !line.json && !command.has("--key") && is_person_typing()) {
       if (!answers_yes("There is " + unknown + " Create a new investor '" + *text + "'?"))
         throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
-    } else if (!suggestion.empty()) {
+    } else {
       std::cerr << "tally: warning: there is " << unknown << (creates ? " This command creates a new one.\n" : "\n");
     }
   }

@@ -1,8 +1,6 @@
 // `tally status`: prints the health of a running node's accounts, with a remedy for each problem.
 #include "app/commands/operations/status_command.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iomanip>
@@ -13,6 +11,7 @@
 #include "files/time_text.hpp"
 #include "app/installation/installed_service.hpp"
 #include "app/noun_count.hpp"
+#include "app/terminal_user.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
@@ -163,7 +162,7 @@ void complete_remedies(std::vector<HealthProblem>& problems, const RemedyOptions
 
 void complete_remedies(NodeHealth& health, const CommandLine& line, const DataDirectory& data) {
   RemedyOptions options{line.where.data || line.where.profile ? std::filesystem::absolute(data.path).string() : "",
-                        line.where.account.value_or(""), line.by, !line.json && isatty(STDIN_FILENO) == 1};
+                        line.where.account.value_or(""), line.by, !line.json && can_prompt()};
   complete_remedies(health.problems, options);
   for (AccountHealth& account : health.accounts) {
     if (health.accounts.size() > 1) options.account = account.account;

@@ -1,12 +1,11 @@
 // The emergency commands: tally halt and tally flatten.
-#include <unistd.h>
-
 #include <boost/json.hpp>
 #include <iostream>
 
 #include "actors/risk_authority/scopes.hpp"
 #include "app/commands/trading/scope_options.hpp"
 #include "app/commands/submit.hpp"
+#include "app/terminal_user.hpp"
 #include "messages/shape.hpp"
 #include "node/operations/answers/stopping.hpp"
 #include "node/core/control/line_socket.hpp"
@@ -139,7 +138,7 @@ bool confirm_flatten(const TradingScope& scope, const ClosedPositions& positions
 void run_flatten_command(const CommandLine& line, const StopOptions& options) {
   const FlattenPositions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), options.reason,
                                  scope_of(*options.scope)};
-  if (!options.yes && ::isatty(STDIN_FILENO) == 0)
+  if (!options.yes && !can_prompt())
     throw CommandFailed(exit_usage,
                         "cannot ask for confirmation: stdin is not a terminal. Pass --yes to close the positions at market.");
   auto node = open_account_to_stop(line);

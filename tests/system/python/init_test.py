@@ -12,7 +12,7 @@ from decimal import Decimal
 from unittest import mock
 
 from fix_test import FixBroker
-from setup_support import NO_PROTECTION, Terminal, await_status
+from setup_support import NO_PROTECTION, Shell, Terminal, await_status
 from support import ROOT, TALLY, ProgramTest, contents, main
 from tallystick.drills.exchange import ENTRY_PRICE, Exchange
 from tallystick.drills.inputs import INIT_OPTIONS, served
@@ -315,6 +315,17 @@ class WithBroker(InitTest):
         terminal.expect("invests all of it")
         self.assertIn(f"{self.folder}/disk", self.tally("backup"))
         self.assertRegex(self.tally("protection", "show"), r"rules are closed at 2 x.*\nClose-out \(by ")
+
+    def test_a_script_with_the_answers_of_the_first_release_gets_no_later_question(self):
+        command = ("tally init --broker=mock.yaml --money=paper --keys=keys.yaml --product=AAA --strategy=rules.yaml "
+                   "--investor=ann --deposit=1000 --capital=all")
+        self.write("setup.sh", command + "\n")
+        shell = Shell(self)
+        shell.enter("sh setup.sh")
+        shell.expect_exit(0)
+        self.assertEqual(list(self.investors()), ["ann"])
+        shell.enter(command + " --data typed")
+        shell.expect("Dead man's switch")
 
     def test_a_broker_file_keeps_its_own_region(self):
         config = json.loads(contents(self.folder / "mock.yaml"))

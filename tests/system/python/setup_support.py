@@ -4,6 +4,7 @@ import codecs
 import json
 import os
 import pty
+import re
 import select
 import subprocess
 
@@ -19,10 +20,13 @@ class Terminal:
         self.test, self.screen, self.answered = test, "", 0
         self.decoder = codecs.getincrementaldecoder("utf-8")()
         self.keyboard, device = pty.openpty()
-        self.process = subprocess.Popen([TALLY, *arguments], cwd=test.folder, stdin=device, stdout=device, stderr=device)
+        self.process = subprocess.Popen(self.command(arguments), cwd=test.folder, stdin=device, stdout=device, stderr=device)
         for descriptor in (self.keyboard, device):
             test.addCleanup(os.close, descriptor)
         test.addCleanup(test.kill, self.process)
+
+    def command(self, arguments):
+        return [TALLY, *arguments]
 
     def read(self, awaited):
         self.test.assertTrue(select.select([self.keyboard], [], [], 60)[0], f"no '{awaited}' in: {self.screen}")
@@ -42,6 +46,28 @@ class Terminal:
             while not self.screen.endswith(PROMPT_ENDS):
                 self.read(f"prompt after {question}")
             os.write(self.keyboard, answer.encode() + b"\n")
+
+
+class Shell(Terminal):
+    """An interactive shell that controls its terminal. It prints each command's exit code."""
+
+    def command(self, _):
+        return ["setsid", "--ctty", "env", f"PATH={TALLY.parent}:{os.environ['PATH']}", "PS1=<exit $?>", "HISTFILE=",
+                "bash", "--norc", "--noediting", "-i"]
+
+    def __init__(self, test):
+        super().__init__(test)
+        self.expect_exit(0)
+
+    def enter(self, line):
+        os.write(self.keyboard, line.encode() + b"\n")
+
+    def expect_exit(self, code):
+        """Unlike expect(), this answers no question."""
+        while not (prompt := re.search(r"<exit (\d+)>", self.screen[self.answered:])):
+            self.read("prompt of the shell")
+        self.answered += prompt.end()
+        self.test.assertEqual(int(prompt[1]), code, self.screen)
 
 
 def await_status(test, *codes, data="data"):
