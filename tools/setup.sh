@@ -39,28 +39,31 @@ packages_to_build_quickly=(
   "clang-19|compiles unoptimized code faster"
   "mold|links it faster"
 )
-# Without the first three nothing is tested; tests that lack one of the others say so.
+# For ./test.
 packages_to_test=(
   "catch2|tests"
   "librapidcheck-dev|property tests"
+  "${packages_to_build_quickly[@]}"
+  "python3|reference results in tests, and Python strategies"
+  "curl|webhook notifications"
+)
+# ./test --all adds these. A test that lacks one says so.
+packages_to_test_all=(
   "python3-distributed|the test of sweeps on Dask"
   "libbenchmark-dev|benchmarks"
-  "${packages_to_build_quickly[@]}"
   "ledger|checks the exported accounting"
   "hledger|checks the exported accounting"
   "strace|tests of disk syncs"
   "iproute2|simulated networks"
   "stunnel4|TLS to a FIX broker"
   "dbus-daemon|tests of sleep notices"
-  "python3|reference results in tests, and Python strategies"
   "python3-pandas|tests of the Python package"
   "python3-jsonschema|checks the adapter protocol against its schema"
   "python3-pip|installs the Python package in a test"
   "python3-setuptools|installs the Python package in a test"
-  "curl|webhook notifications"
   "libxgboost-dev|trains models"
 )
-# Tests that lack one of these say so, too. Only CI installs them: ./test brings no browser, nor a service that would start.
+# Only CI and the release check install these, because ./test must not bring a browser, or a service that would start.
 # shellcheck disable=SC2034  # .ci/run takes them
 packages_of_ci=(
   "chromium-headless-shell/chromium|opens the console's page"
@@ -104,6 +107,59 @@ missing_of() {
   echo "${names[0]}"
 }
 
+container_advice="To run Tallystick in a container instead, install Docker and run this command (see docs/container.md):
+  docker compose up demo"
+
+# check_system [OS_RELEASE_FILE]: fails if this system cannot build the programs. It sets `untested_system` if it goes ahead on a
+# system that is not supported. It must also work in the bash 3.2 of macOS.
+check_system() {
+  local file=${1:-/etc/os-release} id="" version="" name="" lacking=""
+  local supported="Tallystick supports Debian 12 and 13"
+  untested_system=""
+  # shellcheck disable=SC1090,SC2153  # the file defines these variables
+  [[ ! -r $file ]] || IFS='|' read -r id version name <<<"$(. "$file" && echo "${ID:-} ${ID_LIKE:-}|${VERSION_ID:-}|${PRETTY_NAME:-}")"
+  name=${name:-$(uname -s)}
+  [[ $id != "debian "* || $version != 1[23] ]] || ! command -v apt-get >/dev/null || return 0
+  if [[ -z ${TALLY_ANY_SYSTEM:-} ]]; then
+    if [[ $id != *debian* && $id != *ubuntu* ]] || ! command -v apt-get >/dev/null; then
+      printf '%s, and this is %s.\n%s\n' "$supported" "$name" "$container_advice" >&2
+      return 1
+    fi
+    lacking=$(unavailable_of "${packages_to_build[@]}")
+    if [[ -n $lacking ]]; then  # the package lists may be old or missing
+      echo "$supported. Checking whether $name has the packages." >&2
+      as_root apt-get -qq update || true
+      lacking=$(unavailable_of "${packages_to_build[@]}")
+    fi
+  fi
+  if [[ -n $lacking ]]; then
+    printf '%s. %s lacks these packages: %s.\n%s\n' "$supported" "$name" "${lacking//$'\n'/, }" "$container_advice" >&2
+    return 1
+  fi
+  untested_system=$name
+  printf '%s. Building on %s, which is untested.\n%s\n' "$supported" "$name" "$container_advice" >&2
+}
+
+# unavailable_of "package|reason"...: the packages that are neither installed nor offered.
+unavailable_of() {
+  local line package
+  for line in "$@"; do
+    package=$(missing_of "${line%%|*}")
+    [[ -z $package ]] || is_offered "$package" || echo "$package"
+  done
+}
+
+as_root() {
+  if ((EUID == 0)); then
+    "$@"
+  elif command -v sudo >/dev/null; then
+    sudo "$@"
+  else
+    echo "setup: cannot install packages. Run as root, or as a user with sudo." >&2
+    return 1
+  fi
+}
+
 # install_missing "package|reason"...: from Debian, only what is not there. Removes and upgrades nothing else.
 install_missing() {
   if ! command -v dpkg-query >/dev/null; then
@@ -115,12 +171,7 @@ install_missing() {
     [[ -z "$(missing_of "${line%%|*}")" ]] || wanted+=("$line")
   done
   ((${#wanted[@]})) || return 0
-  local as_root=()
-  if ((EUID != 0)); then
-    command -v sudo >/dev/null || { echo "setup: cannot install packages. Run as root, or as a user with sudo." >&2; return 1; }
-    as_root=(sudo)
-  fi
-  "${as_root[@]}" apt-get -qq update || return
+  as_root apt-get -qq update || return
   for line in "${wanted[@]}"; do
     package=$(missing_of "${line%%|*}")  # again: now it is known what there is
     [[ -n $package ]] || continue
@@ -129,7 +180,7 @@ install_missing() {
   done
   ((${#missing[@]})) || return 0
   echo "setup: installing ${#missing[@]} package(s) from Debian"
-  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends --no-remove install "${missing[@]}" >/dev/null
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends --no-remove install "${missing[@]}" >/dev/null
 }
 
 # time_left FINISHED TOTAL SECONDS: extrapolates from the finished steps. The first tenth is too few to tell.

@@ -11,6 +11,7 @@ from support import ROOT, main
 # A build fails if BROKEN names its first target, and waits for a signal if SLOW does.
 SETUP = """
 install_missing() { [[ $1 != "${BROKEN:-}"* || -z ${BROKEN:-} ]]; }
+check_system() { untested_system=${UNTESTED:-}; [[ -z ${UNSUPPORTED:-} ]]; }
 configure() { echo "configure $*" >>calls; }
 compile() {
   shift
@@ -89,6 +90,11 @@ class Stages(ScriptTest):
     def test_a_running_demo_node_does_not_stop_the_build(self):
         self.assertEqual(self.calls(DEMO_STATUS="7")[3:], ["compile quick_tally quick_tallyd", *OPTIMIZED])
 
+    def test_an_unsupported_system_builds_nothing_and_an_untested_one_is_named_if_the_build_fails(self):
+        self.assertEqual(self.calls(status=1, UNSUPPORTED="1"), [])
+        self.calls(status=1, UNTESTED="Ubuntu 24.04", BROKEN="tally")
+        self.assertRegex(self.finished.stderr, "This failed on Ubuntu 24.04.\n.*\n  docker compose up demo\n$")
+
     def test_help_builds_nothing(self):
         for flag in "--help", "-h":
             self.assertEqual(self.calls(flag), [])
@@ -111,6 +117,41 @@ class Stages(ScriptTest):
         self.assertTrue((self.folder / "build/quick/tallyd").exists())
         self.calls()
         self.assertEqual(self.quick_folder(), "build/release")
+
+
+class Systems(ScriptTest):
+    UBUNTU = 'ID=ubuntu\nID_LIKE=debian\nVERSION_ID="24.04"\nPRETTY_NAME="Ubuntu 24.04 LTS"\n'
+
+    def check(self, os_release, **variables):
+        """Runs check_system on a machine where nothing is installed, and every package but LACKING is offered."""
+        self.put("bin/apt-get", "#!/bin/sh\n", executable=True)
+        self.put("bin/sudo", '#!/bin/sh\n"$@"\n', executable=True)
+        self.put("bin/dpkg-query", "#!/bin/sh\nexit 1\n", executable=True)
+        self.put("bin/apt-cache", '#!/bin/sh\n[ "$2" = "${LACKING:-}" ] || echo "$2 | 1.0"\n', executable=True)
+        self.put("bin/uname", "#!/bin/sh\necho Darwin\n", executable=True)
+        if os_release:
+            self.put("os-release", os_release)
+        finished = self.run_script("bash", "-euc", f"source '{ROOT}/tools/setup.sh'; check_system os-release", **variables)
+        return finished.returncode, finished.stderr
+
+    def test_debian_12_and_13_go_ahead_silently(self):
+        for version in 12, 13:
+            self.assertEqual(self.check(f'ID=debian\nVERSION_ID="{version}"\n'), (0, ""))
+
+    def test_another_system_learns_what_is_supported_and_the_container_command(self):
+        for os_release, name in ("", "Darwin"), ('ID=fedora\nPRETTY_NAME="Fedora Linux 41"\n', "Fedora Linux 41"):
+            code, message = self.check(os_release)
+            self.assertEqual(code, 1)
+            self.assertRegex(message, f"^Tallystick supports Debian 12 and 13, and this is {name}.\n.*\n  docker compose up demo")
+        self.assertEqual(self.check("", TALLY_ANY_SYSTEM="1")[0], 0)
+
+    def test_ubuntu_goes_ahead_as_untested_only_if_it_has_every_package(self):
+        code, message = self.check(self.UBUNTU)
+        self.assertEqual(code, 0)
+        self.assertIn("Ubuntu 24.04 LTS, which is untested", message)
+        code, message = self.check(self.UBUNTU, LACKING="libcaf-dev")
+        self.assertEqual(code, 1)
+        self.assertRegex(message, "lacks these packages: libcaf-dev.\n.*\n  docker compose up demo")
 
 
 class Estimate(ScriptTest):
