@@ -110,9 +110,12 @@ tally_test(lib/starts PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_acc
 tally_test(lib/node PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
 
 # A test with the label `script` needs only tally and tallyd, so ./test runs it while the other tests are being built.
-set(title "first_hour: the commands of the README and the quick start run as written, in a checkout and from the package")
-add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/first_hour/check_manual ${PROJECT_BINARY_DIR})
-set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77 LABELS script)
+set(title "first_hour: the commands of the README and the quick start run as written")
+set(check_manual ${CMAKE_CURRENT_SOURCE_DIR}/system/first_hour/check_manual ${PROJECT_BINARY_DIR})
+add_test(NAME "${title}, in a checkout" COMMAND ${check_manual})
+add_test(NAME "${title}, from the package" COMMAND ${check_manual} --package)
+set_tests_properties("${title}, in a checkout" "${title}, from the package" PROPERTIES SKIP_RETURN_CODE 77 LABELS script
+                     RESOURCE_LOCK console_port)
 
 # Tests in Python: one ctest test for each file. Debian's interpreter is preferred, because it has Debian's pandas.
 find_program(TEST_PYTHON python3 HINTS /usr/bin)

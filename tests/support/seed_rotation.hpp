@@ -1,5 +1,5 @@
-// Divides a long test's seeds among CI runs. The number in TALLY_TURN (the "turn") selects one share of them, and .ci/run derives
-// it from the commit. Without the variable, all seeds run.
+// The seeds of a long test. The number in TALLY_TURN (the "turn") selects a quarter of them, and ./test sets it to 0. Without the
+// variable, as in the release check, all seeds run.
 #pragma once
 
 #include <cstdint>

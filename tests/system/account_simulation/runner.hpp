@@ -19,7 +19,7 @@ struct SeedRange {
   std::uint64_t count = 1;
   LogDetail detail = LogDetail::money;  // the detail of printed histories
   Scenario (*scenario)(std::uint64_t seed) = scenario_of;
-  // Whether the coverage is sufficient. If TALLY_TURN is set, CI runs take turns with the seeds, and the seeds of other turns run
+  // Whether the coverage is sufficient. If TALLY_TURN selects a share of the seeds, those of the other shares run
   // only until this returns true. Without this function, all seeds run.
   std::function<bool(const Coverage&)> covered{};
   bool shrinks = true;  // otherwise, each failure is printed at once with its whole history

@@ -1,10 +1,9 @@
 """Tests of rehearsals, which run the real programs against a mock broker and compare the result with a backtest.
 
-They cover a rotating selection of seeds, `tally drill rehearse`, and that the rehearsal's checks detect planted defects.
+They cover a fixed list of seeds, `tally drill rehearse`, and that the rehearsal's checks detect planted defects.
 """
 
 import json
-import os
 import shlex
 from datetime import date, timedelta
 from decimal import Decimal
@@ -14,9 +13,9 @@ from unittest import mock
 from rehearsal_accounts import FULLY_INVESTED, init_account
 from rehearsal_parts import run_parts
 from rehearsal_scenarios import RECIPES
-from rehearsal_stops import EPISODES, run_episodes
+from rehearsal_stops import run_episodes
 from rehearse import run_seed
-from support import ROOT, TALLY, ProgramTest, main
+from support import ROOT, TALLY, ProgramTest, in_turn, main
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, SECOND, ShiftedClock
@@ -28,9 +27,8 @@ from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
 
-TURN = int(os.environ.get("TALLY_TURN", 0))
 SEEDS = [seed for seed in range(1, 26) if seed != 12]  # seed 12 takes five times as long
-SEEDS_PER_TURN, PART_SHARES = 4, 24
+PART_SHARES = 24
 
 
 class SeedsTest(ProgramTest):
@@ -38,16 +36,19 @@ class SeedsTest(ProgramTest):
         self.assertEqual(set(RECIPES), {file.stem for file in (ROOT / "cfg/strategies").glob("*.yaml")})
 
     def test_the_account_follows_its_backtest_and_survives_faults(self):
-        first = TURN * SEEDS_PER_TURN % len(SEEDS)
-        for seed in SEEDS[first:first + SEEDS_PER_TURN]:
+        for seed in in_turn(SEEDS, shares=6):
             with self.subTest(seed=seed):
                 self.assertTrue(*run_seed(seed, always_faults=True))
 
     def test_protective_stops_survive_races_and_outages(self):
-        self.assertTrue(*run_episodes(TURN % len(EPISODES)))
+        for seed in in_turn(range(6), shares=6):  # six seeds include every episode
+            with self.subTest(seed=seed):
+                self.assertTrue(*run_episodes(seed))
 
     def test_exits_continue_while_a_worker_or_a_child_process_fails(self):
-        self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))
+        for share in in_turn(range(PART_SHARES), shares=PART_SHARES):
+            with self.subTest(share=share):
+                self.assertTrue(*run_parts(share, PART_SHARES))
 
 
 class FeeQuotesTest(ProgramTest):

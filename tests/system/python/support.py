@@ -28,9 +28,9 @@ def free_port():
     return port_locks[-1].getsockname()[1]
 
 
-def in_turn(cases):
-    """The quarter of a long test's cases that TALLY_TURN selects, or all of them without it."""
-    return cases[int(os.environ["TALLY_TURN"]) % 4::4] if "TALLY_TURN" in os.environ else cases
+def in_turn(cases, shares=4):
+    """The share of a long test's cases that TALLY_TURN selects, or all of them without it."""
+    return cases[int(os.environ["TALLY_TURN"]) % shares::shares] if "TALLY_TURN" in os.environ else cases
 
 
 def contents(path):

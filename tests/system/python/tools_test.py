@@ -1,6 +1,7 @@
 """The scripts that size the build and that keep CI's checks from passing without running."""
 
 import json
+import re
 import shutil
 
 from scripts import ScriptTest
@@ -59,42 +60,49 @@ class Progress(ScriptTest):
 class FakeProjectTest(ScriptTest):
     """./test in a project whose build does nothing and whose tests are shell commands."""
 
-    def run_tests(self, commands, *arguments, table="", **variables):
+    def run_tests(self, commands, *arguments, table="", short="a: .*\n", **variables):
         self.put("tests/support/schedule/longest.txt", "# A comment\n" + table)
+        self.put("tests/support/schedule/short.txt", "# A comment\n\n" + short)
+        self.put("tests/CMakeLists.txt", "tally_test(lib/a PURE LIBRARIES x)\ntally_test(b LIBRARIES x)\n")
         shutil.copy(ROOT / "test", self.folder)
         shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
-        self.put("tools/setup.sh", "install_missing() { :; }\npackages_to_build=()\npackages_to_test=()\n"
-                 'build() { echo "built $1"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests; }\nunit_times() { :; }\n'
+        self.put("tools/setup.sh", "install_missing() { :; }\ncheck_system() { :; }\nunit_times() { :; }\n"
+                 'build() { echo "built $*"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests "${@:2}"; }\n'
                  'build_optimized() { build release; }\n')
         self.put("allowed", "# A comment\nno tmpfs\n")
         self.put("build/release/CTestTestfile.cmake", "".join(
             f'add_test("a: {name}" sh -c [[{command}]])\nset_tests_properties("a: {name}" PROPERTIES SKIP_RETURN_CODE 77)\n'
             for name, command in {"passes": "true", **commands}.items())
             + 'set_tests_properties("a: passes" PROPERTIES LABELS script)')
+        for preset in "clang-asan", "clang-tsan":
+            self.put(f"build/{preset}/CTestTestfile.cmake", "".join(
+                f'add_test("{name}: sanitized" sh -c "echo {preset}-{name} >>../ran")\n' for name in ("a", "fees", "live_host")))
         return self.run_script("./test", *arguments, **variables)
 
 
 class Skips(FakeProjectTest):
     def test_a_failure_in_either_phase_or_in_a_background_build_fails_the_run(self):
-        self.assertTrue(self.run_tests({"second": "true"}).stdout.endswith("2 passed, 0 failed, 0 skipped\n"))
+        self.assertIn("\n2 passed, 0 failed, 0 skipped\n", self.run_tests({"second": "true"}).stdout)
         for commands in {"passes": "false", "second": "true"}, {"second": "false"}:
-            self.assertTrue(self.run_tests(commands).stdout.endswith("1 passed, 1 failed, 0 skipped\n"))
-        for broken in "tests", "asan", "tsan":
+            finished = self.run_tests(commands)
+            self.assertEqual(finished.returncode, 1)
+            self.assertIn("\n1 passed, 1 failed, 0 skipped\n", finished.stdout)
+        for broken in "tests", "clang-asan", "clang-tsan":
             finished = self.run_tests({"second": "true"}, BROKEN=broken, TALLY_SANITIZERS="a", TALLY_THREAD_SANITIZER="1")
             self.assertEqual(finished.returncode, 1)
-            self.assertTrue(finished.stdout.endswith(f"built {broken}\n"), finished.stdout)
+            self.assertRegex(finished.stdout, f"built {broken} .*\n$")
 
     def test_the_names_of_failed_tests_follow_their_output(self):
         lines = self.run_tests({"passes": "false", "second": "seq 50 && false"}).stdout.splitlines()
-        self.assertRegex(lines[-3], "^failed: a: passes ")
-        self.assertRegex(lines[-2], "^failed: a: second ")
+        self.assertRegex(lines[-4], "^failed: a: passes ")
+        self.assertRegex(lines[-3], "^failed: a: second ")
 
     def test_a_skip_is_reported_and_fails_only_if_it_is_not_allowed(self):
         commands = {"disk": "echo SKIPPED: no tmpfs && exit 77", "page": "echo SKIPPED: npm failed && exit 77"}
         lenient = self.run_tests(commands)
         self.assertEqual(lenient.returncode, 0, lenient.stdout + lenient.stderr)
         self.assertIn("a: page (npm failed)\n", lenient.stdout)
-        self.assertTrue(lenient.stdout.endswith("1 passed, 0 failed, 2 skipped\n"), lenient.stdout)
+        self.assertIn("\n1 passed, 0 failed, 2 skipped\n", lenient.stdout)
         strict = self.run_tests(commands, TALLY_ALLOWED_SKIPS="allowed")
         self.assertEqual(strict.returncode, 1)
         self.assertIn("not in allowed:\na: page (npm failed)\n1 passed, 1 failed", strict.stdout)
@@ -112,64 +120,58 @@ class Skips(FakeProjectTest):
 
 
 class Selection(FakeProjectTest):
-    TABLE = "9 | always | | a: passes\n9 | long | | a: long\n9 | 0246 | x y | a: even\n9 | 135 | z | a: odd\n"
-
     def ran(self, *arguments, **variables):
-        """The tests that ran, each with the turn that it got."""
+        """The tests that ran, each with the share of the seeds that it got."""
         self.put("build/ran", "")
-        commands = {name: f"echo {name}$TALLY_TURN >>../ran" for name in ("long", "longer", "even", "odd")}
-        self.finished = self.run_tests(commands, *arguments, table=self.TABLE, **variables)
+        commands = {name: f"echo {name}$TALLY_TURN >>../ran" for name in ("short", "long", "longest", "longest too")}
+        self.finished = self.run_tests(commands, *arguments, table="9 | all     | a: long\n99 | release | a: longest\n",
+                                       short="a: .*\nnot a: long.*\n", **variables)
         self.assertEqual(self.finished.returncode, 0, self.finished.stdout + self.finished.stderr)
-        return set((self.folder / "build/ran").read_text().split())
+        return set((self.folder / "build/ran").read_text().splitlines())
 
-    def test_the_default_runs_a_share_of_the_seeds_and_names_the_tests_that_it_left_out(self):
-        self.assertEqual(self.ran(), {"longer0"})
-        self.assertIn("./test --all runs\n  a: long\n  a: even\n  a: odd\n", self.finished.stdout)
-        self.commit()
-        self.assertEqual(self.ran(), {"longer1"})
-        self.assertEqual(self.ran(TALLY_TURN="7"), {"longer7"})
+    def test_the_default_builds_and_runs_only_the_short_list_and_ends_with_what_all_adds(self):
+        self.assertEqual(self.ran(), {"short0"})
+        self.assertIn("built tests test_a\n", self.finished.stdout)
+        self.assertRegex(self.finished.stdout.splitlines()[-1], r"^\./test --all adds ")
+        self.assertEqual(self.ran(TALLY_TURN="3"), {"short3"})
 
-    def test_the_all_option_runs_every_test_and_every_seed(self):
-        self.assertEqual(self.ran("--all"), {"long", "longer", "even", "odd"})
-        self.assertNotIn("left out", self.finished.stdout)
+    def test_the_all_option_runs_the_same_tests_and_seeds_on_every_commit(self):
+        for _ in range(2):
+            self.assertEqual(self.ran("--all"), {"short0", "long0", "longest too0", "clang-asan-fees"})
+            self.assertIn("built tests\n", self.finished.stdout)
+            self.commit()
 
-    def test_a_test_scheduled_for_another_ci_round_runs_only_if_its_folders_changed(self):
-        self.assertIn("even", self.ran("--all", TALLY_ROUND="3"), "without a history, everything counts as changed")
-        self.commit(GIT_COMMITTER_DATE="2020-01-01T00:00:00Z")
-        self.commit()
-        self.assertEqual(self.ran("--all", TALLY_ROUND="0"), {"long", "longer", "even"})
-        self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "odd"})
-        self.put("y/changed", "")
-        self.commit()
-        self.commit()
-        self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "even", "odd"})
-
-    def test_a_test_without_paths_runs_only_in_its_ci_round(self):
-        for number, is_left_out in ("1", False), ("2", True):
-            left_out = self.output(ROOT / "tools/left_out_tests", "--all", TALLY_ROUND=number)
-            self.assertEqual("unoptimized_test" in left_out, is_left_out)
+    def test_the_release_option_runs_every_test_and_every_seed(self):
+        self.assertEqual(self.ran("--release", TALLY_TURN="1"),
+                         {"short", "long", "longest", "longest too", "clang-asan-a", "clang-tsan-live_host"})
 
     def test_a_mistyped_argument_runs_no_tests(self):
-        for arguments, table in (["--al"], ""), ([], "9 | lnog | | a: passes\n"):
-            finished = self.run_tests({}, *arguments, table=table)
-            self.assertEqual(finished.returncode, 2)
-            self.assertNotIn("built", finished.stdout)
+        finished = self.run_tests({}, "--al")
+        self.assertEqual(finished.returncode, 2)
+        self.assertNotIn("built", finished.stdout)
 
 
 class Schedule(ScriptTest):
-    def test_every_long_test_exists_and_starts_before_the_others(self):
+    def setUp(self):
+        super().setUp()
         # A folder of its own, because ctest writes its log also when it only lists the tests.
         self.put("CTestTestfile.cmake", f'subdirs("{TALLY.parent}")\n')
-        tests = json.loads(self.output("ctest", "--show-only=json-v1"))["tests"]
-        costs = {test["name"]: one["value"] for test in tests for one in test["properties"] if one["name"] == "COST"}
-        rows = [line.split("|") for line in (ROOT / "tests/support/schedule/longest.txt").read_text().splitlines()
-                if not line.startswith("#")]
-        self.assertEqual(sorted(costs, key=costs.get, reverse=True), [row[3].strip() for row in rows])
-        for _, runs, covered, title in rows:
+        self.tests = json.loads(self.output("ctest", "--show-only=json-v1"))["tests"]
+
+    def lines_of(self, name):
+        return [line for line in (ROOT / "tests/support/schedule" / name).read_text().splitlines() if line and line[0] != "#"]
+
+    def test_every_long_test_exists_and_starts_before_the_others(self):
+        costs = {test["name"]: one["value"] for test in self.tests for one in test["properties"] if one["name"] == "COST"}
+        rows = [[cell.strip() for cell in line.split("|")] for line in self.lines_of("longest.txt")]
+        self.assertEqual(sorted(costs, key=costs.get, reverse=True), [title for _, _, title in rows])
+        for _, mode, title in rows:
             self.assertRegex(title, r"^[\w ,:'-]+$", "./test uses a title as a regular expression")
-            is_extra_build = title.strip() == "python: unoptimized_test"  # beside a sanitizer, it would exceed CI's time limit
-            self.assertEqual(runs.strip().isdigit() and not is_extra_build, bool(covered.split()), title)
-            self.assertEqual([path for path in covered.split() if not (ROOT / path).exists()], [])
+            self.assertIn(mode, ("all", "release"))
+
+    def test_every_line_of_the_short_list_matches_a_test(self):
+        for line in self.lines_of("short.txt"):
+            self.assertTrue(any(re.fullmatch(line.removeprefix("not "), test["name"]) for test in self.tests), line)
 
 
 class Commits(ScriptTest):
@@ -216,7 +218,7 @@ class Lint(ScriptTest):
         self.assertEqual({word for word in self.given_to("clang-format") if word.endswith(".cpp")}, self.sources)
         for linter, file in (("flake8", "new/script.py"), ("mypy", "new/script.py"), ("shellcheck", "tools/lint")):
             self.assertIn(file, self.given_to(linter))
-        self.assertEqual(self.given_to("tidy")[:2], ["new/07.cpp", "--uncached"])
+        self.assertEqual(self.given_to("tidy"), ["new/07.cpp"])
 
     def test_clang_tidy_gets_a_moved_file_only_if_more_than_its_includes_changed(self):
         def source(name, folder):
@@ -229,7 +231,7 @@ class Lint(ScriptTest):
             self.put(f"new/{name}_source.cpp", source(name, "new") + more)
         self.commit()
         self.output("tools/lint")
-        self.assertEqual(self.given_to("tidy")[:3], ["new/edited_source.cpp", "new/guarded_source.cpp", "--uncached"])
+        self.assertEqual(self.given_to("tidy"), ["new/edited_source.cpp", "new/guarded_source.cpp"])
 
     def test_clang_tidy_ignores_a_changed_comment_unless_it_suppressed_a_finding(self):
         for name, comment in ("reworded", "old"), ("suppressed", "NOLINT"):
@@ -239,15 +241,11 @@ class Lint(ScriptTest):
             self.put(f"{name}.cpp", "int a;  // new\n")
         self.commit()
         self.output("tools/lint")
-        self.assertEqual(self.given_to("tidy")[:2], ["suppressed.cpp", "--uncached"])
+        self.assertEqual(self.given_to("tidy"), ["suppressed.cpp"])
 
-    def test_clang_tidy_samples_every_file_over_successive_commits(self):
-        sampled = []
-        for _ in range(40):
-            self.commit()
-            self.output("tools/lint")
-            sampled += self.given_to("tidy")[1:]
-        self.assertEqual(sorted(sampled), sorted(self.sources))
+    def test_the_all_option_gives_clang_tidy_every_file_without_its_cache(self):
+        self.output("tools/lint", "--all")
+        self.assertEqual(self.given_to("tidy"), ["--uncached", *sorted(self.sources)])
 
     def test_a_failing_linter_fails_the_run_and_does_not_update_the_last_lint_marker(self):
         head = self.commit()
