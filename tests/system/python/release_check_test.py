@@ -1,6 +1,7 @@
 """tools/release_check, with stand-ins for the slow programs that it runs."""
 
 import json
+import re
 
 from scripts import ScriptTest
 from support import ROOT, main
@@ -11,12 +12,20 @@ class ReleaseCheck(ScriptTest):
         super().setUp()
         self.put("tools/release_check", (ROOT / "tools/release_check").read_text(), executable=True)
         self.put(".gitignore", "build\n")
-        self.put("tools/setup.sh", "install_missing() { :; }\nbuild() { :; }\n")
+        self.put("tools/setup.sh", "install_missing() { :; }\nbuild() { :; }\nbuild_optimized() { :; }\n")
+        self.put(".ci/linted", "")
+        self.put("tests/messages/page_test.cpp", "docs/page.md")
+        self.put("tests/system/python/manual_test.py", "README.md")
+        self.put("tests/actors/fees/fee_test.cpp", "")
         history = ["sh", "-c", "echo seed $TALLY_SIMULATION_FIRST; exit ${HISTORY:-0}"]
         listing = json.dumps({"tests": [{"name": "a history", "command": history}]})
-        for name, script in (("tools/test_on_debian", "echo on $1"), ("test", 'echo "$1 round=$TALLY_ROUND."'),
+        for name, script in (("tools/test_on_debian", 'echo "on $1:" $(bash -c "$2")'), ("run", "true"),
+                             ("test", 'echo "test$1 turn=$TALLY_TURN."'), ("tools/arm64/check", "echo equal"),
+                             ("tools/container/check", "echo ran"), ("tools/lint", "echo $1 | tee .ci/linted"),
+                             ("tools/list_skips", 'printf "${SKIPS:-}"'),
                              ("tools/jobs", "echo 1"), ("tests/system/python/rehearse.py", "true"),
-                             ("tools/fuzz", 'echo zip plan; [ "$2" != "${CRASH:-none}" ]'), ("bin/ctest", f"echo '{listing}'")):
+                             ("tools/fuzz", 'echo zip plan; [ "$2" != "${CRASH:-none}" ]'),
+                             ("bin/ctest", f"echo \"$*\" >>build/ctest; echo '{listing}'")):
             self.put(name, f"#!/bin/sh\n{script}\n", executable=True)
         self.commit()
 
@@ -25,19 +34,34 @@ class ReleaseCheck(ScriptTest):
         self.assertNotEqual(finished.returncode, 0)
         return finished.stdout + finished.stderr
 
-    def test_it_passes_only_after_every_step_has_passed_on_this_commit(self):
-        table = self.failing("debian13", "tests", TALLY_ROUND="3")
-        self.assertEqual(table.count("NOT RUN"), 2)
-        self.assertIn("--all round=.", table)
-        self.assertIn("seed 77", self.output("tools/release_check", "seeds", "fuzz", "--first-seed", 77))
+    def test_it_passes_only_after_every_step_has_passed(self):
+        table = self.failing("tests", "docs", TALLY_TURN="3")
+        self.assertEqual(table.count("NOT RUN"), 5)
+        self.assertIn("on trixie: test turn=. test--release turn=.", table)
+        self.assertIn("-R ^(messages: |python: manual_test)", (self.folder / "build/ctest").read_text())
+        rest = self.run_script("tools/release_check", "--first-seed", 77)
+        self.assertEqual(rest.returncode, 0, rest.stdout + rest.stderr)
+        self.assertIn("seed 77", rest.stdout)
+        self.assertNotIn("Debian 13", rest.stderr, "a step that has passed does not run again")
         self.put("edit", "")
         self.assertIn("Commit or stash", self.failing("--table"))
-        self.commit()
-        self.assertEqual(self.failing("--table").count("NOT RUN"), 4)
+
+    def test_a_change_voids_only_the_steps_that_depend_on_it(self):
+        for file, voided in [("docs/page.md", "docs"), ("README.md", "docs"), ("compose.yaml", "docs lint image"),
+                             ("tests/system/python/manual_test.py", "tests docs lint"),
+                             ("tests/actors/fees/fee_test.cpp", "tests docs seeds lint"),
+                             ("tests/system/fuzz/zip.cpp", "tests docs fuzz lint"),
+                             ("new_folder/a.cpp", "tests docs seeds fuzz lint image arm64")]:
+            with self.subTest(file):
+                self.output("tools/release_check")
+                self.put(file, "docs, changed")
+                self.commit()
+                self.assertEqual(" ".join(re.findall(r"(\w+) +NOT RUN", self.failing("--table"))), voided)
 
     def test_a_failed_skipped_or_empty_check_is_no_pass(self):
         self.assertRegex(self.failing(CRASH="plan"), "passed +zip.*\nfuzz +FAILED +plan")
-        self.assertRegex(self.failing(HISTORY="77"), "NOT RUN +a history")
+        self.assertRegex(self.failing("seeds", HISTORY="77"), "NOT RUN +a history")
+        self.assertRegex(self.failing("docs", SKIPS="no browser"), "docs +NOT RUN")
         self.put("bin/ctest", "#!/bin/sh\necho '{\"tests\": []}'\n")
         self.commit()
         self.assertRegex(self.failing(), "seeds +NOT RUN")
