@@ -36,6 +36,8 @@ bool is_wrapper(const ProcessStatus& process) {
   return std::ranges::find(names, process.name) != names.end();
 }
 
+bool has_controlling_terminal() { return ::tcgetpgrp(STDIN_FILENO) >= 0; }
+
 bool shares_standard_input(pid_t process) {
   struct stat ours {};
   struct stat theirs {};
@@ -47,10 +49,13 @@ bool shares_standard_input(pid_t process) {
 
 bool can_prompt() { return ::isatty(STDIN_FILENO) == 1; }
 
-bool is_person_typing() {
+bool is_in_foreground() {
   if (!can_prompt() || ::isatty(STDERR_FILENO) != 1) return false;
-  const pid_t foreground = ::tcgetpgrp(STDIN_FILENO);  // negative if it is not our controlling terminal
-  if (foreground >= 0 && foreground != ::getpgrp()) return false;
+  return !has_controlling_terminal() || ::tcgetpgrp(STDIN_FILENO) == ::getpgrp();
+}
+
+bool is_person_typing() {
+  if (!is_in_foreground()) return false;
 
   // An interactive shell gives each command a process group of its own. A script's commands stay in the script's group.
   ProcessStatus command{"", ::getppid(), ::getpgrp()}, caller = status_of(command.parent);
@@ -58,10 +63,9 @@ bool is_person_typing() {
     command = caller;
     caller = status_of(command.parent);
   }
-  if (command.group != caller.group) return true;
-
-  // A program that has opened a terminal only for this command means to type into it.
-  return foreground < 0 && !is_wrapper(command) && !shares_standard_input(command.parent);
+  // Without job control, groups tell nothing. A program that has opened a terminal only for this command means to type into it.
+  if (!has_controlling_terminal() && !is_wrapper(command)) return !shares_standard_input(command.parent);
+  return command.group != caller.group;
 }
 
 }  // namespace tally

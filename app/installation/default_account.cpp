@@ -46,7 +46,11 @@ bool is_same_directory(const fs::path& one, const fs::path& other) {
   return fs::equivalent(one, other, missing) || full_path({one}) == full_path({other});
 }
 
-bool may_ask(const SelectedCommand& command) { return command.name != "tallyd" && !command.has("--yes") && is_person_typing(); }
+// A script that stops trading is asked too, because the alternative is to fail and let the account trade on.
+bool may_ask(const SelectedCommand& command) {
+  if (command.name == "tallyd" || command.has("--yes")) return false;
+  return is_emergency_stop(command) ? is_in_foreground() : is_person_typing();
+}
 
 // A command may open the directory itself and run the account's programs. It must not do that with root's rights.
 void continue_as_owner(const InstalledService& service) {

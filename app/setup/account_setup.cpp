@@ -205,11 +205,11 @@ class AccountSetup {
 
   void ask_for_okx_region() {
     if (std::ranges::any_of(answers_.settings, [](const std::string& setting) { return setting.starts_with("region="); })) return;
-    ask_detail({"--setting", "Region of your OKX account (eu for the EEA, us, or global)", "global"}, "",
-               [&](const std::string& region) {
-                 if (region != "eu" && region != "us" && region != "global") throw BadRequest("choose eu, us or global");
-                 plan_.broker->set("region=" + region);
-               });
+    answer_question({"--setting", "Region of your OKX account (eu for the EEA, us, or global)", "global"}, "",
+                    interactive_ && is_person_typing(), [&](const std::string& region) {
+                      if (region != "eu" && region != "us" && region != "global") throw BadRequest("choose eu, us or global");
+                      plan_.broker->set("region=" + region);
+                    });
   }
 
   void ask_for_products() {
@@ -365,6 +365,9 @@ class AccountSetup {
   }
 
   void ask_for_protection() const {
+    if (interactive_ && plan_.broker && !is_attended() && answers_.protection.stop_multiple.empty())
+      std::cerr << "warning: the account has no protective stops, because a script is not asked about them. "
+                   "Pass --stop-multiple, or add them with `tally protection stop`.\n";
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
     write_file_atomically(
         profile, with_protection(read_file(profile), plan_, answers_.protection, draft_command_line_.by, asks_details()));
@@ -373,7 +376,7 @@ class AccountSetup {
   // A command line that gives every other answer is not asked.
   void ask_for_backups() const {
     answer_question({"--backup", "Folder for automatic backups (its full path on another disk, or none)", "none"},
-                    answers_.backup, asks_details() && has_asked_question(), [&](const std::string& typed) {
+                    answers_.backup, asks_details() && has_asked_question() && is_person_typing(), [&](const std::string& typed) {
                       if (typed == "none" || typed == "no") return;
                       if (answers_.backup.empty() && typed.find('/') == std::string::npos)
                         throw BadRequest("type a path such as /media/ada/disk/tally, or none");

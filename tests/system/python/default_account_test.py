@@ -126,6 +126,12 @@ class PersonalService(MachineTest):
         self.type("tally investor deposit cy 6", "2", folder=self.elsewhere)
         self.assertEqual((self.investors(self.data), self.investors(other)), (["bob", "me"], ["cy", "me"]))
 
+    def test_a_script_in_a_terminal_is_asked_which_account_only_if_it_stops_trading(self):
+        self.do(INIT, folder=self.elsewhere)
+        for command, code in ("investor deposit bob 5", 2), ("halt", 0):
+            (self.elsewhere / "script").write_text(f"tally {command}\nexit $?\n")
+            self.type("sh script", "1", code, folder=self.elsewhere)
+
     def test_experiments_do_not_reach_it(self):
         self.do("tallyd --profile /run/cfg/default.yaml", 2, folder=self.elsewhere)
         self.do("tally investor deposit bob 5", folder=self.elsewhere, variables={"TALLY_IGNORE_SERVICE": "1"})

@@ -324,6 +324,7 @@ class WithBroker(InitTest):
         shell.enter("sh setup.sh")
         shell.expect_exit(0)
         self.assertEqual(list(self.investors()), ["ann"])
+        self.assertIn("the account has no protective stops", shell.screen)
         shell.enter(command + " --data typed")
         shell.expect("Dead man's switch")
 

@@ -58,7 +58,9 @@ class Questions(AccountTest):
         self.shell.expect_exit(0)
         self.shell.enter("python3 -c 'import subprocess; subprocess.check_call(\"tally investor deposit lee 7\".split())'")
         self.shell.expect_exit(0)
-        self.assertEqual(self.equity(), {"bob": 5, "bob-lee": 1000, "lee": 7})
+        self.run_script("setsid --wait tally investor deposit bob-le 9")
+        self.shell.expect_exit(0)
+        self.assertEqual(self.equity(), {"bob": 5, "bob-le": 9, "bob-lee": 1000, "lee": 7})
 
     def test_a_person_is_asked_about_a_new_name_only_if_a_similar_one_exists(self):
         self.shell.enter(MISTYPED)
