@@ -3,6 +3,7 @@ services:
   demo: &common
     build: .
     image: tallystick
+    pull_policy: never  # the image is built here
     hostname: tallystick
     command: [demo]
     environment: [TALLY_CONSOLE_RELAY=9481]
