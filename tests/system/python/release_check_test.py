@@ -12,7 +12,7 @@ class ReleaseCheck(ScriptTest):
         super().setUp()
         self.put("tools/release_check", (ROOT / "tools/release_check").read_text(), executable=True)
         self.put(".gitignore", "build\n")
-        self.put("tools/setup.sh", "install_missing() { :; }\nbuild() { :; }\nbuild_optimized() { :; }\n")
+        self.put("tools/setup.sh", "install_missing() { :; }\nbuild() { mkdir -p build/release; }\nbuild_optimized() { :; }\n")
         self.put(".ci/linted", "")
         self.put("tests/messages/page_test.cpp", "docs/page.md")
         self.put("tests/system/python/manual_test.py", "README.md")
