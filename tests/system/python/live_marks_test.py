@@ -209,6 +209,7 @@ class LiveMarks(DailyAccount):
         self.hold()
         self.command("reconcile")
         self.go_to(1, 1)
+        self.await_problems()  # the node must first receive the day's bar
         self.command("investor", "withdraw", "ann", 100100, "--immediate")  # its sale waits for the open
         self.broker.positions["SPY"] += 100  # a purchase that no investor has ordered
         self.broker.cash -= 10000
