@@ -2,6 +2,15 @@ if(BUILDS_actors)
   # -O3 is for the code that runs on every signal or fill.
   tally_library(entities
     "-O3 programs.cpp"  # instantiates the whole topology
+    # Corrections, imports, restores and transfers, which a person starts
+    "COLD reconciliation/drift_reversal.cpp reconciliation/legacy_transfers.cpp reconciliation/remainders.cpp
+          reconciliation/resolution.cpp reconciliation/restore.cpp reconciliation/selftest_fills.cpp reconciliation/shares.cpp
+          transfers/*.cpp investor/approvals.cpp investor/closing.cpp investor/lost_capital.cpp investor/lot_moves.cpp
+          treasury/*/*amendments.cpp treasury/*/opening_*.cpp treasury/*/*reversal*.cpp treasury/*/*restatement.cpp
+          treasury/bookings/deposit_table.cpp treasury/bookings/held_bookings.cpp treasury/facts/fact_completion.cpp
+          treasury/facts/fact_questions.cpp treasury/facts/remainder_booking.cpp treasury/fees/fee_replay.cpp
+          treasury/fees/fee_revisions.cpp treasury/interest/posting*.cpp treasury/payouts/leavers.cpp treasury/payouts/write_off.cpp
+          treasury/periods/seal_check.cpp treasury/plans/lost_flows.cpp treasury/plans/restore_hold.cpp"
     # Entities in the same unity file must not both declare a private `State` or `Output`.
     "-O3 rules/*.cpp rules/keys/*.cpp rules/payments/*.cpp rules/tables/*.cpp signal/*.cpp investor/*.cpp"
     "-O3 subscription/*.cpp reconciliation/*.cpp"

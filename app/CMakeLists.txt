@@ -34,10 +34,10 @@ target_link_libraries(tally_demo_main PUBLIC tally_demo)
 tally_library(app
   "COLD commands/[a-l]*.cpp commands/*/[a-l]*.cpp"
   "COLD commands/*.cpp commands/*/*.cpp"
-  "COLD backtest/config/plan_argument.cpp backtest/config/config*.cpp"
+  "COLD backtest/config/*.cpp backtest/output/summary_*.cpp backtest/output/models_text.cpp backtest/advised.cpp
+        backtest/prices/bars_argument*.cpp backtest/results/run_*.cpp backtest/sweeps/ranges.cpp backtest/sweeps/sweep_batches.cpp"
   "backtest/*.cpp backtest/*/*.cpp"
-  "COLD drill/*.cpp"
-  "COLD job/*.cpp job/*/*.cpp"
+  "COLD drill/*.cpp job/*.cpp job/*/*.cpp"
   "COLD *.cpp */*.cpp"
   EXCEPT huge_pages.cpp optimized_strings.cpp)
 target_link_libraries(tally_app PUBLIC tally_service tally_demo tally_stage tally_training)

@@ -14,7 +14,7 @@ endif()
 # The linker keeps the first copy of each inline function, so the most optimized objects come first. Cold (less optimized) units
 # are pulled from the libraries afterwards, and only if they are used.
 set(service_objects entities actors strategy files messages market persistence consensus live session cluster venues node)
-set(all_objects ${service_objects} gateway app)
+set(all_objects ${service_objects} app)
 list(TRANSFORM service_objects REPLACE ".+" "$<TARGET_OBJECTS:tally_\\0>")
 list(TRANSFORM all_objects REPLACE ".+" "$<TARGET_OBJECTS:tally_\\0>")
 add_library(tally_program INTERFACE)

@@ -1,16 +1,16 @@
 if(BUILDS_node)
   tally_library(node
-    "core/*.cpp core/control/*.cpp storage/*.cpp"
-    "-O1 venue/*.cpp broker/*.cpp"
-    "-O1 strategies/*.cpp views/paper/*.cpp views/indicator_tables/*.cpp"
-    "-O1 account/*.cpp account/admission/*.cpp account/marks/*.cpp"
-    "-O1 views/*.cpp views/history/*.cpp"
-    "-O1 views/statements/*.cpp views/topics/*.cpp"
-    "-O1 operations/*.cpp account/access/*.cpp account/feeds/*.cpp strategies/programs/*.cpp"
+    # The path of a command, and the folds that read every entry of the journal
+    "-O1 core/command_intake.cpp core/market_view.cpp core/wakeup.cpp core/worker.cpp core/control/line_*.cpp storage/*.cpp
+         account/account_node.cpp account/denials.cpp account/step_follower.cpp account/time_steps.cpp venue/bar_tape.cpp
+         views/clock_history.cpp views/orders.cpp views/paper/paper_account.cpp views/statements/late_amounts.cpp
+         views/statements/period_folds.cpp"
     "COLD broker/external/conformance*.cpp"  # a unit of its own, so that tallyd does not link it
-    "-Og broker/external/*.cpp"
-    "COLD cluster/*.cpp cluster/certificates/*.cpp config/*.cpp"
-    "COLD account/bundle/*.cpp"
+    "COLD venue/*.cpp broker/*.cpp broker/external/*.cpp strategies/*.cpp strategies/programs/*.cpp"
+    "COLD views/*.cpp views/*/*.cpp"
+    "COLD operations/*.cpp operations/*/*.cpp account/access/*.cpp account/feeds/*.cpp"
+    "COLD account/*.cpp account/*/*.cpp"
+    "COLD cluster/*.cpp cluster/*/*.cpp config/*.cpp"
     "COLD */*.cpp */*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
   precompiled_header(node tally_node)

@@ -14,7 +14,7 @@ glob_sources(sources_with_defects log_format.cpp log_walk.cpp write_round.cpp re
 set(persistence_sources_with_defects ${sources_with_defects} PARENT_SCOPE)
 
 if(BUILDS_persistence)
-  tally_library(persistence "*.cpp" "replication/*.cpp tape/*.cpp" EXCEPT ${sources_with_defects})
+  tally_library(persistence "*.cpp replication/*.cpp tape/*.cpp" EXCEPT ${sources_with_defects})
   add_library_unit(tally_persistence replaceable "${sources_with_defects}" "")
   target_link_libraries(tally_persistence PUBLIC tally_messages tally_atomic_file tally_consensus RocksDB::rocksdb OpenSSL::Crypto
                                                  spdlog::spdlog ${ZSTD_LIBRARY} Threads::Threads)

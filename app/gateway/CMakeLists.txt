@@ -1,8 +1,7 @@
 tally_library(gateway
   "COLD console/page_files.cpp"
   "COLD http/*.cpp"
-  "-Og metrics/*.cpp reads/reader_text.cpp"  # tallyd links only this group and http/
-  "-O1 charts/*.cpp mirror/*.cpp reads/*.cpp stream/*.cpp"
+  "COLD metrics/*.cpp reads/reader_text.cpp"  # tallyd links only this group and http/
   "COLD */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
 precompiled_header(node tally_gateway)

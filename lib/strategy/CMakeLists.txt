@@ -4,7 +4,6 @@ endif()
 
 tally_library(strategy
   "-O3 engine/columns.cpp engine/market_columns.cpp engine/mean.cpp"  # loops over columns, which -O3 vectorizes
-  "engine/*.cpp"
   "*/*.cpp")
 target_link_libraries(tally_strategy PUBLIC tally_market)
 precompiled_header(messages tally_strategy)
