@@ -2,10 +2,10 @@ if(BUILDS_actors)
   # -O3 is for the code that runs on every signal or fill.
   tally_library(entities
     "-O3 programs.cpp"  # instantiates the whole topology
-    # Corrections, imports, restores and transfers, which a person starts
+    # Corrections, imports and restores, which a person starts
     "COLD reconciliation/drift_reversal.cpp reconciliation/legacy_transfers.cpp reconciliation/remainders.cpp
           reconciliation/resolution.cpp reconciliation/restore.cpp reconciliation/selftest_fills.cpp reconciliation/shares.cpp
-          transfers/*.cpp investor/approvals.cpp investor/closing.cpp investor/lost_capital.cpp investor/lot_moves.cpp
+          investor/approvals.cpp investor/closing.cpp investor/lost_capital.cpp investor/lot_moves.cpp
           treasury/*/*amendments.cpp treasury/*/opening_*.cpp treasury/*/*reversal*.cpp treasury/*/*restatement.cpp
           treasury/bookings/deposit_table.cpp treasury/bookings/held_bookings.cpp treasury/facts/fact_completion.cpp
           treasury/facts/fact_questions.cpp treasury/facts/remainder_booking.cpp treasury/fees/fee_replay.cpp

@@ -2,9 +2,9 @@ if(BUILDS_node)
   tally_library(node
     # The path of a command, and the folds that read every entry of the journal
     "-O1 core/command_intake.cpp core/market_view.cpp core/wakeup.cpp core/worker.cpp core/control/line_*.cpp storage/*.cpp
-         account/account_node.cpp account/denials.cpp account/step_follower.cpp account/time_steps.cpp venue/bar_tape.cpp
-         views/clock_history.cpp views/orders.cpp views/paper/paper_account.cpp views/statements/late_amounts.cpp
-         views/statements/period_folds.cpp"
+         account/account_node.cpp account/denials.cpp account/step_follower.cpp account/time_steps.cpp account/admission/admit.cpp
+         venue/bar_tape.cpp views/clock_history.cpp views/orders.cpp views/paper/paper_*.cpp views/statements/returns.cpp
+         views/statements/late_amounts.cpp views/statements/period_folds.cpp"
     "COLD broker/external/conformance*.cpp"  # a unit of its own, so that tallyd does not link it
     "COLD venue/*.cpp broker/*.cpp broker/external/*.cpp strategies/*.cpp strategies/programs/*.cpp"
     "COLD views/*.cpp views/*/*.cpp"
