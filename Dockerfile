@@ -17,13 +17,14 @@ RUN source tools/setup.sh; export CCACHE_DISABLE=1; \
 FROM debian:trixie-slim
 COPY --from=build /package /tmp/package
 # The user's id is fixed, so that a new image can read an old volume. It is also the id of a laptop's first user, who can
-# therefore read the backups.
+# therefore read the backups. The directory of the package's service must go, or `tally init` would put the account there, outside
+# the volume.
 RUN useradd --uid 1000 --user-group --home-dir /account tallystick \
  && install -d -m 700 -o tallystick -g tallystick /account \
  && apt-get -qq update \
  && DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends install /tmp/package/*.deb \
       nodejs python3 curl apprise nano socat tini >/dev/null \
- && rm -r /tmp/package /var/lib/apt/lists/*
+ && rm -r /var/lib/tallystick /tmp/package /var/lib/apt/lists/*
 COPY --from=build /adapters /usr/lib/tallystick/adapters
 COPY --from=build /src/tools/container/start /usr/local/bin/start-tallystick
 RUN chmod 755 /usr/local/bin/start-tallystick
