@@ -4,7 +4,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from installed_machine import ADA, BOB, PACKAGE_DATA, SERVICE_USER, UNITS, MachineTest, main_in_namespace
+from installed_machine import ADA, BOB, PACKAGE_DATA, PROGRAMS, SERVICE_USER, UNITS, MachineTest, main_in_namespace
 from support import ROOT, free_port
 
 INIT = "tally init --yes --no-console"
@@ -129,8 +129,8 @@ class PersonalService(MachineTest):
     def test_a_script_in_a_terminal_is_asked_which_account_only_if_it_stops_trading(self):
         self.do(INIT, folder=self.elsewhere)
         for command, code in ("investor deposit bob 5", 2), ("halt", 0):
-            (self.elsewhere / "script").write_text(f"tally {command}\nexit $?\n")
-            self.type("sh script", "1", code, folder=self.elsewhere)
+            (self.elsewhere / "script").write_text(f"{PROGRAMS}/tally {command}\nexit $?\n")
+            self.type("/bin/sh script", "1", code, folder=self.elsewhere)
 
     def test_experiments_do_not_reach_it(self):
         self.do("tallyd --profile /run/cfg/default.yaml", 2, folder=self.elsewhere)
