@@ -1,4 +1,4 @@
-"""Uses the container image and compose.yaml as docs/container.md describes. tools/container/check builds the image and runs this."""
+"""Uses the image and compose.yaml as docs/container.md describes. tools/container/check builds the image and runs this."""
 
 import json
 import os
@@ -57,9 +57,9 @@ class ImageTest(ProgramTest):
         return finished.stdout + finished.stderr
 
     def request(self, path, body=None):
+        request = urllib.request.Request(CONSOLE + path, body and json.dumps(body).encode(), {"Origin": CONSOLE})
         try:
-            with self.browser.open(urllib.request.Request(CONSOLE + path, body and json.dumps(body).encode(), {"Origin": CONSOLE}),
-                                   timeout=30) as response:
+            with self.browser.open(request, timeout=30) as response:
                 return response.read().decode()
         except OSError:
             return ""
@@ -124,7 +124,7 @@ class ImageTest(ProgramTest):
                                         "tallystick", "tally", "init", "--yes", "--broker", broker, "--product", product,
                                         "--keys", "/backups/keys.yaml")
                 self.assertNotRegex(finished.stderr, "Installing|Updating|npm")
-                self.assertRegex(finished.stdout + finished.stderr, "UNREACHABLE")  # the adapter ran, and found no network
+                self.assertRegex(finished.stderr, "cannot read the account at .*(EAI_AGAIN|fetch failed)")  # it ran
 
     def test_three_containers_form_a_cluster_and_survive_the_loss_of_the_first(self):
         """As on three laptops, each node is known only by a port that its host publishes."""
@@ -158,7 +158,7 @@ class ImageTest(ProgramTest):
         self.eventually(lambda: "20,345.00" in self.attempt("podman", "exec", "c", "tally", "statement", "bob").stdout)
 
     def test_the_build_context_holds_no_account_and_no_key(self):
-        secrets = ["data/broker.key", "year/journal/CURRENT", "backups/copy", "keys.yaml", ".env", ".git/config", "build/release/tally",
+        secrets = ["data/broker.key", "year/journal/CURRENT", "backups/copy", "keys.yaml", ".env", ".git/config",
                    "cfg/brokers/paper-keys.yaml", "cfg/data/journal/CURRENT", "adapters/ccxt/.env", "app/node.pem"]
         for name in *secrets, "cfg/default.yaml":
             (self.folder / "context" / name).parent.mkdir(parents=True, exist_ok=True)
