@@ -16,7 +16,7 @@
 
 namespace tally {
 
-inline constexpr std::uint16_t newest_format = 10;
+inline constexpr std::uint16_t newest_format = 11;
 
 // The rules by which entities decide, as one number. It is raised where the same inputs lead to other decisions than before, or to
 // messages of a newer format. They hold from a recorded input on: ShardStarted says which, and a host says the newest that fits the
@@ -29,8 +29,8 @@ inline constexpr std::uint16_t newest_format = 10;
 //   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/rules/wording.hpp)
 //   7  format 7: pending entries, order deadlines, market hours, closing marks, rounded fills
 //   8  format 8: limits as fractions of equity, entries capped by cash, typed causes, exits held back for unassigned trades
-//   9 and 10, with the formats of the same numbers: see actors/rules/rule_changes.hpp
-inline constexpr std::uint16_t newest_rules = 10;
+//   9 to 11, with the formats of the same numbers: see actors/rules/rule_changes.hpp
+inline constexpr std::uint16_t newest_rules = 11;
 constexpr std::uint16_t rules_of_format(std::uint16_t format) {
   return format >= 6 ? std::min(format, newest_rules) : format >= 4 ? 5 : format == 3 ? 3 : 1;
 }

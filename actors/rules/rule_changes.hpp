@@ -386,4 +386,6 @@ constexpr bool keeps_currency_for_retries(std::uint16_t rules) { return rules >=
 // An entry that waits for a quote in an open market is sized again at a newer mark, if its first mark was old.
 constexpr bool replaces_old_marks(std::uint16_t rules) { return rules >= 10; }
 
+// ---- rules 11 ----
+
 }  // namespace tally
