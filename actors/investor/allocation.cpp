@@ -375,9 +375,7 @@ void gather_remainders(AllocationParts& parts, AllocationRequest request) {
   }
 }
 
-}  // namespace
-
-void allocate_by_weight(AllocationParts& parts, const AllocationRequest& request) {
+void apply_flow(AllocationParts& parts, const AllocationRequest& request) {
   LotAllocator allocator(parts, request);
   switch (request.flow) {
     case Flow::gather:
@@ -394,6 +392,27 @@ void allocate_by_weight(AllocationParts& parts, const AllocationRequest& request
     case Flow::level:
       return allocator.purchase();
   }
+}
+
+// Money moves in whole units, and a debt or locked money may keep a flow from reaching its amount.
+bool capitals_add_up(const AllocationParts& parts, const AllocationRequest& request) {
+  Money change, movable;
+  for (const AllocationPart& part : parts) {
+    change += part.capital - part.equity;
+    movable += part.equity - part.locked;
+  }
+  if (request.flow == Flow::deposit) return change == request.amount;
+  if (request.flow == Flow::gather) return change <= Money{};
+  if (request.flow == Flow::payout) return change <= Money{} && change >= -request.amount;
+  const Money units = Money::from_units(request.unit.units() * static_cast<Int128>(parts.size()));
+  return change > -request.unit && (change <= Money{} || movable < units);
+}
+
+}  // namespace
+
+void allocate_by_weight(AllocationParts& parts, const AllocationRequest& request) {
+  apply_flow(parts, request);
+  TALLY_ASSERT(capitals_add_up(parts, request));
 }
 
 Money settled_distance_of(AllocationParts rebalanced) {
