@@ -435,6 +435,8 @@ using AccountTopology = Topology<
         folds<SignalReceived, Treasury, keys::of_account>,
         decides<KeepCash, Treasury, keys::of_account>,
         decides<RebalanceInvestors, Treasury, keys::of_account>,
+        decides<ReinvestIncome, Treasury, keys::of_account>,
+        decides<CollectFees, Treasury, keys::of_account>,
         decides<PlanFollowed, Investor, keys::of_investor>,
         decides<InvestmentDue, Investor, keys::rows_to_investors>,
         decides<ResizeRequested, Signal, keys::purchases_to_products>,

@@ -51,6 +51,10 @@ BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, fund
 
 constexpr bool is_position_fact(FactKind kind) { return kind >= FactKind::split && kind <= FactKind::opening_balance; }
 constexpr bool is_holding_income(FactKind kind) { return kind == FactKind::lending_income || kind == FactKind::coupon; }
+// The income that a plan may reinvest, and the tax on it.
+constexpr bool is_reinvestable(FactKind kind) {
+  return kind <= FactKind::return_of_capital || kind == FactKind::interest || is_holding_income(kind);
+}
 
 // A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
 struct AccountFact {

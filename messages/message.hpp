@@ -112,7 +112,8 @@ using AnyMessage = std::variant<
     StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,
     // plans
     SetPlan, FollowPlan, KeepCash, RebalanceInvestors, PlanSet, PlanFollowed, CashKept, InvestmentDue, ResizeRequested,
-    ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved,
+    ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved, ReinvestIncome, CollectFees,
+    ReinvestmentChosen,
     // payments
     DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
     // restored backups

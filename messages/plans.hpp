@@ -60,6 +60,35 @@ struct RebalanceInvestors {
 };
 BOOST_DESCRIBE_STRUCT(RebalanceInvestors, (), (key, by, investor, plan))
 
+enum class Reinvestment : std::uint8_t {
+  once,    // invests the idle income, and leaves the plan's setting as it is
+  always,  // invests the idle income, and all that is paid later
+  never    // income stays cash
+};
+BOOST_DESCRIBE_ENUM(Reinvestment, once, always, never)
+
+// Decides about the dividends, coupons and interest of a plan's followers. They are invested like deposits.
+struct ReinvestIncome {
+  static constexpr About about{680, 1, Layer::command, "system.subscription", "key", 3, Speaker::person, 11};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
+  IdempotencyKey key;
+  OperatorId by;
+  PlanId plan;
+  Reinvestment when = Reinvestment::once;
+};
+BOOST_DESCRIBE_STRUCT(ReinvestIncome, (), (key, by, plan, when))
+
+// Pays the fees that are due, and sells as much as their cash lacks. It covers one investor, a plan's followers, or everybody.
+struct CollectFees {
+  static constexpr About about{681, 1, Layer::command, "system.investor", "key", 2, Speaker::person, 11};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor{};
+  PlanId plan{};
+};
+BOOST_DESCRIBE_STRUCT(CollectFees, (), (key, by, investor, plan))
+
 // ---- the treasury's events ----
 struct PlanSet {
   static constexpr About about{614, 1, Layer::system, "system.subscription", "key", all_fields, Speaker::shard, 9};
@@ -95,6 +124,17 @@ struct CashKept {
 };
 BOOST_DESCRIBE_STRUCT(CashKept, (), (key, by, investor, deposit, digest, at))
 
+struct ReinvestmentChosen {
+  static constexpr About about{682, 1, Layer::system, "system.subscription", "key", all_fields, Speaker::shard, 11};
+  IdempotencyKey key;
+  OperatorId by;
+  PlanId plan;
+  Reinvestment when = Reinvestment::once;
+  std::uint32_t digest = 0;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ReinvestmentChosen, (), (key, by, plan, when, digest, at))
+
 enum class InvestmentStep : std::uint8_t {
   deposit,   // invests an amount, and sells nothing
   sale,      // the first half of a rebalance
@@ -107,18 +147,26 @@ enum class InvestmentStep : std::uint8_t {
   move,      // one round of those moves (messages/lot_moves.hpp)
   cancel,    // ends a rebalance before its sales
   enrol,     // in a restored account, creates the plan's subscriptions without capital, so that they can take lost fills
-  settle     // when the restore ends, moves the capital that those fills have spent or freed
+  settle,    // when the restore ends, moves the capital that those fills have spent or freed
+  // Since format 11
+  income,    // like `gather`, and the parts also release their paid income
+  reinvest,  // invests that like a deposit
+  fee_sale   // sells for the fees that the investor's cash has not covered
 };
-BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill, pause, move, cancel, enrol, settle)
+BOOST_DESCRIBE_ENUM(InvestmentStep, deposit, sale, purchase, recall, gather, restore, refill, pause, move, cancel, enrol, settle,
+                    income, reinvest, fee_sale)
 
 // Whether the treasury waits for the step's requests to end, and then takes a second step.
 constexpr bool is_sale_step(InvestmentStep step) {
-  return step == InvestmentStep::sale || step == InvestmentStep::restore || step == InvestmentStep::pause;
+  return step == InvestmentStep::sale || step == InvestmentStep::restore || step == InvestmentStep::pause ||
+         step == InvestmentStep::fee_sale;
 }
+constexpr bool is_gathering_step(InvestmentStep step) { return step == InvestmentStep::gather || step == InvestmentStep::income; }
+constexpr bool is_income_step(InvestmentStep step) { return step == InvestmentStep::income || step == InvestmentStep::reinvest; }
 
 struct InvestmentRow {
   InvestorId investor;
-  Money amount{};    // the deposited amount. For `sale`, the fees that are due. For `restore`, the most to sell
+  Money amount{};    // the deposited amount. For `sale` and `fee_sale`, the fees due. For `restore`, the most to sell
   Money reserved{};  // free cash that belongs to other deposits, such as unsettled ones
 };
 BOOST_DESCRIBE_STRUCT(InvestmentRow, (), (investor, amount, reserved))
@@ -151,9 +199,10 @@ enum class ResizeKind : std::uint8_t {
   release,  // cancels an open purchase, and releases idle cash down to the row's capital
   spare,    // releases the same at once, or nothing if a trade is waiting. It replaces no other request
   pause,    // trades nothing, and ends when the subscription has no open order
-  readmit   // lets a flattened subscription enter with its next purchase. It replaces no other request
+  readmit,  // lets a flattened subscription enter with its next purchase. It replaces no other request
+  raise     // sells down to the kept position, and converts foreign cash until it has ResizeRow::capital. It releases nothing
 };
-BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release, spare, pause, readmit)
+BOOST_DESCRIBE_ENUM(ResizeKind, grow, rejoin, shrink, trim, release, spare, pause, readmit, raise)
 
 constexpr bool is_purchase(ResizeKind kind) { return kind <= ResizeKind::rejoin; }
 

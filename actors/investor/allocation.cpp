@@ -241,7 +241,7 @@ class LotAllocator {
     for (AllocationPart& part : parts_) {
       shares.push_back(part.capital);
       // A deposit leaves a part alone that it does not reach, because its idle capital may be a leveraged gain.
-      const bool is_idle = part.capital - part.needed() >= part.smallest_order();
+      const bool is_idle = part.capital - part.needed() >= part.smallest_order() && !(part.keeps_income && part.income > Money{});
       if (!part.is_counted() || (request_.flow == Flow::deposit && part.capital == part.equity && is_idle)) continue;
       buy(part, lots_paid_by(part.capital, part.lot_capital), {});
       pool += take_remainder(part, part.capital);
@@ -361,8 +361,9 @@ void gather_remainders(AllocationParts& parts, AllocationRequest request) {
   LotAllocator(apart, request).deposit();
   const Money gain_min = Money::from_units(request.amount.units() / 100);
   for (AllocationPart& part : together) {
+    const Money remainder_max = part.smallest_order() + (part.keeps_income ? Money{} : part.idle_income());
     const Money remainder =
-        whole_units(std::clamp(part.equity - part.capital_of(part.held), Money{}, part.smallest_order()), request.unit).whole;
+        whole_units(std::clamp(part.equity - part.capital_of(part.held), Money{}, remainder_max), request.unit).whole;
     part.equity -= remainder;
     part.locked = std::min(part.locked, part.equity);
     request.amount += remainder;

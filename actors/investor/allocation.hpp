@@ -10,6 +10,7 @@
 // - A rebalance trades only if that reduces the distance, or if the lots exceed the equity by more than `overdraft_max`.
 #pragma once
 
+#include <algorithm>
 #include <boost/container/small_vector.hpp>
 
 #include "messages/decimal.hpp"
@@ -17,7 +18,7 @@
 namespace tally {
 
 enum class Flow : std::uint8_t {
-  gather,     // takes the counted parts' remainders out, if they and a deposit of `amount` then buy more
+  gather,     // takes the counted parts' remainders and income out, if they and a deposit of `amount` then buy more
   deposit,    // invests `amount`
   payout,     // raises `amount`, or all that is not locked
   restore,    // after a payout, sells for at most `amount` to refill the cash and the flat parts
@@ -46,6 +47,9 @@ struct AllocationPart {
   std::int64_t held = 0;  // in lots, unsigned
   std::int64_t lots_min = 1;
 
+  Money income{};             // the paid income in `equity` that is to be reinvested
+  bool keeps_income = false;  // it cannot release that, so it buys with it itself
+
   Money capital{};  // the results. The capital still includes the costs of the part's trade
   std::int64_t lots = 0;
 
@@ -55,6 +59,7 @@ struct AllocationPart {
     return Money::from_units(lots > held ? purchase_cost.units() * (lots - held) : sale_cost.units() * (held - lots));
   }
   Money smallest_order() const { return Money::from_units((lot_capital + purchase_cost).units() * lots_min); }
+  Money idle_income() const { return std::clamp(equity - capital_of(held), Money{}, is_counted() ? income : Money{}); }
   Money needed() const { return capital_of(lots) + trade_cost(); }
 };
 

@@ -44,8 +44,11 @@ void settle(State& state, const Trade& trade, const SplitRow& row, Price price) 
   if (price != Price{} && trade.base_currency.empty()) state.marks[holding.product] = price;
   add_to_buffer(state, holding, add_cash(holding.stake, trade.currency, row.cash, row.residual));
   add_traded(holding, trade, row.quantity);
+  if (sign(row.quantity) == sign(holding.stake.position) && trade.base_currency.empty()) holding.income = {};
   if (state.withdrawal) state.withdrawal->traded = true;
 }
+
+void add_income(Money& income, Money change) { income = std::max(income + change, Money{}); }
 
 bool is_closing_payout(const State& state, const IdempotencyKey& key) { return state.closing && state.closing->key == key; }
 
@@ -87,10 +90,13 @@ void Investor::evolve(State& state, const ProductTermsApplied& terms, Row row) {
 void Investor::evolve(State& state, const CashAttributed& event, Row row) {
   const CashRow& mine = event.rows.at(row.index);
   if (state.progress && mine.cash > Money{}) state.progress->settled_distance = {};
+  const Money income = is_reinvestable(event.kind) ? mine.cash : Money{};
   if (!mine.subscription.empty()) {
     Holding& holding = holding_of(state, mine.subscription);
+    add_income(holding.income, event.currency.empty() ? income : converted(holding.stake, income));
     return add_to_buffer(state, holding, add_cash_row(holding.stake, event, mine));
   }
+  add_income(state.income, income);
   state.unallotted += mine.cash + mine.residual;
   state.receivable += mine.receivable;
   state.payable += mine.payable;
@@ -126,6 +132,7 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
   holding.allotted -= released.amount;
   holding.stake.cash -= released.amount;
   state.unallotted += released.amount;
+  if (!holding.group) add_income(holding.income, -released.amount);  // a group's pool still funds its members
   if (!state.withdrawal || state.withdrawal->key != released.key) {
     if (holding.group) state.groups.at(*holding.group).pool += released.amount;
     else if (!is_plan_step(released.key))
@@ -207,6 +214,7 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
 
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
+  if (updated.reason == LedgerReason::withdrawal && updated.amount < Money{}) add_income(state.income, updated.amount);
   if (state.progress) state.progress->settled_distance = {};
   TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses || updated.value_at ||
                updated.rebooked);  // corrections may overdraw

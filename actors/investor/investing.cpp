@@ -1,6 +1,8 @@
 // The steps of a plan for one investor. Each applies the allocation rule, and turns its result into allotments and requests.
 //
 //   deposit     gather --> deposit
+//   income      income --> reinvest, which work like those two
+//   fees        fee_sale (fee_sale.cpp)
 //   rebalance   pause --> move (lot_moves.cpp) --> sale --> purchase
 //   payout      the withdrawal (plan_payout.hpp) --> restore --> refill
 //   lost days   enrol --> settle (lost_capital.cpp)
@@ -15,13 +17,18 @@ namespace tally {
 void PlanStep::run() {
   const bool counts_lots = allocates_lots(moment_.rules);
   if (state_.insolvent && due_.step != InvestmentStep::sale && due_.step != InvestmentStep::recall) return;
-  if (due_.digest != 0 && holds_products(moment_.rules)) readmit_held_parts();
+  if (due_.digest != 0 && due_.step != InvestmentStep::fee_sale && holds_products(moment_.rules)) readmit_held_parts();
   switch (due_.step) {
     case InvestmentStep::gather:
+    case InvestmentStep::income:
       gather_remainders();
       break;
     case InvestmentStep::deposit:
+    case InvestmentStep::reinvest:
       counts_lots ? invest_deposit() : legacy_invest();
+      break;
+    case InvestmentStep::fee_sale:
+      sell_for_fees();
       break;
     case InvestmentStep::sale:
       counts_lots ? sell_for_rebalance() : legacy_sell();
@@ -61,27 +68,38 @@ PlanAllocation PlanStep::allocation_for(Flow flow, Money cash) const {
   std::vector<SourceDirection> held;  // they get no signal to wait for
   for (const SourceDirection& open : due_.sources)
     if (waits && open.source == holding_source()) held.push_back(open);
-  return {state_, portfolio_, {flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit}};
+  AllocationInputs inputs{flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit};
+  inputs.reinvests = is_income_step(due_.step);
+  return {state_, portfolio_, inputs};
 }
 
-// ---- a deposit
+// ---- a deposit, or income
 
 void PlanStep::gather_remainders() {
-  const Money amount = round_down_cash(std::min(row_.amount, spare_cash()));
-  if (amount == Money{}) return;
-  PlanAllocation allocation = allocation_for(Flow::gather, spare_cash() - amount);
+  const bool reinvests = is_income_step(due_.step);
+  Money outside;
+  for (const Member& other : portfolio_.others)
+    if (const Money income = reinvests ? round_down_cash(income_outside_plan(other)) : Money{}; income > Money{}) {
+      request_reduction(other, ResizeKind::spare, other.equity - income);
+      outside += income;
+    }
+  const Money cash = spare_cash() + outside;
+  const Money amount = round_down_cash(std::min(row_.amount + state_.progress->gathered + outside, cash));
+  if (amount == Money{} && !reinvests) return;
+  PlanAllocation allocation = allocation_for(Flow::gather, cash - amount);
   allocate_by_weight(allocation.parts, {Flow::gather, due_.minimum_unit, amount});
   for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
     const Member* member = allocation.places[i].member;
-    if (allocation.change(i) < Money{} && !member->holding->group)
-      request_reduction(*member, ResizeKind::spare, allocation.parts[i].capital);
+    if (allocation.change(i) >= Money{} || member->holding->group) continue;
+    const Money unpaid = equity(member->holding->stake, mark_of(state_, member->product)) - member->equity;
+    request_reduction(*member, ResizeKind::spare, allocation.parts[i].capital + unpaid);
   }
 }
 
 void PlanStep::invest_deposit() {
   const Money gathered = state_.progress && state_.progress->deposit == due_.key ? state_.progress->gathered : Money{};
   const Money amount = round_down_cash(std::min(row_.amount + gathered, spare_cash()));
-  if (amount == Money{}) return;
+  if (amount == Money{} && !is_income_step(due_.step)) return;
   PlanAllocation allocation = allocation_for(Flow::deposit, spare_cash() - amount);
   allocate_by_weight(allocation.parts, {Flow::deposit, due_.minimum_unit, amount});
   fund_parts(allocation);

@@ -42,7 +42,7 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
@@ -108,6 +108,7 @@ struct Investor {
     SlotStatus slot = SlotStatus::free;
     Boxed<PlanLink> plan{};
     bool was_refunded = false;  // its addition was denied (see note_denied_addition())
+    Money income{};             // paid since its last purchase, and not released
 
     // Shares from a merger belong to the group until they are sold, but their subscription is no member and uses no slot.
     bool is_member_of(GroupId name) const { return group == name && source != delivery_source(); }
@@ -165,7 +166,7 @@ struct Investor {
   struct PlanProgress {
     IdempotencyKey deposit{};  // the newest one for which remainders were gathered
     IdempotencyKey gather_step{};  // that step, or the sales after a payout
-    Money gathered{};              // the capital that it has released
+    Money gathered{};              // the capital that it has released, and the income in the free cash
     std::vector<SourceDirection> sources{};  // those that were open at the payout
     std::uint64_t prices = 0;  // a digest of the prices and weights of the last rebalance
     Money settled_distance{};  // these two as in its ResizeRequested
@@ -194,6 +195,7 @@ struct Investor {
     RecentDeposits confirmed{};  // those that were announced; not used since rules 10
     Boxed<PlanProgress> progress{};
     std::set<SubscriptionId> lost_traders{};  // the owners of trades that a restored journal had lost
+    Money income{};  // paid into the free cash, and not invested or withdrawn since
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -281,7 +283,7 @@ BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, a
 BOOST_DESCRIBE_STRUCT(Investor::Content, (), (what, subscription, source, product, amount, immediate, terms, entry, digest))
 BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
                       (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
-                       currency_differs, auto_convert, group, slot, plan, was_refunded))
+                       currency_differs, auto_convert, group, slot, plan, was_refunded, income))
 BOOST_DESCRIBE_STRUCT(Investor::PlanLink, (), (limits, retired, rolled_from))
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
@@ -295,7 +297,7 @@ BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
                        queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed, progress,
-                       lost_traders))
+                       lost_traders, income))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);

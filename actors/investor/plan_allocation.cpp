@@ -117,6 +117,10 @@ class AllocationBuilder {
     const SourceDirection* source = part ? open_source(part->planned->source, member.product) : nullptr;
     AllocationPart share{weight, equity, std::clamp(locked_in(member), Money{}, equity)};
     if (lot.value > Money{}) count_lots(share, part, member, lot, source);
+    if (const Investor::Holding* holding = member.holding; holding && inputs_.reinvests) {
+      share.income = holding->income;
+      share.keeps_income = holding->group || holding->stake.foreign || holding->loss_limit;
+    }
     result_.parts.push_back(share);
     result_.places.push_back({part, &member, lot.lot, source != nullptr});
     if (inputs_.flow == Flow::payout && source && share.held > 0)
@@ -221,6 +225,11 @@ bool PlanAllocation::trades() const {
 Money investable_cash(const Investor::State& state, Money reserved) {
   const Money cash = investor_checks::allottable(state) - investor_checks::total_debt(state);
   return cash > Money{} ? std::max(cash - reserved, Money{}) : cash;
+}
+
+Money income_outside_plan(const PlanPortfolio::Member& other) {
+  if ((!other.is_dropped() && !other.is_delivered()) || other.holding->group) return {};
+  return std::clamp(other.holding->stake.cash - other.holding->stake.payable, Money{}, other.holding->income);
 }
 
 // Fees that have only accrued need no cash yet. Without a debt, a hundredth of the equity also allows for past trading costs.

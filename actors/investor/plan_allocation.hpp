@@ -18,6 +18,7 @@ struct AllocationInputs {
   std::span<const LotTerms> lots;
   std::span<const SourceDirection> sources;
   bool allows_credit = true;
+  bool reinvests = false;  // the parts get their income
 };
 
 // Its pointers are valid as long as the portfolio is.
@@ -41,6 +42,9 @@ struct PlanAllocation {
 
 // The free cash that a plan may invest, without the `reserved` deposits. It is negative if the investor owes cash.
 Money investable_cash(const Investor::State& state, Money reserved);
+
+// The paid income that a dropped or imported holding gives to the plan.
+Money income_outside_plan(const PlanPortfolio::Member& other);
 
 // By how much the lots may exceed the equity before a rebalance must sell one.
 Money tolerated_overdraft(const Investor::State& state, Money due_fees);

@@ -30,7 +30,10 @@ PlanStep::PlanStep(const Investor::State& state, const InvestmentDue& due, const
       out_(out),
       key_(plan_step_key(due.number)),
       portfolio_(portfolio_of(state, due.plan)),
-      request_{due.number, due.key, due.by, due.step, row.investor, {}, due.minimum_unit, moment.now} {}
+      request_{due.number, due.key, due.by, due.step, row.investor, {}, due.minimum_unit, moment.now} {
+  const bool invests_new_money = due.step == InvestmentStep::deposit || is_gathering_step(due.step) || is_income_step(due.step);
+  if (invests_new_money && reinvests_income(moment.rules)) portfolio_ = without_receivables(std::move(portfolio_));
+}
 
 // The equity to which the plan's weights apply, excluding free cash.
 Money PlanStep::planned_equity() const {

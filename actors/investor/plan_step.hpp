@@ -34,6 +34,9 @@ class PlanStep {
   void fund_parts(const PlanAllocation& allocation);
   void fund_part(Part& part, const PlanAllocation& allocation, std::size_t first, Money change);
 
+  // ---- fee_sale.cpp
+  void sell_for_fees();
+
   // ---- before a rebalance's sales (lot_moves.cpp)
   struct Receiver {
     Part* part;

@@ -161,6 +161,16 @@ PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& p
   return portfolio;
 }
 
+PlanPortfolio without_receivables(PlanPortfolio portfolio) {
+  for (PlanPortfolio::Part& part : portfolio.parts)
+    for (PlanPortfolio::Member& member : part.members) {
+      const Money unpaid = member.holding ? receivables(member.holding->stake) : Money{};
+      member.equity -= unpaid;
+      part.equity -= unpaid;
+    }
+  return portfolio;
+}
+
 SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& part) {
   SubscriptionTerms ceiling = part.terms;
   // A held part has no stop, so a ceiling of 2 % on the loss at a stop would leave 98 % of it in cash.
@@ -215,9 +225,14 @@ void Investor::evolve(State& state, const InvestmentDue& due) {
     if (!holding.currency_differs) see_rate(holding.stake, mark->rate);
   }
   link_matching_holdings(state, due.plan);
-  if (due.step != InvestmentStep::gather && due.step != InvestmentStep::move && !is_sale_step(due.step)) return;
+  if (due.step == InvestmentStep::purchase) state.income = {};
+  if (!is_gathering_step(due.step) && due.step != InvestmentStep::move && !is_sale_step(due.step)) return;
   PlanProgress& progress = state.progress ? *state.progress : state.progress.emplace();
-  if (due.step == InvestmentStep::gather) return void(progress = {due.key, plan_step_key(due.number)});
+  if (is_gathering_step(due.step)) {
+    progress = {due.key, plan_step_key(due.number)};
+    if (due.step == InvestmentStep::income) progress.gathered = std::exchange(state.income, {});
+    return;
+  }
   if (due.step == InvestmentStep::restore) progress = {.gather_step = plan_step_key(due.number), .sources = due.sources};
   if (due.step != InvestmentStep::move) progress.moves.clear();
   if (const std::uint64_t prices = price_digest(due); std::exchange(progress.prices, prices) != prices)

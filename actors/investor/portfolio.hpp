@@ -47,6 +47,9 @@ struct PlanPortfolio {
 
 PlanPortfolio portfolio_of(const Investor::State& state, const InvestmentPlan& plan);
 
+// The parts' equities as new money sees them, because a dividend that is only announced pays for nothing.
+PlanPortfolio without_receivables(PlanPortfolio portfolio);
+
 // The part's terms, within the investor's ceilings and the lower settings that were chosen for this subscription.
 SubscriptionTerms planned_terms(const Investor::State& state, const PlanPart& part, const Investor::Holding* holding);
 SubscriptionTerms planned_ceiling(const Investor::State& state, const PlanPart& part);

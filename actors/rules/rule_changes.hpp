@@ -388,4 +388,9 @@ constexpr bool replaces_old_marks(std::uint16_t rules) { return rules >= 10; }
 
 // ---- rules 11 ----
 
+// A plan can reinvest income, and fees can be collected. New money buys nothing with income that is only announced.
+constexpr bool reinvests_income(std::uint16_t rules) { return rules >= 11; }
+// A seller's fraction of a lot is settled with the product's other holders, and not only among leavers.
+constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
+
 }  // namespace tally

@@ -83,7 +83,9 @@ void retry_entry(const State& state, Quantity target, const Moment& moment, Outl
   const bool adds_to_open_position = is_growing(state) && held(state) != Quantity{} && !unwanted(state);
   const bool will_convert =
       adds_to_open_position && state.auto_convert && state.foreign && state.pair && !state.resize->converted;
-  Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment, will_convert);
+  const bool invests_new_money = adds_to_open_position && state.resize->by.empty() && reinvests_income(moment.rules);
+  const Money capital = intent.virtual_capital - (invests_new_money ? receivables(state) : Money{});
+  Sized sized = size_entry(state, state.price, capital, is_stale(*state.heard, moment), moment, will_convert);
   if (sign(held(state)) != state.heard->direction.value) {
     intent.close = -held(state);
     return emit_entry(state, std::move(intent), sized, moment, out);

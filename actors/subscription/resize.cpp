@@ -81,6 +81,7 @@ bool advance_purchase(const State& state, const Moment& moment, Outlet& out) {
 Quantity size_to_keep(const State& state) {
   const Subscription::Resize& resize = *state.resize;
   if (resize.size) return *resize.size;
+  if (resize.kind == ResizeKind::raise) return abs(state.position);  // another trade has made its size obsolete
   if (resize.kind == ResizeKind::trim || !state.stop_loss_ratio)
     return abs(affordable_part(state, state.position, {}, resize.capital));
   return size_with_capital(state, resize.capital, *state.stop_loss_ratio);
@@ -98,10 +99,13 @@ void finish_sale(const State& state, const RuleId& refusal, const Moment& moment
   const Money current_equity = equity(state, state.price);
   Money wanted = resize.kind == ResizeKind::shrink ? std::max(resize.surplus, current_equity - resize.capital) : resize.surplus;
   if (state.loss_limit) wanted = std::min(wanted, current_equity - resize.capital);
-  if (state.foreign && !resize.converted && wanted >= resize.minimum_unit)
-    if (const Quantity sale = currency_to_sell(state, wanted - cash_without_conversion(state, leverage_allowed(state)));
-        sale > Quantity{})
+  const bool raises = resize.kind == ResizeKind::raise;
+  if (raises) wanted = {};
+  if (state.foreign && !resize.converted && (raises || wanted >= resize.minimum_unit)) {
+    const Money missing = raises ? resize.capital - state.cash : wanted - cash_without_conversion(state, leverage_allowed(state));
+    if (const Quantity sale = currency_to_sell(state, missing); sale > Quantity{})
       return sell_currency(state, sale, resize.key, moment, out);
+  }
   if (const Money amount = whole_units(std::min(wanted, free_cash(state)), resize.minimum_unit).whole; amount > Money{})
     out(CapitalReleased{plan_step_key(resize.number), state.investor, SubscriptionId(moment.self), amount, true, moment.now});
   end_resize(state, refusal, moment, out);

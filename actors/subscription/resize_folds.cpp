@@ -152,9 +152,10 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   if (own_row.mark != Price{}) see_price(state, own_row.mark, "rebalance", request.at);
   if (!state.currency_differs) see_rate(state, own_row.rate);
   resize.phase = ResizePhase::due;
-  resize.surplus = equity(state, state.price) - own_row.capital;
+  const bool raises = own_row.kind == ResizeKind::raise;
+  if (!raises) resize.surplus = equity(state, state.price) - own_row.capital;
   if (const auto kept = std::ranges::find(request.kept, own_row.subscription, &KeptPosition::subscription);
-      kept != request.kept.end())
+      kept != request.kept.end() && !(raises && works(state)))
     resize.size = kept->size;
   resize.buys_afterwards = was_buying && own_row.kind == ResizeKind::release;
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;

@@ -25,7 +25,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
 
   using Inputs =
       inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,
@@ -37,14 +37,15 @@ struct Treasury {
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
-             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions>;
+             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, ReinvestIncome, CollectFees,
+             IntentCreated>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
              VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched,
              CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
              ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld,
-             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue, LostEntriesChecked>;
+             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue, LostEntriesChecked, ReinvestmentChosen>;
   using State = TreasuryState;
 
   // While a payout is open, watches every price change of a held product. If close-out is enabled, watches for any move that
@@ -101,6 +102,8 @@ struct Treasury {
   static void decide(const State&, const FollowPlan&, const Moment&, Out<Events>&);
   static void decide(const State&, const KeepCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const RebalanceInvestors&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ReinvestIncome&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CollectFees&, const Moment&, Out<Events>&);
   // This input and the next only trigger follow_up().
   static void decide(const State&, const ResizeEnded&, const Moment&, Out<Events>&) {}
   static void decide(const State&, const WithdrawalSettled&, const Moment&, Out<Events>&) {}
@@ -155,6 +158,7 @@ struct Treasury {
   static void evolve(State&, const PlanSet&);
   static void evolve(State&, const PlanFollowed&);
   static void evolve(State&, const CashKept&);
+  static void evolve(State&, const ReinvestmentChosen&);
   static void evolve(State&, const InvestmentDue&);
   static void evolve(State&, const PayoutCleared&);
   static void evolve(State&, const PayoutHeld&);

@@ -14,7 +14,8 @@ constexpr std::string_view quoted_command_start = "`tally ";
 constexpr std::string_view problem_fixing_commands[] = {
     "tally alert ack",           "tally drift resolve",      "tally entity resume",      "tally flatten --subscription",
     "tally period close",        "tally reconcile",          "tally risk resume",        "tally strategy switch",
-    "tally subscription accept", "tally subscription enter", "tally investor rebalance", "tally investor keep-cash"};
+    "tally subscription accept", "tally subscription enter", "tally investor rebalance", "tally investor keep-cash",
+    "tally fee collect",         "tally plan reinvest"};
 
 std::string completed_command(std::string command, const RemedyOptions& options) {
   if (command.ends_with("--help") || command.starts_with("tally broker install")) return command;

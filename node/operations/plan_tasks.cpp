@@ -11,9 +11,9 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
-#include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "node/operations/income_and_fee_tasks.hpp"
 #include "node/operations/small_savings.hpp"
 #include "node/operations/task_list.hpp"
 #include "node/operations/task_text.hpp"
@@ -24,13 +24,6 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t resize_tolerated_ns = 1'200 * ns_per_s;  // longer than the pause between two attempts
-
-// True if the investor's cash is about to change, or if a more urgent task, such as insolvency, applies.
-bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
-  const auto index = treasury.account_index.find(investor);
-  return index == treasury.account_index.end() || treasury.insolvent.contains(index->second) ||
-         treasury.payouts.contains(investor) || treasury.leavers.contains(investor) || has_open_rebalance(treasury, investor);
-}
 
 // The part of `cash` needed to bring the plan's active subscriptions up to their target weights.
 Money cash_needed_for_targets(const Investor::State& state, const InvestmentPlan& plan, Money cash) {
@@ -100,32 +93,6 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
       tasks.add(Code::DEPOSIT_IDLE, name,
                 fmt::format("{} that {} deposited is not invested.", task_amount(treasury, amount), name),
                 fmt::format("{} To leave it as cash, run `tally investor keep-cash {}`.", remedy, name));
-  }
-}
-
-// The fees that would still be due after the next collection.
-Money uncollectable_fees(const TreasuryState& treasury, InvestorId investor) {
-  FeeAssessment collection(treasury, {.effective_at = {}, .collects = true, .doubted = {investor}});
-  collection.add(investor);
-  Money due = unpaid_fees(treasury, investor);
-  for (const FeeBalance& after : collection.balances())
-    for (const FeeLine& line : treasury.fees.balances.at(investor).lines)
-      if (line.balance.kind == after.kind && line.balance.source == after.source) due += after.due - line.balance.due;
-  return due;
-}
-
-void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
-  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
-  for (const InvestorAccount& account : treasury.accounts) {
-    const InvestorId investor = account.investor;
-    if (account.positions.empty() || unpaid_fees(treasury, investor) < minimum_amount || is_cash_unsettled(treasury, investor))
-      continue;
-    if (const Money due = uncollectable_fees(treasury, investor); due >= minimum_amount)
-      tasks.add(Code::FEES_UNPAID, investor.text(),
-                fmt::format("{} owes {} in fees, and has no free cash for them.", investor.text(), task_amount(treasury, due)),
-                fmt::format("To sell enough, run `tally investor rebalance {}`. It also {}.", investor.text(),
-                            plan_of(treasury, investor) ? "applies the plan's edits, and buys and sells back to its weights"
-                                                        : "buys with each subscription's idle cash"));
   }
 }
 
@@ -239,7 +206,7 @@ void add_name_collision_tasks(ShardReading& reading, const TreasuryState& treasu
 void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, payout] : treasury.payouts) {
     const auto is_posted = [&, own = investor](const WaitingInvestment& waiting) {
-      return waiting.investor == own && waiting.step != InvestmentStep::restore &&
+      return waiting.investor == own && waiting.step != InvestmentStep::restore && waiting.step != InvestmentStep::reinvest &&
              !treasury.plans.unposted.contains({own, waiting.key});
     };
     if (has_open_rebalance(treasury, investor) || std::ranges::any_of(treasury.plans.waiting, is_posted))
@@ -284,7 +251,8 @@ HealthProblem refused_resize_task(std::string_view name, const Subscription::Sta
   const bool buys = is_purchase(state.resize->kind);
   const std::string retry =
       buys ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
-           : fmt::format("When the cause is gone, run `tally investor rebalance {}`.", state.investor.text());
+           : fmt::format("When the cause is gone, run `tally {} {}`.",
+                         state.resize->kind == ResizeKind::raise ? "fee collect" : "investor rebalance", state.investor.text());
   return problem_of(
       Code::RESIZE_REFUSED, severity,
       fmt::format("{} could not {} {}, because {} ({}).", name, buys ? "invest its new money in" : "reduce its position in",
@@ -293,11 +261,6 @@ HealthProblem refused_resize_task(std::string_view name, const Subscription::Sta
 }
 
 }  // namespace
-
-bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor) {
-  return std::ranges::any_of(treasury.plans.rebalances,
-                             [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
-}
 
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle,
                                       const BindingsByStrategy& strategies) {
@@ -313,6 +276,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_blocked_part_tasks(reading, account, strategies, tasks);
   add_idle_holding_tasks(reading, treasury, tasks);
   add_unpaid_fee_tasks(treasury, tasks);
+  add_idle_income_tasks(reading, account, tasks);
   add_leftover_tasks(reading, treasury, tasks);
   add_changed_plan_tasks(reading, treasury, tasks);
   add_payout_wait_tasks(treasury, tasks);

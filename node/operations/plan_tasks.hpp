@@ -1,10 +1,10 @@
-// Operator tasks in the status report for money that is not invested as intended: idle deposits and held parts, unpaid fees,
+// Operator tasks in the status report for money that is not invested as intended: idle deposits and held parts,
 // changed or blocked investment plans, and refused or delayed trades for a deposit or a rebalance.
 #pragma once
 
 #include <functional>
 
-#include "actors/treasury/state.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "node/account/plan_obstacles.hpp"
 #include "node/core/health.hpp"
 #include "node/operations/idle_deposits.hpp"
@@ -14,8 +14,6 @@ namespace tally {
 
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle,
                                       const BindingsByStrategy& strategies = {});
-
-bool has_open_rebalance(const TreasuryState& treasury, InvestorId investor);
 
 // An unfinished purchase or sale that resizes a position.
 struct OpenResize {

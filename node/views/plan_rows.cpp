@@ -72,9 +72,7 @@ bool has_other_terms(const Investor::State& state, const PlanPortfolio::Part& pa
   });
 }
 
-// A weight that whole lots cannot meet does not count.
-bool has_correctable_weight(const TreasuryState& treasury, const Investor::State& state, const InvestmentPlan& plan,
-                            const PlanPortfolio& portfolio, Money cash) {
+std::vector<LotTerms> lots_in_use(const TreasuryState& treasury, const Investor::State& state, const PlanPortfolio& portfolio) {
   std::vector<LotTerms> lots;
   for (const PlanPortfolio::Part& part : portfolio.parts)
     for (const PlanPortfolio::Member& member : part.members) {
@@ -84,6 +82,21 @@ bool has_correctable_weight(const TreasuryState& treasury, const Investor::State
         lot.value = proportion_of(lot.value, mark.units(), treasury.markets.at(member.product).price->units());
     }
   std::ranges::sort(lots, {}, &LotTerms::product);
+  return lots;
+}
+
+Money unposted_deposits(const PlanRegister& plans, InvestorId investor) {
+  Money sum;
+  for (auto deposit = plans.unposted.lower_bound({investor, {}});
+       deposit != plans.unposted.end() && deposit->first.first == investor; ++deposit)
+    sum += deposit->second;
+  return sum;
+}
+
+// A weight that whole lots cannot meet does not count.
+bool has_correctable_weight(const TreasuryState& treasury, const Investor::State& state, const InvestmentPlan& plan,
+                            const PlanPortfolio& portfolio, Money cash) {
+  const std::vector<LotTerms> lots = lots_in_use(treasury, state, portfolio);
   const std::vector<SourceDirection> sources = open_sources(treasury, plan);
   PlanAllocation allocation(state, portfolio,
                             {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit});
@@ -121,11 +134,7 @@ bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investo
   const InvestmentPlan* plan = plan_of(treasury, investor);
   if (!plan) return false;
   const Investor::State state = revalued(reading.state<Investor>(investor.symbol()), treasury, marks);
-  Money pending;
-  const auto& unposted = treasury.plans.unposted;
-  for (auto deposit = unposted.lower_bound({investor, {}}); deposit != unposted.end() && deposit->first.first == investor;
-       ++deposit)
-    pending += deposit->second;
+  const Money pending = unposted_deposits(treasury.plans, investor);
   const Money cash = investable_cash(state, pending), minimum_amount = small_balance_limit(treasury.minimum_unit);
   if (state.holdings.empty()) return cash >= minimum_amount;
   const PlanPortfolio portfolio = portfolio_of(state, *plan);
@@ -141,12 +150,47 @@ bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investo
   return !state.withdrawal && !has_spent_deposit && has_correctable_weight(treasury, state, *plan, portfolio, cash);
 }
 
+Money large_idle_income(ShardReading& reading, Symbol account, InvestorId investor) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const Investor::State& recorded = reading.state<Investor>(investor.symbol());
+  const Money small = Money::from_units(equity_of(treasury, treasury.account_index.at(investor)).units() / 100);
+  Money income = recorded.income;
+  for (const auto& [subscription, holding] : recorded.holdings) income += holding.income;
+  if (income <= small) return {};
+
+  const Investor::State state = revalued(recorded, treasury, {});
+  const InvestmentPlan& plan = *plan_of(treasury, investor);
+  const PlanPortfolio portfolio = without_receivables(portfolio_of(state, plan));
+  const std::vector<LotTerms> lots = lots_in_use(treasury, state, portfolio);
+  std::vector<SourceDirection> sources = open_sources(treasury, plan);
+  if (plan.waits_for_signal) std::erase_if(sources, [](const SourceDirection& open) { return open.source != holding_source(); });
+  const Money cash = investable_cash(state, unposted_deposits(treasury.plans, investor));
+  income = std::min(state.income, cash);  // an overdraft is repaid first
+  PlanAllocation allocation(state, portfolio,
+                            {Flow::deposit, cash - income, treasury.minimum_unit, lots, sources, treasury.allows_credit, true});
+  for (const PlanPortfolio::Member& other : portfolio.others) income += income_outside_plan(other);
+  Money kept;
+  for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
+    AllocationPart& part = allocation.parts[i];
+    if (part.income == Money{}) continue;
+    if (is_resizing(reading.state<Subscription>(allocation.places[i].member->subscription.symbol()))) return {};
+    const Money idle = part.idle_income();
+    (part.keeps_income ? kept : income) += idle;
+    if (!part.keeps_income) part.locked = part.equity -= idle;
+  }
+  income = whole_units(std::max(income, Money{}), treasury.minimum_unit).whole;
+  if (income + kept <= small) return {};
+  allocate_by_weight(allocation.parts, {Flow::deposit, treasury.minimum_unit, income});
+  return allocation.trades() ? income + kept : Money{};
+}
+
 std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only,
                                const NewestMarks& marks) {
   const PlanRegister& plans = reading.state<Treasury>(account).plans;
   std::vector<PlanRow> rows;
   for (const auto& [name, plan] : plans.offered) {
     PlanRow row{plan};
+    row.reinvest = reinvestment_of(plans, name);
     for (const PlanPart& part : plan.parts) row.cash_weight -= part.weight;
     for (const auto& [investor, follower] : plans.followers) {
       if (follower.plan != name || (only && *only != investor.text())) continue;

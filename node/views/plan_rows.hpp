@@ -11,8 +11,9 @@ struct PlanRow : InvestmentPlan {
   Ratio cash_weight = Ratio::whole(1);
   std::vector<InvestorId> investors{};
   std::vector<InvestorId> differing{};  // investors who need a rebalance to match the plan
+  std::optional<bool> reinvest{};       // none: nobody has decided, so income stays cash
 };
-BOOST_DESCRIBE_STRUCT(PlanRow, (InvestmentPlan), (cash_weight, investors, differing))
+BOOST_DESCRIBE_STRUCT(PlanRow, (InvestmentPlan), (cash_weight, investors, differing, reinvest))
 
 // If `only` is set, returns just that investor's plan, and lists no other investor.
 std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std::optional<std::string>& only = {},
@@ -21,6 +22,9 @@ std::vector<PlanRow> plan_rows(ShardReading& reading, Symbol account, const std:
 // Whether a rebalance would change the investor's parts or terms, or would correct a weight that is more than five percentage
 // points off. `marks` may be newer than the journal's.
 bool differs_from_plan(ShardReading& reading, Symbol account, InvestorId investor, const NewestMarks& marks = {});
+
+// A follower's paid income that is not invested, if it is above 1 % of their equity and would buy something. Otherwise zero.
+Money large_idle_income(ShardReading& reading, Symbol account, InvestorId investor);
 
 // Derives plan parts from an investor's portfolio, one for each active subscription or group with equity. A weight is the part's
 // fraction of those equities plus the free cash. `marks` may be newer than the journal's.

@@ -9,9 +9,14 @@
 
 namespace tally {
 
-inline IdempotencyKey plan_step_key(std::uint64_t number) {
-  return IdempotencyKey(std::string(plan_step_key_prefix) + std::to_string(number));
+// The keys of the trades that no payment or signal has caused. A trace reads the cause from them.
+inline constexpr std::string_view income_key_prefix = "income:", fee_sale_key_prefix = "fee-sale:";
+
+inline IdempotencyKey numbered_key(std::string_view prefix, std::uint64_t number) {
+  return IdempotencyKey(std::string(prefix) + std::to_string(number));
 }
+
+inline IdempotencyKey plan_step_key(std::uint64_t number) { return numbered_key(plan_step_key_prefix, number); }
 
 inline bool is_plan_step(const IdempotencyKey& key) { return decode_key(key).role == KeyRole::plan_step; }
 

@@ -81,6 +81,7 @@ void Treasury::evolve(State& state, const FactMismatched& mismatch) {
 void Treasury::evolve(State& state, const CashAttributed& cash) {
   update_booking_register(state, cash);
   track_unconfirmed_income(state, cash);
+  update_plan_register(state, cash);
   state.sequence = cash.sequence;
   const bool is_charge = cash.kind == FactKind::account_charge && cash.fact != 0 && values_missed_days(state.rules);
   for (const CashRow& row : cash.rows) {

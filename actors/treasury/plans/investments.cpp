@@ -5,6 +5,7 @@
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/plans/restore_hold.hpp"
@@ -16,15 +17,19 @@ bool is_deposit_in_transit(const PlanRegister& plans, const WaitingInvestment& w
   return plans.unposted.contains({waiting.investor, waiting.key});
 }
 
+// Income that an operator or a pay date has booked counts as paid when the broker's balance shows it.
+bool awaits_income(const CashProof& proof, const WaitingInvestment& waiting) {
+  const auto added = proof.new_income.find(waiting.investor);
+  return waiting.step == InvestmentStep::reinvest && !waiting.gathered &&
+         ((added != proof.new_income.end() && added->second > Money{}) || unconfirmed_income(proof, waiting.investor) > Money{});
+}
+
 bool can_invest(const TreasuryState& state, const WaitingInvestment& waiting) {
-  const auto includes_investor = [&](const auto& open) {
-    return std::ranges::binary_search(open.second.investors, waiting.investor);
-  };
   // A recall step cancels the purchases of a reversed deposit. It need not wait for a withdrawal whose sales are complete.
   const auto payout = state.payouts.find(waiting.investor);
   if (payout != state.payouts.end() && !(waiting.step == InvestmentStep::recall && payout->second.due)) return false;
-  return !is_deposit_in_transit(state.plans, waiting) && std::ranges::none_of(state.plans.rebalances, includes_investor) &&
-         !holder_of_moved_deposit(state, waiting);
+  return !is_deposit_in_transit(state.plans, waiting) && !has_open_rebalance(state, waiting.investor) &&
+         !holder_of_moved_deposit(state, waiting) && !awaits_income(state.proof, waiting);
 }
 
 // Each step needs the result of its investor's previous one, so an investor has one step in a round.
@@ -38,6 +43,7 @@ std::vector<const WaitingInvestment*> investments_of_round(const TreasuryState& 
 }
 
 InvestmentStep next_step_of(const TreasuryState& state, const WaitingInvestment& waiting) {
+  if (waiting.step == InvestmentStep::reinvest && !waiting.gathered) return InvestmentStep::income;
   const bool gathers = allocates_lots(state.rules) && waiting.step == InvestmentStep::deposit && !waiting.gathered &&
                        state.accounts[state.account_index.at(waiting.investor)].subscriptions.size() > 1;
   return gathers ? InvestmentStep::gather : waiting.step;
@@ -50,6 +56,16 @@ std::set<ProductId> products_of_plan(const InvestmentPlan& plan) {
 }
 
 }  // namespace
+
+std::optional<bool> reinvestment_of(const PlanRegister& plans, PlanId plan) {
+  const auto found = plans.reinvests.find(plan);
+  return found == plans.reinvests.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool has_open_rebalance(const TreasuryState& state, InvestorId investor) {
+  return std::ranges::any_of(state.plans.rebalances,
+                             [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); });
+}
 
 Money unpaid_fees(const TreasuryState& state, InvestorId investor) {
   Money sum;
@@ -85,7 +101,7 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
   }
   if (!plan || !allocates_lots(state.rules)) return due;
   std::set<ProductId> products = products_of_plan(*plan);
-  if (step == InvestmentStep::restore)  // it may sell a part that the plan has dropped
+  if (step == InvestmentStep::restore || step == InvestmentStep::fee_sale)  // these may sell outside the plan
     for (const ProductMark& mark : due.marks) products.insert(mark.product);
   for (const ProductId product : products) due.lots.push_back(current_lot_terms(state, product));
   due.sources = open_sources(state, *plan);
@@ -121,7 +137,8 @@ void make_due_investments(TreasuryDraft& draft) {
   const std::vector<const WaitingInvestment*> round = investments_of_round(state);
   std::vector<InvestorId> depositors;
   for (const WaitingInvestment* waiting : round)
-    if (waiting->step == InvestmentStep::deposit && !waiting->gathered) depositors.push_back(waiting->investor);
+    if ((waiting->step == InvestmentStep::deposit || waiting->step == InvestmentStep::reinvest) && !waiting->gathered)
+      depositors.push_back(waiting->investor);
   std::ranges::sort(depositors);
   if (allocates_lots(state.rules)) collect_unpaid_fees(depositors, false, draft);
 

@@ -2,6 +2,8 @@
 // invested, and which rebalances are in progress.
 #include <algorithm>
 
+#include "actors/rules/epoch.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
@@ -50,6 +52,15 @@ bool drop_waiting_investment(PlanRegister& plans, InvestorId investor, const Ide
                        [&](const WaitingInvestment& waiting) { return waiting.investor == investor && waiting.key == key; }) > 0;
 }
 
+// One waiting investment covers all of an investor's income.
+void queue_income(PlanRegister& plans, InvestorId investor, std::uint64_t number, Time at) {
+  const auto is_queued = [&](const WaitingInvestment& waiting) {
+    return waiting.investor == investor && waiting.step == InvestmentStep::reinvest && !waiting.gathered;
+  };
+  if (std::ranges::none_of(plans.waiting, is_queued))
+    plans.waiting.push_back({investor, numbered_key(income_key_prefix, number), InvestmentStep::reinvest, {}, at});
+}
+
 // `investors` must be sorted.
 void drop_from_rebalances(PlanRegister& plans, const std::vector<InvestorId>& investors) {
   for (auto& [number, rebalance] : plans.rebalances) {
@@ -94,6 +105,23 @@ void cancel_restoring_sales(TreasuryState& state, const BookingReversed& reverse
   if (allocates_lots(state.rules)) drop_waiting_investment(state.plans, reversed.investor, key);
   if (std::erase_if(state.plans.rebalances, is_its_sale) > 0)
     state.plans.waiting.push_back({reversed.investor, key, InvestmentStep::restore, {}, reversed.at});
+}
+
+// The collection stays open for the investors who still have to sell.
+void record_fee_sale(TreasuryState& state, const InvestmentDue& due) {
+  PlanRegister& plans = state.plans;
+  record_plan_command_key(state, due.key, due.digest);
+  OpenRebalance collection{due.key, due.by, due.plan, {}, 0, due.at, InvestmentStep::fee_sale, {}, 1};
+  std::vector<InvestorId> investors;
+  for (const InvestmentRow& row : due.rows) {
+    investors.push_back(row.investor);
+    if (row.amount > Money{}) collection.investors.push_back(row.investor);
+  }
+  for (const auto& [number, open] : plans.rebalances)
+    if (!investors.empty() && std::ranges::binary_search(open.investors, investors.front()))
+      collection.fee_sales += open.fee_sales;
+  drop_from_rebalances(plans, investors);
+  if (!collection.investors.empty()) plans.rebalances[due.number] = std::move(collection);
 }
 
 void record_deposits_in_transit(TreasuryState& state) {
@@ -249,6 +277,32 @@ void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled
     state.plans.waiting.push_back({settled.investor, settled.key, InvestmentStep::restore, from_cash, settled.at});
 }
 
+// Interest that is credited daily is invested once a week.
+void update_plan_register(TreasuryState& state, const CashAttributed& cash) {
+  PlanRegister& plans = state.plans;
+  if (plans.reinvests.empty() || !is_reinvestable(cash.kind) || (cash.fact == 0 && utc_day_number(cash.effective_at) % 7 != 0))
+    return;
+  for (const CashRow& row : cash.rows)
+    if (const auto follower = plans.followers.find(row.investor);
+        row.cash > Money{} && follower != plans.followers.end() && reinvestment_of(plans, follower->second.plan) == true)
+      queue_income(plans, row.investor, cash.sequence, cash.at);
+}
+
+void Treasury::evolve(State& state, const ReinvestmentChosen& chosen) {
+  PlanRegister& plans = state.plans;
+  record_plan_command_key(state, chosen.key, chosen.digest);
+  if (chosen.when != Reinvestment::once) plans.reinvests[chosen.plan] = chosen.when == Reinvestment::always;
+  for (const auto& [investor, follower] : plans.followers) {
+    if (follower.plan != chosen.plan || !state.account_index.contains(investor)) continue;
+    if (chosen.when != Reinvestment::never)
+      queue_income(plans, investor, fingerprint_of(chosen.key.text()), chosen.at);
+    else
+      std::erase_if(plans.waiting, [own = investor](const WaitingInvestment& waiting) {
+        return waiting.investor == own && waiting.step == InvestmentStep::reinvest && !waiting.gathered;
+      });
+  }
+}
+
 void Treasury::evolve(State& state, const SignalReceived& signal) {
   PlanRegister& plans = state.plans;
   const std::pair key(signal.source, signal.product);
@@ -270,7 +324,10 @@ void Treasury::evolve(State& state, const SignalReceived& signal) {
 void Treasury::evolve(State& state, const PlanSet& set) {
   PlanRegister& plans = state.plans;
   record_plan_command_key(state, set.key, set.digest);
-  if (set.action == PlanAction::remove) return void(plans.offered.erase(set.plan.name));
+  if (set.action == PlanAction::remove) {
+    plans.reinvests.erase(set.plan.name);
+    return void(plans.offered.erase(set.plan.name));
+  }
   if (plans.offered.empty()) record_deposits_in_transit(state);
   if (std::exchange(plans.offered[set.plan.name], set.plan).parts == set.plan.parts) return;
   for (auto& [investor, follower] : plans.followers) {
@@ -333,9 +390,10 @@ void Treasury::evolve(State& state, const InvestmentDue& due) {
   if (due.step == InvestmentStep::enrol) return void(state.restore.to_enrol.erase(due.rows.front().investor));
   if (due.step == InvestmentStep::settle && !due.key.empty()) return;  // a lost payout or rebalance
   if (due.step == InvestmentStep::settle) return drop_spent_deposits(state, due.rows.front().investor, due.rows.front().amount);
-  if (due.step == InvestmentStep::deposit || due.step == InvestmentStep::recall)
+  if (due.step == InvestmentStep::deposit || due.step == InvestmentStep::reinvest || due.step == InvestmentStep::recall)
     return void(drop_waiting_investment(plans, due.rows.front().investor, due.key));
-  if (due.step == InvestmentStep::gather) {
+  if (due.step == InvestmentStep::fee_sale) return record_fee_sale(state, due);
+  if (is_gathering_step(due.step)) {
     const auto is_this = [&](const WaitingInvestment& waiting) {
       return waiting.investor == due.rows.front().investor && waiting.key == due.key;
     };

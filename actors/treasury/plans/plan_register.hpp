@@ -22,7 +22,7 @@ BOOST_DESCRIBE_STRUCT(PlanFollower, (), (plan, since, differs))
 struct WaitingInvestment {
   InvestorId investor;
   IdempotencyKey key;
-  InvestmentStep step = InvestmentStep::deposit;  // deposit, recall or restore
+  InvestmentStep step = InvestmentStep::deposit;  // deposit, reinvest, recall or restore
   Money amount;
   Time at;
   bool gathered = false;  // the step before a deposit is done
@@ -31,7 +31,7 @@ struct WaitingInvestment {
 };
 BOOST_DESCRIBE_STRUCT(WaitingInvestment, (), (investor, key, step, amount, at, gathered))
 
-// A rebalance that has begun, but whose purchases have not been requested.
+// A rebalance that has begun, but whose purchases have not been requested. The sales after a payout or for fees are one too.
 struct OpenRebalance {
   IdempotencyKey key;
   OperatorId by;
@@ -41,10 +41,12 @@ struct OpenRebalance {
   Time at;
   InvestmentStep next = InvestmentStep::purchase;
   std::vector<InvestorId> flattened{};  // ascending; their next step is a cancellation
+  std::uint32_t fee_sales = 0;          // the rounds of a fee collection so far
 
   bool restores() const { return next == InvestmentStep::refill; }  // it follows a payout, and buys nothing
+  bool collects_fees() const { return next == InvestmentStep::fee_sale; }
 };
-BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, next, flattened))
+BOOST_DESCRIBE_STRUCT(OpenRebalance, (), (key, by, plan, investors, open_sales, at, next, flattened, fee_sales))
 
 // An investor's deposits that an operator has marked to stay in cash.
 struct KeptDeposits {
@@ -69,9 +71,10 @@ struct PlanRegister {
   std::map<std::pair<SignalSourceId, ProductId>, SourceDirection> ended_longs{}, ended_shorts{};
   // The declared dates of deposits that FollowPlan may book.
   std::map<std::pair<InvestorId, IdempotencyKey>, std::string> first_deposits{};
+  std::map<PlanId, bool> reinvests{};  // a plan without a setting keeps its income as cash
 };
 BOOST_DESCRIBE_STRUCT(PlanRegister, (),
                       (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources, ended_longs,
-                       ended_shorts, first_deposits))
+                       ended_shorts, first_deposits, reinvests))
 
 }  // namespace tally

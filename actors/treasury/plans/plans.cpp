@@ -1,6 +1,6 @@
-// The treasury's commands for investment plans (model portfolios): set a plan, follow one, keep a deposit in cash, and rebalance.
-// Each part of a plan gives a weight to one signal source. A part with slots is a group, whose products share one pool of
-// capital.
+// The treasury's commands for investment plans (model portfolios): set a plan, follow one, keep a deposit in cash, rebalance,
+// reinvest income and collect fees. Each part of a plan gives a weight to one signal source. A part with slots is a group, whose
+// products share one pool of capital.
 #include "actors/treasury/plans/plans.hpp"
 
 #include <algorithm>
@@ -81,10 +81,11 @@ std::uint32_t content_digest(Command command) {
 
 // Returns false if the command is a retry or was denied.
 template <class Command>
-bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft) {
+bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft,
+                        bool (*is_offered)(std::uint16_t) = offers_plans) {
   const IdempotencyStatus key_status = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
   if (!passes_command_checks(kind, key_status, command.key, command.by, draft)) return false;
-  if (offers_plans(draft.moment().rules)) return true;
+  if (is_offered(draft.moment().rules)) return true;
   draft(CommandDenied{command.key, Code::UPGRADE_PENDING,
                       "the account still follows an older release's rules. Upgrade every node first"});
   return false;
@@ -139,10 +140,11 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
     return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS, "the investor is being closed. Retry when the payout is booked"};
   for (const auto& [number, rebalance] : state.plans.rebalances)
     if (std::ranges::binary_search(rebalance.investors, command.investor))
-      return FactRefusal{Code::PLAN_IN_USE,
-                         rebalance.restores()
-                             ? "the sales after the investor's withdrawal are under way. Retry when they are filled"
-                             : "a rebalance of the investor is under way. Retry when its sales are filled"};
+      return FactRefusal{
+          Code::PLAN_IN_USE,
+          rebalance.restores()        ? "the sales after the investor's withdrawal are under way. Retry when they are filled"
+          : rebalance.collects_fees() ? "the sales for the investor's fees are under way. Retry when they are filled"
+                                      : "a rebalance of the investor is under way. Retry when its sales are filled"};
   const auto index = state.account_index.find(command.investor);
   const InvestorAccount* account = index == state.account_index.end() ? nullptr : &state.accounts[index->second];
   if (!command.deposit) return account ? std::nullopt : std::optional(unknown_plan_investor(command.investor));
@@ -172,6 +174,29 @@ std::optional<FactRefusal> select_investors_to_rebalance(const TreasuryState& st
   if (investors.empty()) return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS, "a withdrawal is under way. Retry when it is booked"};
   for (const InvestorId investor : investors)
     if (auto doubt = check_valuation(state, state.account_index.at(investor), now)) return doubt;
+  return std::nullopt;
+}
+
+// Groups the investors who owe fees by their plan. Another sale of theirs is left alone, because it may pay those fees.
+std::optional<FactRefusal> select_fee_payers(const TreasuryState& state, const CollectFees& command, Time now,
+                                             std::map<PlanId, std::vector<InvestorId>>& payers) {
+  if (!command.investor.empty() && !command.plan.empty())
+    return FactRefusal{Code::NAME_MISSING, "specify either an investor or a plan, or neither for everybody"};
+  if (!command.investor.empty() && !state.account_index.contains(command.investor))
+    return unknown_plan_investor(command.investor);
+  if (!command.plan.empty() && !state.plans.offered.contains(command.plan)) return unknown_plan(state, command.plan);
+  for (const auto& [investor, index] : state.account_index) {
+    const InvestmentPlan* plan = plan_of(state, investor);
+    const PlanId name = plan ? plan->name : PlanId{};
+    const bool is_chosen = command.investor.empty() ? command.plan.empty() || command.plan == name : command.investor == investor;
+    if (!is_chosen || unpaid_fees(state, investor) <= Money{}) continue;
+    if (state.payouts.contains(investor) || is_being_closed(state, investor) || has_open_rebalance(state, investor)) {
+      if (command.investor.empty()) continue;
+      return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS, "a withdrawal or another sale is under way. Retry when it has ended"};
+    }
+    if (auto doubt = check_valuation(state, index, now)) return doubt;
+    payers[name].push_back(investor);
+  }
   return std::nullopt;
 }
 
@@ -322,6 +347,32 @@ void Treasury::decide(const State& state, const RebalanceInvestors& command, con
   first.digest = content_digest(command);
   draft(std::move(first));
   await_market_for_moves(draft);
+}
+
+// A plan that waits for its approval can have the setting already.
+void Treasury::decide(const State& state, const ReinvestIncome& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (!admit_plan_command(TreasuryCommand::setting, command, draft, reinvests_income)) return;
+  const auto proposes_plan = [&](const BookingHeld& held) { return held.plan && held.plan->plan.name == command.plan; };
+  if (!state.plans.offered.contains(command.plan) && std::ranges::none_of(state.bookings.held, proposes_plan)) {
+    const FactRefusal refused = unknown_plan(state, command.plan);
+    return out(CommandDenied{command.key, refused.rule, refused.reason});
+  }
+  out(ReinvestmentChosen{command.key, command.by, command.plan, command.when, content_digest(command), moment.now});
+}
+
+void Treasury::decide(const State& state, const CollectFees& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (!admit_plan_command(TreasuryCommand::other, command, draft, reinvests_income)) return;
+  std::map<PlanId, std::vector<InvestorId>> payers;
+  if (const auto refused = select_fee_payers(state, command, moment.now, payers))
+    return out(CommandDenied{command.key, refused->rule, refused->reason});
+  if (payers.empty()) payers[PlanId{}];  // an empty step records the key
+  for (const auto& [plan, investors] : payers) {
+    const OpenRebalance collection{command.key, command.by, plan.empty() ? InvestmentPlan{} : state.plans.offered.at(plan),
+                                   {},          0,          moment.now};
+    collect_fees_and_sell(collection, investors, content_digest(command), draft);
+  }
 }
 
 }  // namespace tally

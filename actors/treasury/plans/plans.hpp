@@ -4,6 +4,7 @@
 // Invariants
 // - A deposit is invested once, and only after it is posted (confirmed at the broker).
 // - The purchases of a rebalance are requested together, after all its sales have ended, so that they are netted.
+// - Income is reinvested only after the broker has paid it.
 // - Nothing is invested for an investor who has an open payout.
 #pragma once
 
@@ -21,6 +22,9 @@ FactRefusal unknown_plan(const TreasuryState& state, PlanId plan);
 const InvestmentPlan* plan_of(const TreasuryState& state, InvestorId investor);
 // Whether a KeepCash command has excluded this deposit from investment.
 bool is_kept_deposit(const PlanRegister& plans, InvestorId investor, const IdempotencyKey& deposit);
+// Unset if nobody has decided about the plan's income.
+std::optional<bool> reinvestment_of(const PlanRegister& plans, PlanId plan);
+bool has_open_rebalance(const TreasuryState& state, InvestorId investor);
 // The fees that were charged to the investor, and are not paid yet.
 Money unpaid_fees(const TreasuryState& state, InvestorId investor);
 
@@ -47,6 +51,13 @@ bool continue_rebalance(const OpenRebalance& rebalance, TreasuryDraft& draft);
 // Sets a timer while moves may wait for their market, because the treasury does not decide when a market opens.
 void await_market_for_moves(TreasuryDraft& draft);
 
+// fee_collection.cpp
+// The part of `due` that no announced dividend or interest will cover.
+Money fees_beyond_announced_income(const TreasuryState& state, InvestorId investor, Money due);
+// Pays the investors' fees from their cash, and then requests sales for the rest.
+void collect_fees_and_sell(const OpenRebalance& collection, const std::vector<InvestorId>& investors, std::uint32_t digest,
+                           TreasuryDraft& draft);
+
 void make_due_investments(TreasuryDraft& draft);
 
 // ---- event handlers ----
@@ -57,6 +68,7 @@ void update_plan_register(TreasuryState& state, const BookingReversed& reversed)
 void update_plan_register(TreasuryState& state, const SubscriptionUpdated& moved);
 void update_plan_register(TreasuryState& state, const FillSplit& fill);
 void update_plan_register(TreasuryState& state, const WithdrawalSettled& settled);
+void update_plan_register(TreasuryState& state, const CashAttributed& cash);
 void leave_plan(PlanRegister& plans, InvestorId investor);
 
 }  // namespace tally

@@ -114,6 +114,10 @@ bool continue_rebalance(const OpenRebalance& rebalance, TreasuryDraft& draft) {
     draft.set_deadline("rebalance", rebalance.at + rebalance_timeout_ns);
   const std::vector<InvestorId> ready = investors_ready_in(state, rebalance, draft.now());
   if (ready.empty()) return false;
+  if (rebalance.collects_fees()) {
+    collect_fees_and_sell(rebalance, ready, 0, draft);
+    return true;
+  }
   const std::vector<InvestorId> cancelled = report_cancellations(rebalance, ready, draft);
   InvestmentDue due = cancelled.empty() ? rebalance_step(state, rebalance.next, &rebalance.plan, ready, draft.now())
                                         : rebalance_step(state, InvestmentStep::cancel, &rebalance.plan, cancelled, draft.now());
@@ -138,7 +142,7 @@ void Treasury::evolve(State& state, const LotMoveProposed& proposed) {
 void Treasury::evolve(State& state, const FlattenPositions& command) {
   if (!flatten_ends_rebalances(state.rules) || command.subscriptions.empty()) return;  // a retry lists no subscription
   for (auto& [number, rebalance] : state.plans.rebalances) {
-    if (rebalance.restores()) continue;
+    if (rebalance.restores() || rebalance.collects_fees()) continue;
     std::vector<InvestorId> flattened;
     for (const InvestorId investor : rebalance.investors)
       if (may_buy_in_scope(rebalance, investor, command.scope) || std::ranges::binary_search(rebalance.flattened, investor))

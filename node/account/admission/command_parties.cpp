@@ -22,6 +22,8 @@ CommandParties parties_in(const RebalanceInvestors& c) {
   return c.investor.empty() ? CommandParties{} : CommandParties{.named_investors = {c.investor}};
 }
 
+CommandParties parties_in(const CollectFees& c) { return parties_in(RebalanceInvestors{{}, {}, c.investor}); }
+
 CommandParties parties_in(const SetPlan& c) {
   CommandParties parties;
   for (const PlanPart& part : c.plan.parts)

@@ -90,7 +90,7 @@ class PlanStatus(lifecycle_test.Fund):
         self.assertEqual(self.position("ann"), 98)
         self.bar(SPY=120)
         self.run_line("fee charge")
-        self.assertIn("It also buys", self.tasks("info FEES_UNPAID ann")[0]["remedy"])
+        self.assertIn("`tally fee collect ann", self.tasks("info FEES_UNPAID ann")[0]["remedy"])
         self.run_line("investor deposit ann 500 --keep-cash")
         self.tasks()
 

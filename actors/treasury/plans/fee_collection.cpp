@@ -1,0 +1,40 @@
+// The collection of the fees that are due. Each round pays what the investors' cash covers, and then sells for the rest
+// (actors/investor/fee_sale.cpp). Another round is needed only if a sale has fallen short.
+#include <algorithm>
+
+#include "actors/treasury/plans/plans.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::uint32_t fee_sales_max = 3;
+
+}  // namespace
+
+// Foreign income does not count, because it must be converted before it can pay a fee.
+Money fees_beyond_announced_income(const TreasuryState& state, InvestorId investor, Money due) {
+  for (const SubscriptionId subscription : state.accounts[state.account_index.at(investor)].subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    due -= std::max(book.receivable + std::min(book.cash, Money{}), Money{});
+  }
+  return -whole_units(std::min(-due, Money{}), state.minimum_unit).whole;
+}
+
+void collect_fees_and_sell(const OpenRebalance& collection, const std::vector<InvestorId>& investors, std::uint32_t digest,
+                           TreasuryDraft& draft) {
+  collect_unpaid_fees(investors, true, draft);
+  const TreasuryState& state = draft.state();
+  InvestmentDue due = next_investment(state, InvestmentStep::fee_sale, &collection.plan, draft.now());
+  due.key = collection.key;
+  due.by = collection.by;
+  due.digest = digest;
+  for (const InvestorId investor : investors) {
+    const bool may_sell =
+        collection.fee_sales < fee_sales_max && !check_positions(state, state.account_index.at(investor), draft.now());
+    due.rows.push_back(
+        {investor, may_sell ? fees_beyond_announced_income(state, investor, unpaid_fees(state, investor)) : Money{}});
+  }
+  draft(std::move(due));
+}
+
+}  // namespace tally

@@ -1,0 +1,87 @@
+// Operator tasks for fees that no cash covers, and for income that is not invested.
+#include "node/operations/income_and_fee_tasks.hpp"
+
+#include <fmt/format.h>
+
+#include "actors/rules/payments/small_balance.hpp"
+#include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "node/operations/task_text.hpp"
+#include "node/views/plan_rows.hpp"
+
+namespace tally {
+namespace {
+
+// The fees that would still be due after the next collection.
+Money uncollectable_fees(const TreasuryState& treasury, InvestorId investor) {
+  FeeAssessment collection(treasury, {.effective_at = {}, .collects = true, .doubted = {investor}});
+  collection.add(investor);
+  Money due = unpaid_fees(treasury, investor);
+  for (const FeeBalance& after : collection.balances())
+    for (const FeeLine& line : treasury.fees.balances.at(investor).lines)
+      if (line.balance.kind == after.kind && line.balance.source == after.source) due += after.due - line.balance.due;
+  return due;
+}
+
+}  // namespace
+
+bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
+  const auto index = treasury.account_index.find(investor);
+  return index == treasury.account_index.end() || treasury.insolvent.contains(index->second) ||
+         treasury.payouts.contains(investor) || treasury.leavers.contains(investor) || has_open_rebalance(treasury, investor);
+}
+
+InvestorAmounts uncovered_fees(const TreasuryState& treasury) {
+  InvestorAmounts uncovered;
+  const Money minimum_amount = small_balance_limit(treasury.minimum_unit);
+  for (const InvestorAccount& account : treasury.accounts) {
+    const InvestorId investor = account.investor;
+    if (account.positions.empty() || unpaid_fees(treasury, investor) < minimum_amount || is_cash_unsettled(treasury, investor))
+      continue;
+    const Money due = fees_beyond_announced_income(treasury, investor, uncollectable_fees(treasury, investor));
+    if (due >= minimum_amount) uncovered[investor] = due;
+  }
+  return uncovered;
+}
+
+std::string fee_collection_scope(const InvestorAmounts& uncovered) {
+  return uncovered.size() == 1 ? ' ' + std::string(uncovered.begin()->first.text()) : "";
+}
+
+void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  const InvestorAmounts uncovered = uncovered_fees(treasury);
+  for (const auto& [investor, due] : uncovered)
+    tasks.add(Code::FEES_UNPAID, investor.text(),
+              fmt::format("{} owes {} in fees, and has no free cash for them.", investor.text(), task_amount(treasury, due)),
+              reinvests_income(treasury.rules)
+                  ? fmt::format("To sell just enough, run `tally fee collect{}`.", fee_collection_scope(uncovered))
+                  : fmt::format("To sell enough, run `tally investor rebalance {}`.", investor.text()));
+}
+
+void add_idle_income_tasks(ShardReading& reading, Symbol account, TaskList& tasks) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  if (!reinvests_income(treasury.rules)) return;  // the remedies would be denied
+  std::set<InvestorId> investing;
+  for (const WaitingInvestment& waiting : treasury.plans.waiting)
+    if (waiting.step == InvestmentStep::reinvest) investing.insert(waiting.investor);
+  std::map<PlanId, std::pair<Money, std::vector<std::string>>> idle;
+  for (const auto& [investor, follower] : treasury.plans.followers) {
+    if (reinvestment_of(treasury.plans, follower.plan).has_value() || investing.contains(investor) ||
+        is_cash_unsettled(treasury, investor))
+      continue;
+    const Money income = large_idle_income(reading, account, investor);
+    if (income == Money{}) continue;
+    idle[follower.plan].first += income;
+    idle[follower.plan].second.emplace_back(investor.text());
+  }
+  for (const auto& [plan, owners] : idle)
+    tasks.add(Code::INCOME_IDLE, plan.text(),
+              fmt::format("{} of dividends and interest is not invested in the plan {}. It belongs to {}.",
+                          task_amount(treasury, owners.first), plan.text(), first_names(owners.second)),
+              fmt::format("To invest it, run `tally plan reinvest {0}`. To reinvest from now on, run `tally plan reinvest {0} "
+                          "--always`. To keep income as cash, run `tally plan reinvest {0} --never`.",
+                          plan.text()));
+}
+
+}  // namespace tally
