@@ -177,6 +177,9 @@ inline void if_receiver_accepts(const LotMoveAccepted& accepted, Keys& out) {
   if (accepted.move->signal) out(accepted.move->product);
 }
 inline void to_moving_investor(const LotsMoved& moved, Keys& out) { out(moved.move->investor); }
+inline void if_adds_to_long(const IntentCreated& intent, Keys& out) {
+  if (intent.open > Quantity{} && intent.target > intent.open) out(out.shard());
+}
 inline void if_sales(const ResizeRequested& request, Keys& out) {
   if (is_sale_step(request.step)) out(out.shard());
 }
@@ -464,6 +467,7 @@ using AccountTopology = Topology<
         folds<InvestorClosingStarted, Treasury, keys::of_account>,
         decides<InvestorClosed, Treasury, keys::of_account>,
         decides<LeaverPayoutDue, Investor, keys::of_investor>,
+        folds<IntentCreated, Treasury, keys::if_adds_to_long>,
         decides<WriteOffShortfall, Treasury, keys::of_account>,
         decides<ShortfallWrittenOff, Investor, keys::of_investor>,
         decides<ReleaseReserve, Treasury, keys::of_account>,

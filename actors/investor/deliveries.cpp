@@ -3,8 +3,9 @@
 // the group, and sells the shares to refill the group's cash pool.
 #include <algorithm>
 
+#include "actors/investor/checks.hpp"
 #include "actors/investor/closing.hpp"
-#include "actors/investor/investor.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 
 namespace tally {
@@ -13,6 +14,18 @@ namespace {
 SubscriptionUpdated new_receiver(const IdempotencyKey& key, SubscriptionId name, ProductId product, const Moment& moment) {
   const SubscriptionTerms terms{Ratio::whole(1), Ratio::whole(1), {}, {}, true, false};
   return {key, name, 1, InvestorId(moment.self), delivery_source(), product, terms, moment.now};
+}
+
+// If a subscription has bought a seller's fraction of a lot, the free cash pays what it lacks. A seller gets it from their sale.
+void pay_for_fraction(const Investor::State& state, const PositionsConverted& event, const ConvertedRow& row,
+                      const Moment& moment, Out<Investor::Events>& out) {
+  const Investor::Holding& holding = state.holdings.at(row.subscription);
+  if (!event.currency.empty() || holding.group || state.withdrawal || state.closing || (holding.plan && holding.plan->retired))
+    return;
+  const Money amount = std::min({holding.stake.payable - holding.stake.cash, -row.cash, investor_checks::allottable(state)});
+  if (amount > Money{})
+    out(CapitalAllotted{plan_step_key(fingerprint_of("fraction-" + std::to_string(event.sequence))), row.investor,
+                        row.subscription, amount, moment.now});
 }
 
 }  // namespace
@@ -33,8 +46,11 @@ void Investor::decide(const State& state, const BalancesImported& imported, Row 
 }
 
 void Investor::decide(const State& state, const PositionsConverted& event, Row row, const Moment& moment, Out<Events>& out) {
-  if (event.kind == FactKind::cash_in_lieu) return exit_pooled_fractions(state, moment, out);
   const ConvertedRow& converted_row = event.rows.at(row.index);
+  if (event.kind == FactKind::cash_in_lieu) {
+    if (settles_fractions(moment.rules)) pay_for_fraction(state, event, converted_row, moment, out);
+    return exit_pooled_fractions(state, moment, out);
+  }
   if (converted_row.receiver.empty() || state.holdings.at(converted_row.receiver).version != 0) return;
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));
   SubscriptionUpdated receiver = new_receiver(key, converted_row.receiver, event.into, moment);

@@ -109,6 +109,8 @@ void Investor::evolve(State& state, const PositionsConverted& event, Row row) {
   if (Holding& holding = holding_of(state, mine.subscription); holding.product == event.product) holding.stake.position = mine.after;
   const Price mark = event.mark == Price{} && event.kind == FactKind::split ? event.price : event.mark;
   if (mark != Price{}) state.marks[event.product] = mark;
+  if (event.kind == FactKind::cash_in_lieu && state.withdrawal && !state.closing)  // its fraction of a lot has been settled
+    state.withdrawal->exhausted.erase(mine.subscription);
   Holding& paid = state.holdings[mine.receiver.empty() ? mine.subscription : mine.receiver];
   add_to_buffer(state, paid, add_cash(paid.stake, event.currency, mine.cash, mine.residual));
   if (mine.receiver.empty()) return;

@@ -95,6 +95,7 @@ void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
   }
   holder.position += quantity;
   if (quantity > Quantity{}) holder.peak = holder.position;
+  if (quantity < Quantity{} || holder.position >= holder.awaited) holder.awaited = {};
   holder.traded_at = newest_of(holder.traded_at, at_);
   if (holder.position == Quantity{}) --market_.open;
   auto& positions = state_.accounts[holder.investor].positions;

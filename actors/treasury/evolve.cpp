@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/epoch.hpp"
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
@@ -232,6 +233,8 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
+  book.is_active = updated.terms.active;
+  book.is_retired = !book.is_active && (book.is_retired || is_plan_step(updated.key));
   update_plan_register(state, updated);
 }
 

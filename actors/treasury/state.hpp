@@ -35,8 +35,10 @@ struct InvestorAccount {
   Money unpaid{};                                            // receivables less payables, those of the subscriptions included
   Money payable{};                                           // the payables that no subscription carries
   boost::container::flat_map<std::string, Money> foreign{};  // cash and receivables less payables, by currency
+  IdempotencyKey own_withdrawal{};                           // the last one that no operator requested
 };
-BOOST_DESCRIBE_STRUCT(InvestorAccount, (), (investor, cash, positions, subscriptions, buffer, unpaid, payable, foreign))
+BOOST_DESCRIBE_STRUCT(InvestorAccount, (),
+                      (investor, cash, positions, subscriptions, buffer, unpaid, payable, foreign, own_withdrawal))
 
 // One subscription's balances. Its position is in its product's HeldMarket.
 struct SubscriptionBook {
@@ -52,10 +54,12 @@ struct SubscriptionBook {
   Money payable{};
   ForeignCash foreign{};        // its rate is not used
   std::uint64_t rebalance = 0;  // the number of the rebalance that awaits this subscription's sale, or 0
+  bool is_active = false;
+  bool is_retired = false;  // a plan has dropped it
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionBook, (),
                       (subscription, investor, source, product, leverage_max, in_group, is_receiver, cash, receivable, payable,
-                       foreign, rebalance))
+                       foreign, rebalance, is_active, is_retired))
 
 // A subscription that holds a product, or once did.
 struct ProductHolder {
@@ -63,11 +67,12 @@ struct ProductHolder {
   Quantity position;
   Time traded_at;
   SubscriptionIndex book = 0;
-  Quantity peak{};  // the position after its last increase
+  Quantity peak{};     // the position after its last increase
+  Quantity awaited{};  // the position that a purchase is still to reach, or zero
 
   bool held_since(Time at) const { return position != Quantity{} || traded_at >= at; }
 };
-BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at, book, peak))
+BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at, book, peak, awaited))
 
 // The newest price move that may have been a stock split.
 struct PriceJump {

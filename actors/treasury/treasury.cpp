@@ -13,6 +13,7 @@
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/protection/close_out.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
+#include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/treasury/facts/restatement.hpp"
@@ -189,7 +190,10 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
       continue;
     }
     if (takes_cash && !defers_payment) cleared += amount;
-    pooled = pooled || pool_fractions(state, investor, out);
+    if (settles_fractions(moment.rules))
+      settle_fractions_for_payout(state, payout, out);
+    else
+      pooled = pooled || pool_fractions(state, investor, out);
     authorize_payout(state, payout, solvency[index], defers_payment, out);
   }
   if (scope != ReviewScope::debtors) start_supplementary_payouts(state, out);

@@ -154,6 +154,7 @@ struct Treasury {
   static void evolve(State&, const FlattenPositions&);
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const PaymentDeclared&);
+  static void evolve(State&, const IntentCreated&);
 
   static void evolve(State&, const PlanSet&);
   static void evolve(State&, const PlanFollowed&);

@@ -278,6 +278,10 @@ void Treasury::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   update_pending_transfer(state, updated);
   update_plan_register(state, updated);
+  if (const auto index = state.account_index.find(transfer.investor);
+      transfer.kind == TransferKind::withdrawal && transfer.status <= TransferStatus::approved &&
+      transfer.requested_by.text() == transfer.investor.text() && index != state.account_index.end())
+    state.accounts[index->second].own_withdrawal = transfer.key;
   const BookingKind kind = transfer.is_recorded_deposit() ? BookingKind::deposit : BookingKind::withdrawal;
   if ((kind != BookingKind::deposit && transfer.kind != TransferKind::withdrawal) ||
       transfer.status < TransferStatus::collected || transfer.status > TransferStatus::confirmed)

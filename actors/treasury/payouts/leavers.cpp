@@ -1,11 +1,10 @@
 // Final payouts to leavers, meaning investors whose accounts are closed or being closed.
 //
-// A fraction of a lot cannot be sold, and a fraction of a cent cannot be paid, so the fractions of several leavers are pooled.
+// A fraction of a cent cannot be paid, so the last leaver gets those of the others.
 // Money that becomes available after the closure is paid in a supplementary payout.
 #include "actors/treasury/payouts/leavers.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/small_balance.hpp"
@@ -20,63 +19,6 @@
 
 namespace tally {
 namespace {
-
-bool is_lot_fraction(const HeldMarket& market, Quantity position) {
-  return position != Quantity{} && abs(position) < market.terms.lot;
-}
-
-// `state.leavers` maps to true once the payout has ended. A payout is `due` once its sales are complete.
-bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor) {
-  const auto leaver = state.leavers.find(investor);
-  const auto payout = state.payouts.find(investor);
-  return leaver != state.leavers.end() && (payout == state.payouts.end() ? leaver->second : payout->second.due);
-}
-
-ConvertedRow fraction_transfer_row(const HeldMarket& market, const FactHolder& holder, Quantity after, Money cash) {
-  const WholeUnits parts = whole_units(cash, market.terms.minimum_unit);
-  return {holder.investor, holder.subscription, holder.position, after, {}, {}, parts.whole, parts.residual};
-}
-
-// The rows that transfer leavers' fractional lots to `buyer`. Empty unless the buyer ends up flat or with exactly one lot.
-std::vector<ConvertedRow> fraction_transfer_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
-  std::vector<ConvertedRow> rows;
-  Quantity position = buyer.position;
-  Money paid;
-  for (const FactHolder& seller : present_holders(state, market.terms.product)) {
-    if (seller.subscription == buyer.subscription || !is_lot_fraction(market, seller.position) ||
-        !is_leaver_without_orders(state, seller.investor))
-      continue;
-    const Quantity transferred = std::clamp(position + seller.position, -market.terms.lot, market.terms.lot) - position;
-    rows.push_back(fraction_transfer_row(market, seller, seller.position - transferred, market_value(market, transferred)));
-    position += transferred;
-    paid += market_value(market, transferred);
-    if (is_lot_fraction(market, position)) continue;
-    rows.push_back(fraction_transfer_row(market, buyer, position, -paid));
-    std::ranges::sort(rows, {}, [](const ConvertedRow& row) { return std::tuple(row.investor, row.subscription); });
-    return rows;
-  }
-  return {};
-}
-
-// Each leaver is left with less than one minimum unit of cash. The last investor receives these remainders if they add a whole
-// unit to the payout, which empties the account.
-void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
-  if (state.payouts.size() > 1) return;
-  std::vector<CashRow> rows;
-  Money sum;
-  for (const auto& [investor, index] : state.account_index) {
-    if (investor == departing) continue;
-    const Money equity = equity_of(state, index);
-    if (equity < Money{} || equity >= state.minimum_unit) return;
-    if (!is_leaver_without_orders(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
-    rows.emplace_back(CashRow{investor, {}}).cash = -equity;
-    sum += equity;
-  }
-  if (whole_units(equity_of(state, state.account_index.at(departing)), state.minimum_unit).residual + sum < state.minimum_unit)
-    return;
-  rows.insert(std::ranges::lower_bound(rows, departing, {}, &CashRow::investor), CashRow{departing, {}})->cash = sum;
-  emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
-}
 
 // The investor's cash, plus the foreign cash that can be converted in whole lots of the currency pair.
 Money payable_cash_balance(const TreasuryState& state, const InvestorAccount& account) {
@@ -97,31 +39,31 @@ Money payable_cash_balance(const TreasuryState& state, const InvestorAccount& ac
 
 }  // namespace
 
-// Lets the departing investor buy other leavers' fractions of one product to complete a lot. Returns true if positions moved.
-bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
-  const auto leaver = state.leavers.find(departing);
-  if (!pays_fractions_at_closing(draft.moment().rules) || leaver == state.leavers.end() || leaver->second) return false;
-  for (const SubscriptionId subscription : state.accounts[state.account_index.at(departing)].subscriptions) {
-    const SubscriptionBook& book = state.book_of(subscription);
-    const Quantity position = stake_of(state, book).position;
-    if (position == Quantity{}) continue;
-    const HeldMarket& market = state.markets.at(book.product);
-    if (!is_lot_fraction(market, position) || !market.price || market.ended || is_mark_stale(state, book.product, draft.now()))
-      continue;
-    PositionsConverted pooled;
-    pooled.rows = fraction_transfer_rows(state, market, {departing, subscription, position});
-    if (pooled.rows.empty()) continue;
-    pooled.sequence = draft.next_sequence();
-    pooled.kind = FactKind::cash_in_lieu;
-    pooled.product = book.product;
-    pooled.currency = market.terms.currency;
-    pooled.price = pooled.mark = *market.price;
-    pooled.effective_at = pooled.at = draft.now();
-    draft(std::move(pooled));
-    return true;
+// `state.leavers` maps to true once the payout has ended. A payout is `due` once its sales are complete.
+bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor) {
+  const auto leaver = state.leavers.find(investor);
+  const auto payout = state.payouts.find(investor);
+  return leaver != state.leavers.end() && (payout == state.payouts.end() ? leaver->second : payout->second.due);
+}
+
+// Each leaver is left with less than one minimum unit of cash. The last investor receives these remainders if they add a whole
+// unit to the payout, which empties the account.
+void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft) {
+  if (state.payouts.size() > 1) return;
+  std::vector<CashRow> rows;
+  Money sum;
+  for (const auto& [investor, index] : state.account_index) {
+    if (investor == departing) continue;
+    const Money equity = equity_of(state, index);
+    if (equity < Money{} || equity >= state.minimum_unit) return;
+    if (!is_leaver_without_orders(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
+    rows.emplace_back(CashRow{investor, {}}).cash = -equity;
+    sum += equity;
   }
-  pool_cash_fractions(state, departing, draft);
-  return false;
+  if (whole_units(equity_of(state, state.account_index.at(departing)), state.minimum_unit).residual + sum < state.minimum_unit)
+    return;
+  rows.insert(std::ranges::lower_bound(rows, departing, {}, &CashRow::investor), CashRow{departing, {}})->cash = sum;
+  emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
 }
 
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {

@@ -1,16 +1,15 @@
-// Leavers: investors who are closed or being closed. Covers their supplementary payouts and the fractional lots they leave
-// behind.
-//
-// If the leavers' fractions add up to a lot, the investor being closed buys the rest of that lot from them at the mark price, and
-// then sells the whole lot.
+// Leavers: investors who are closed or being closed, and their supplementary payouts.
 #pragma once
 
 #include "actors/treasury/draft.hpp"
 
 namespace tally {
 
-// Pools the fractional lots of one product, and returns true if it did. The investor must then exit again before the payout.
+// Before rules version 11, pools the leavers' fractional lots of one product, and returns true if it did (fractions.hpp).
 bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft);
+void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft);
+
+bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor);
 
 // Whether the investor is a leaver, or is flat and has only money that cannot be paid out yet.
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);

@@ -1,9 +1,10 @@
 // The order of a rebalance's steps. The first two are taken only if one of its investors may have lots to move.
 //
-//   pause --> move, repeated while a move is proposed --> sale --> purchase
+//   pause --> move, repeated while a move is proposed --> sale, repeated if it has left fractions of a lot --> purchase
 #include <algorithm>
 
 #include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/valuation.hpp"
 
@@ -119,7 +120,10 @@ bool continue_rebalance(const OpenRebalance& rebalance, TreasuryDraft& draft) {
     return true;
   }
   const std::vector<InvestorId> cancelled = report_cancellations(rebalance, ready, draft);
-  InvestmentDue due = cancelled.empty() ? rebalance_step(state, rebalance.next, &rebalance.plan, ready, draft.now())
+  const bool sells_again =
+      rebalance.next == InvestmentStep::purchase && cancelled.empty() && settle_dropped_fractions(ready, draft);
+  const InvestmentStep step = sells_again ? InvestmentStep::sale : rebalance.next;
+  InvestmentDue due = cancelled.empty() ? rebalance_step(state, step, &rebalance.plan, ready, draft.now())
                                         : rebalance_step(state, InvestmentStep::cancel, &rebalance.plan, cancelled, draft.now());
   due.key = rebalance.key;
   due.by = rebalance.by;

@@ -268,9 +268,23 @@ TEST_CASE("A write-off refunds the fees on the lost money") {
   account.check_books();
 }
 
-TEST_CASE("Departing investors' fractional shares are pooled and sold, and other investors keep theirs") {
+TEST_CASE("Departing investors are paid for their fractional shares, long or short") {
   const std::string side = GENERATE("", "-");
   LeavingAccount account;
+  for (const auto& [name, quantity] : {std::pair{"ann", "3.6"}, {"bob", "3.7"}, {"cy", "0.7"}})
+    account.trade(name, (side + quantity).c_str());
+  for (const char* name : {"ann", "bob", "cy"}) {
+    account.close(name);
+    CHECK(account.of(name).position == Quantity{});
+    CHECK(account.paid(name) == Money::whole(FactAccount::capital));
+  }
+  CHECK(account.reconcile());
+  account.check_books();
+}
+
+TEST_CASE("Under rules 10, departing investors' fractional shares are pooled and sold, and other investors keep theirs") {
+  const std::string side = GENERATE("", "-");
+  LeavingAccount account(nullptr, 10);
   for (const auto& [name, quantity] : {std::pair{"ann", "3.6"}, {"bob", "3.7"}, {"cy", "0.7"}})
     account.trade(name, (side + quantity).c_str());
   account.close("ann");

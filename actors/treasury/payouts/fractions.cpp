@@ -1,0 +1,211 @@
+// Settles a seller's fraction of a lot with the product's other holders.
+#include "actors/treasury/payouts/fractions.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/payouts/leavers.hpp"
+#include "actors/treasury/plans/plans.hpp"
+
+namespace tally {
+namespace {
+
+using FractionChanges = std::vector<FractionChange>;
+
+Quantity beyond_whole_lots(const HeldMarket& market, Quantity position) {
+  return Quantity::from_units(abs(position).units() % market.terms.lot.units());
+}
+
+bool can_be_sold(const TreasuryState& state, const SubscriptionBook& book) {
+  const LotTerms terms = current_lot_terms(state, book.product);
+  return terms.lot > Quantity{} && abs(stake_of(state, book).position).units() / terms.lot.units() >= terms.lots_min;
+}
+
+class FractionSale {
+ public:
+  FractionSale(const TreasuryState& state, const FactHolder& seller)
+      : state_(state), seller_(seller), market_(state.markets.at(state.book_of(seller.subscription).product)) {
+    for (const FactHolder& holder : present_holders(state, market_.terms.product))
+      if (holder.subscription != seller.subscription && sign(holder.position) == sign(seller.position)) others_.push_back(holder);
+  }
+
+  // Empty if the fraction cannot be settled.
+  FractionChanges changes(bool may_sell_others) const {
+    FractionChanges found = complete_lot([&](const FactHolder& other) { return is_seller(other); });
+    if (found.empty()) found = cross();
+    if (found.empty() && may_sell_others) found = complete_lot([&](const FactHolder& other) { return !is_buying(other); });
+    return found;
+  }
+
+ private:
+  bool is_seller(const FactHolder& holder) const {
+    const SubscriptionBook& book = state_.book_of(holder.subscription);
+    return is_lot_fraction(market_, holder.position) &&
+           (is_leaver_without_orders(state_, holder.investor) || (book.is_retired && book.rebalance == 0));
+  }
+
+  bool is_buying(const FactHolder& holder) const { return market_.holders.at(holder.subscription).awaited != Quantity{}; }
+
+  // Whether the holder wants the product, and has no trade under way that needs its cash.
+  bool may_buy(const FactHolder& holder) const {
+    const SubscriptionBook& book = state_.book_of(holder.subscription);
+    const auto source = state_.plans.sources.find({book.source, book.product});
+    const bool is_imported = book.source == delivery_source() && !book.is_retired;
+    const bool is_long = book.is_active && (source == state_.plans.sources.end() || source->second.direction.value > 0);
+    return holder.position >= market_.terms.lot && (is_imported || is_long) && !is_buying(holder) &&
+           !state_.leavers.contains(holder.investor) && !state_.payouts.contains(holder.investor) &&
+           !state_.insolvent.contains(book.investor) && !has_open_rebalance(state_, holder.investor);
+  }
+
+  // In the product's currency. A follower's free cash counts too, unless it is kept as cash or belongs to a group's pool.
+  Money cash_of(const FactHolder& holder) const {
+    const SubscriptionBook& book = state_.book_of(holder.subscription);
+    if (!market_.terms.currency.empty()) return book.foreign.cash - book.foreign.payable;
+    const InvestorAccount& account = state_.accounts[book.investor];
+    Money free = unallotted_cash(state_, account);
+    if (const auto reserved = reserved_.find(holder.investor); reserved != reserved_.end()) free -= reserved->second;
+    bool may_use_free = plan_of(state_, holder.investor) && !state_.plans.kept.contains(holder.investor);
+    for (const SubscriptionId subscription : account.subscriptions) {
+      const SubscriptionBook& other = state_.book_of(subscription);
+      may_use_free = may_use_free && !other.in_group;
+      if (subscription != holder.subscription) free += std::min(other.cash - other.payable, Money{});
+    }
+    return book.cash - book.payable + (may_use_free ? std::max(free, Money{}) : Money{});
+  }
+
+  FractionChanges complete_lot(const auto& may_give) const {
+    if (current_lot_terms(state_, market_.terms.product).lots_min > 1) return {};  // one lot could not be sold either
+    FractionChanges changes;
+    Quantity missing = market_.terms.lot - abs(seller_.position);
+    for (const FactHolder& other : others_) {
+      const Quantity taken = std::min(beyond_whole_lots(market_, other.position), missing);
+      if (taken <= Quantity{} || !may_give(other)) continue;
+      changes.push_back({other, seller_.position > Quantity{} ? -taken : taken});
+      missing -= taken;
+    }
+    return missing == Quantity{} ? changes : FractionChanges{};
+  }
+
+  // The buyers complete their own lots if that is enough. Otherwise one of them takes everything.
+  FractionChanges cross() const {
+    FractionChanges changes;
+    Quantity rest = seller_.position;
+    const auto can_pay = [&](const FactHolder& buyer, Quantity quantity) {
+      return may_buy(buyer) && market_value(market_, quantity) <= cash_of(buyer);
+    };
+    for (const FactHolder& buyer : others_) {
+      const Quantity fraction = beyond_whole_lots(market_, buyer.position);
+      const Quantity taken = fraction == Quantity{} ? Quantity{} : std::min(market_.terms.lot - fraction, rest);
+      const bool has_bought = !changes.empty() && changes.back().holder.investor == buyer.investor;
+      if (taken <= Quantity{} || has_bought || !can_pay(buyer, taken)) continue;
+      changes.push_back({buyer, taken});
+      rest -= taken;
+    }
+    if (rest == Quantity{}) return changes;
+    for (const FactHolder& buyer : others_)
+      if (can_pay(buyer, seller_.position)) return {{buyer, seller_.position}};
+    return {};
+  }
+
+  const TreasuryState& state_;
+  const FactHolder& seller_;
+  const HeldMarket& market_;
+  const InvestorAmounts reserved_ = reserved_deposits(state_.plans);
+  std::vector<FactHolder> others_;  // on the seller's side
+};
+
+// Returns the market value that has become cash or a whole lot.
+Money settle_fraction(InvestorId investor, SubscriptionId subscription, bool may_sell_others, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const SubscriptionBook& book = state.book_of(subscription);
+  const FactHolder seller{investor, subscription, stake_of(state, book).position};
+  if (seller.position == Quantity{} || can_be_sold(state, book)) return {};
+  const HeldMarket& market = state.markets.at(book.product);
+  if (!has_crossing_price(state, market, draft.now()) || *market.price <= Price{}) return {};
+  const FractionChanges changes = FractionSale(state, seller).changes(may_sell_others);
+  if (changes.empty()) return {};
+  const Money value = converted(stake_of(state, book), abs(market_value(market, seller.position)));
+  transfer_fractions(market, seller, changes, draft);
+  return std::max(value, Money::from_units(1));
+}
+
+// Checked first, because the draft copies the state.
+bool holds_unsellable_position(const TreasuryState& state, const SubscriptionBook& book) {
+  return stake_of(state, book).position != Quantity{} && !can_be_sold(state, book);
+}
+
+}  // namespace
+
+bool has_crossing_price(const TreasuryState& state, const HeldMarket& market, Time now) {
+  return market.price && !market.ended && !is_mark_stale(state, market.terms.product, now);
+}
+
+void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty, const std::vector<FractionChange>& changes,
+                        TreasuryDraft& draft) {
+  PositionsConverted moved;
+  const auto add_row = [&](const FactHolder& holder, Quantity quantity, Money cash) {
+    const WholeUnits parts = whole_units(cash, market.terms.minimum_unit);
+    moved.rows.push_back(
+        {holder.investor, holder.subscription, holder.position, holder.position + quantity, {}, {}, parts.whole, parts.residual});
+  };
+  Quantity sum;
+  Money paid;
+  for (const auto& [holder, quantity] : changes) {
+    const Money value = market_value(market, -quantity);
+    add_row(holder, quantity, value);
+    sum += quantity;
+    paid += value;
+  }
+  add_row(counterparty, -sum, -paid);
+  std::ranges::sort(moved.rows, {}, [](const ConvertedRow& row) { return std::tuple(row.investor, row.subscription); });
+  moved.sequence = draft.next_sequence();
+  moved.kind = FactKind::cash_in_lieu;
+  moved.product = market.terms.product;
+  moved.currency = market.terms.currency;
+  moved.price = moved.mark = *market.price;
+  moved.effective_at = moved.at = draft.now();
+  draft(std::move(moved));
+}
+
+// `state` may be the draft's own, which each settlement updates in place.
+void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft) {
+  const PayoutRequested& request = payout.request;
+  const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
+  const auto leaver = state.leavers.find(request.investor);
+  const bool closes = leaver != state.leavers.end() && !leaver->second;
+  if (!request.immediate || request.deniable) return;
+  std::vector<SubscriptionId> sellers;
+  for (const SubscriptionId subscription : account.subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    if (!closes && can_be_sold(state, book)) return;
+    if (holds_unsellable_position(state, book)) sellers.push_back(subscription);
+  }
+  const bool is_operators = closes || request.key != account.own_withdrawal;
+  Money missing = request.amount - payable_to_leaver(state, state.account_index.at(request.investor), {}), settled;
+  for (const SubscriptionId subscription : sellers)
+    if (closes || settled < missing) settled += settle_fraction(request.investor, subscription, is_operators, draft);
+  if (closes && settled == Money{}) pool_cash_fractions(state, request.investor, draft);
+}
+
+bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.base();
+  Money settled;
+  for (const InvestorId investor : settles_fractions(state.rules) ? investors : std::vector<InvestorId>()) {
+    const InvestorIndex index = state.account_index.at(investor);
+    for (const SubscriptionId subscription : state.accounts[index].subscriptions)
+      if (const SubscriptionBook& book = state.book_of(subscription);
+          book.is_retired && holds_unsellable_position(state, book) && !check_positions(state, index, draft.now()))
+        settled += settle_fraction(investor, subscription, true, draft);
+  }
+  return settled > Money{};
+}
+
+void Treasury::evolve(State& state, const IntentCreated& purchase) {
+  auto& holders = state.markets[purchase.product].holders;
+  if (const auto holder = holders.find(purchase.intent.subscription); holder != holders.end())
+    holder->second.awaited = purchase.target;
+}
+
+}  // namespace tally

@@ -1,0 +1,39 @@
+// A seller's fraction of a lot, which the broker cannot sell. Imports leave such fractions at a broker of whole shares.
+//
+// The first of these steps that can settle it is taken:
+// 1. The seller takes other sellers' fractions, and sells the whole lot.
+// 2. The other holders buy it, if they have the cash.
+// 3. The seller takes the other holders' fractions, and sells the whole lot. This needs an operator's command.
+//
+// Invariants
+// - Fractions move at the mark and without a cost, so nobody's equity changes. The seller bears the cost of the order.
+// - The account's position and cash at the broker do not change.
+#pragma once
+
+#include "actors/treasury/draft.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+
+// For a closing, or for a withdrawal that has sold everything else. The investor then sells and releases the result.
+void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft);
+
+// For the parts that a rebalance has closed. Returns whether any position has moved, so that the sales must be repeated.
+bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft);
+
+inline bool is_lot_fraction(const HeldMarket& market, Quantity position) {
+  return position != Quantity{} && abs(position) < market.terms.lot;
+}
+
+bool has_crossing_price(const TreasuryState& state, const HeldMarket& market, Time now);
+
+struct FractionChange {
+  FactHolder holder;
+  Quantity quantity;
+};
+
+// Books the changes at the mark, with `counterparty` on their other side.
+void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty, const std::vector<FractionChange>& changes,
+                        TreasuryDraft& draft);
+
+}  // namespace tally

@@ -1,0 +1,109 @@
+// A seller's fraction of a lot, at a broker of whole shares.
+#include "tests/actors/plans/saving_account.hpp"
+
+using namespace tally;
+using namespace tally::account;
+
+namespace {
+
+// Dee, Eve and Cy own 20 C at a price of 100. Dee and Eve each have `cash`, and follow a plan with a cash weight.
+struct ClubAccount : SavingAccount {
+  const InvestorId cy{"cy"};
+  const PlanId club{"club"};
+
+  void found(std::int64_t cash) {
+    import_club({{"dee", "C", "11.3", cash}, {"eve", "C", "5.8", cash}, {"cy", "C", "2.9"}});
+    submit(SetPlan{key(), ada, {club, {holding("C", "0.5")}}});
+    for (const char* name : {"dee", "eve", "cy"}) submit(FollowPlan{key(), ada, InvestorId(name), club});
+  }
+  Money equity(const char* name) { return equity_of(treasury(), treasury().account_index.at(InvestorId(name))); }
+  std::string shares(const char* name) {
+    Quantity sum;
+    for (const auto& [subscription, holding] : books(name).holdings)
+      if (holding.product == ProductId("C")) sum += holding.stake.position;
+    return sum.text();
+  }
+  Quantity sold() const {
+    Quantity sum;
+    for (const OrderCommanded& order : rig.all<OrderCommanded>())
+      if (order.side == Side::sell) sum += order.quantity;
+    return sum;
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ClubAccount, "The other holders buy a leaver's fraction, or else sell their own with it") {
+  const std::int64_t cash = GENERATE(0, 500);
+  found(cash);
+  REQUIRE(run(CloseInvestor{key(), ada, cy}) == "");
+  CHECK(paid() == "290");
+  CHECK(shares("cy") == "0");
+  CHECK(shares("dee") == (cash > 0 ? "12" : "11.2"));
+  CHECK(shares("eve") == (cash > 0 ? "6" : "5.8"));
+  CHECK(sold() == Quantity::whole(cash > 0 ? 2 : 3));
+  CHECK(equity("dee") == Money::whole(1'130 + cash));
+  CHECK(equity("eve") == Money::whole(580 + cash));
+  for (const SubscriptionBook& book : treasury().subscriptions) CHECK(book.cash >= Money{});
+  check_settled();
+}
+
+TEST_CASE_METHOD(ClubAccount, "The seller alone bears the cost of an order that includes other holders' fractions") {
+  rig.venue = scenario::HandVenue(10'000);
+  found(0);
+  run(CloseInvestor{key(), ada, cy});
+  CHECK(paid() == "287");
+  CHECK(equity("dee") == Money::whole(1'130));
+  CHECK(equity("eve") == Money::whole(580));
+}
+
+TEST_CASE_METHOD(ClubAccount, "A withdrawal settles a fraction only if it needs the money") {
+  found(GENERATE(0, 500));
+  const bool needs_it = GENERATE(false, true);
+  REQUIRE(run(WithdrawFunds{key(), cy, Money::whole(needs_it ? 280 : 150), true}) == "");
+  CHECK(paid() == (needs_it ? "280" : "150"));
+  CHECK(shares("cy") == (needs_it ? "0" : "0.9"));
+  CHECK(equity("cy") == Money::whole(needs_it ? 10 : 140));
+  check_settled();
+}
+
+TEST_CASE_METHOD(ClubAccount, "An investor's own withdrawal never sells another investor's fraction") {
+  found(0);
+  WithdrawFunds own{key(), cy, Money::whole(280), true};
+  own.by = OperatorId("cy");
+  run(own);
+  CHECK(paid() == "200");
+  CHECK(shares("dee") == "11.3");
+  CHECK(alerts("WITHDRAWAL_REDUCED") == 1);
+}
+
+TEST_CASE_METHOD(ClubAccount, "A holder whose purchase is under way does not pay for a fraction") {
+  found(0);
+  change({holding("C", "1")});
+  rebalance();
+  unfilled = {"C"};
+  deposit(100);
+  REQUIRE(of("bob-hold-C").cash == Money::whole(100));
+  import_club({{"fay", "C", "0.5"}, {"gus", "C", "0.5"}});
+  run(CloseInvestor{key(), ada, InvestorId("fay")});
+  CHECK(shares("bob") == "100");
+  unfilled.clear();
+  pass(10);
+  CHECK(shares("bob") == "101");
+  CHECK(paid() == "50");
+}
+
+TEST_CASE_METHOD(ClubAccount, "A rebalance sells the fractions of a dropped product together") {
+  found(0);
+  submit(SetPlan{key(), ada, {club, {holding("C", "1")}}, PlanAction::change});
+  run(RebalanceInvestors{key(), ada, {}, club});
+  REQUIRE(holds("cy") == "2.9 C, 0 free");
+  price("D", "10");
+  submit(SetPlan{key(), ada, {club, {holding("D", "1")}}, PlanAction::change});
+  run(RebalanceInvestors{key(), ada, {}, club});
+  CHECK(holds("dee") == "113 D, 0 free");
+  CHECK(holds("eve") == "58 D, 0 free");
+  CHECK(holds("cy") == "29 D, 0 free");
+  CHECK(sold() == Quantity::whole(20));
+  check_settled();
+}
