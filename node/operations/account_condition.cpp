@@ -23,6 +23,7 @@
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
+#include "node/views/lot_fractions.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -145,6 +146,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.reconciling = request && (request->cause == "start" || request->cause == "reconnect");
   add_risk_problems(reading.state<RiskAuthority>(account), condition.problems);
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
+  add_incomplete_payouts(reading.state<Treasury>(account), condition.problems);
   if (const auto& stopped = reading.core().stopped; !stopped.empty())
     condition.problems.push_back(
         problem_of(Code::ACTOR_STOPPED, stopped_actors_text(stopped.size()), "",

@@ -1,4 +1,4 @@
-// Previews the trades that a first deposit into an investment plan, or a rebalance, would cause. Nothing is recorded.
+// Previews the trades that a command about an investment plan would cause. Nothing is recorded.
 #include "node/operations/plan_preview.hpp"
 
 #include <algorithm>
@@ -76,12 +76,7 @@ class PlanDryRun {
   }
 
   PlanPreview run(RebalanceInvestors command) {
-    for (const auto& [product, market] : initial_treasury_.markets)  // otherwise a move may wait for the market
-      if (!market.orders.trades) {
-        InstrumentReported open = *reading_.state<NettingBook>(product.symbol()).bounds;
-        open.trades = true;
-        run_input(std::move(open));
-      }
+    open_markets();
     submit(command);
     for (const auto& [investor, follower] : initial_treasury_.plans.followers)
       if (follower.plan == command.plan && !investors_.contains(investor)) {
@@ -97,7 +92,52 @@ class PlanDryRun {
     return finish();
   }
 
+  PlanPreview run(ReinvestIncome command) {
+    preview_.plan = command.plan;
+    for (const auto& [investor, follower] : initial_treasury_.plans.followers)
+      if (follower.plan == command.plan) investors_.insert(investor);
+    open_markets();
+    submit(command);
+    settle();
+    for (const WaitingInvestment& waiting : treasury().plans.waiting)
+      if (waiting.step == InvestmentStep::reinvest && investors_.contains(waiting.investor))
+        note("Invested later, when the broker has shown the income and any open sale has ended", waiting.investor);
+    return finish();
+  }
+
+  PlanPreview run(CollectFees command) {
+    open_markets();
+    submit(command);
+    settle();
+    for (const InvestorAccount& account : initial_treasury_.accounts) {
+      const InvestorId investor = account.investor;
+      const InvestmentPlan* plan = plan_of(initial_treasury_, investor);
+      const Money due = unpaid_fees(treasury(), investor);
+      if (due <= Money{}) continue;
+      if (investors_.contains(investor)) {
+        note(fees_beyond_announced_income(treasury(), investor, due) == Money{}
+                 ? "Announced income will pay the rest of the fees, so nothing is sold for that"
+                 : "Fees remain unpaid, because no more can be sold",
+             investor);
+      } else if (command.investor.empty() && (command.plan.empty() || (plan && plan->name == command.plan))) {
+        preview_.left_out.push_back(investor);
+        note("Left out, because a withdrawal or another sale is under way", investor);
+      }
+    }
+    preview_.plan = command.plan;
+    return finish();
+  }
+
  private:
+  void open_markets() {  // otherwise a move may wait for the market
+    for (const auto& [product, market] : initial_treasury_.markets)
+      if (!market.orders.trades) {
+        InstrumentReported open = *reading_.state<NettingBook>(product.symbol()).bounds;
+        open.trades = true;
+        run_input(std::move(open));
+      }
+  }
+
   // Returns the dry run's copy of an entity, which is made on first use.
   AnyCell& cell(const EntityRef& entity) {
     std::unique_ptr<AnyCell>& copy = cells_[entity];
@@ -180,9 +220,14 @@ class PlanDryRun {
     if (const auto* set = std::get_if<DeadlineSet>(&event)) schedule({set->at, set->target, set->name});
     if (const auto* intent = std::get_if<IntentCreated>(&event); intent && investors_.contains(intent->investor))
       intents_[intent->product].push_back(*intent);
-    if (const auto* request = std::get_if<ResizeRequested>(&event); request && request->key == key_)
+    if (const auto* request = std::get_if<ResizeRequested>(&event);
+        request &&
+        (request->key == key_ || (request->step == InvestmentStep::fee_sale && investors_.contains(request->investor))))
       for (const ResizeRow& row : request->rows) observe_resize(request->investor, row);
     if (const auto* moved = std::get_if<LotsMoved>(&event); moved && moved->move->key == key_) list_move(*moved->move);
+    if (const auto* crossed = std::get_if<PositionsConverted>(&event); crossed && crossed->kind == FactKind::cash_in_lieu)
+      note("Fractions of a lot pass between investors at the current price, and are sold if they make a whole lot",
+           crossed->product);
     if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->key == key_) {
       preview_.plan = due->plan.name;
       for (const InvestmentRow& row : due->rows) investors_.insert(row.investor);
@@ -281,11 +326,15 @@ class PlanDryRun {
       note("Free slots keep their cash until the source signals an entry", after.slot->group);
   }
 
-  PlanPreview finish() {
+  void settle() {
     for (std::size_t reached = 0; reached < previewed_deadlines_max && !(intents_.empty() && deadlines_.empty()); ++reached) {
       if (intents_.empty()) fire_deadline(deadlines_.extract(deadlines_.begin()).value());
       for (const auto& [product, intents] : std::exchange(intents_, {})) simulate_fill(product, intents);
     }
+  }
+
+  PlanPreview finish() {
+    settle();
     for (const SubscriptionId name : resized_) explain_missing_trade(name);
     for (const InvestorId investor : investors_)
       preview_.fees_paid += std::max(unpaid_fees(initial_treasury_, investor) - unpaid_fees(treasury(), investor), Money{});
@@ -325,6 +374,8 @@ class PlanDryRun {
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now) {
   PlanDryRun trial(reading, account, marks, now);
   if (auto* following = std::get_if<FollowPlan>(&command)) return trial.run(std::move(*following));
+  if (const auto* reinvestment = std::get_if<ReinvestIncome>(&command)) return trial.run(*reinvestment);
+  if (const auto* collection = std::get_if<CollectFees>(&command)) return trial.run(*collection);
   return trial.run(std::get<RebalanceInvestors>(command));
 }
 

@@ -1,4 +1,5 @@
-// A preview of the trades that a first deposit or a rebalance would cause. Nothing is recorded, and `reading` is not changed.
+// A preview of the trades that a first deposit, a rebalance, a reinvestment or a collection of fees would cause. Nothing is
+// recorded, and `reading` is not changed.
 //
 // The account's own entities decide on copies of their states. Every intent is filled at once at the mark, as if the deposit
 // were posted, the markets were open and nothing were halted. Risk limits are checked only when the real orders are made.
@@ -64,8 +65,8 @@ struct PlanPreview {
 };
 BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes, moves, gains))
 
-// `command` is a FollowPlan or a RebalanceInvestors, whose key and operator are ignored. `marks` may be newer than the journal's.
-// Throws Denied if the account would deny the command.
+// `command` is a FollowPlan, RebalanceInvestors, ReinvestIncome or CollectFees, whose key and operator are ignored. `marks` may
+// be newer than the journal's. Throws Denied if the account would deny the command.
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now);
 
 }  // namespace tally

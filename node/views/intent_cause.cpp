@@ -1,6 +1,7 @@
 // Describes what caused an intent (the trade that a subscription requests), for the output of `tally trace`.
 #include "node/views/intent_cause.hpp"
 
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/tables/exit_reason.hpp"
 
 namespace tally {
@@ -8,6 +9,9 @@ namespace {
 
 const char* intent_cause_words(const IntentCreated& intent) {
   if (exit_reason_of(intent) == "close_out") return "caused by a close-out";
+  if (intent.reason == IntentReason::rebalance && intent.signal.text().starts_with(fee_sale_key_prefix))
+    return "caused by a collection of fees";
+  if (may_invest_deposit(intent) && intent.signal.text().starts_with(income_key_prefix)) return "caused by reinvested income";
   switch (intent.reason) {
     case IntentReason::signal:
       return intent.close == Quantity{} && !intent.by.empty() ? "caused by a rebalance" : "caused by a signal";

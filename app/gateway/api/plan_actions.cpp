@@ -62,13 +62,17 @@ HttpAnswer plan_table_response(RequestContext& context) try {
   throw BadRequest(uploaded_table_error(error));
 }
 
-HttpAnswer preview_rebalance(RequestContext& context) {
+HttpAnswer preview_in_scope(RequestContext& context, const char* command) {
   const auto scope = parse_body<RebalanceScope>(context);
-  boost::json::object fields{{"message", "RebalanceInvestors"}};
+  boost::json::object fields{{"message", command}};
   if (scope.investor) fields["investor"] = *scope.investor;
   if (scope.plan) fields["plan"] = *scope.plan;
   return json_response(requested_plan_preview(context, parse_api_command(fields, context.who.name, "")));
 }
+
+HttpAnswer preview_rebalance(RequestContext& context) { return preview_in_scope(context, "RebalanceInvestors"); }
+HttpAnswer preview_fee_collection(RequestContext& context) { return preview_in_scope(context, "CollectFees"); }
+HttpAnswer preview_reinvestment(RequestContext& context) { return preview_in_scope(context, "ReinvestIncome"); }
 
 }  // namespace
 
@@ -89,6 +93,11 @@ std::vector<Action> plan_actions() {
       {"POST", "/v1/accounts/{account}/rebalances/preview",
        "Show the trades and the cost of RebalanceInvestors, and record nothing", Access::operators, type_of<RebalanceScope>(),
        type_of<PlanPreview>(), preview_rebalance},
+      {"POST", "/v1/accounts/{account}/fee-collections/preview", "Show the sales and the cost of CollectFees, and record nothing",
+       Access::operators, type_of<RebalanceScope>(), type_of<PlanPreview>(), preview_fee_collection},
+      {"POST", "/v1/accounts/{account}/reinvestments/preview",
+       "Show the purchases and the cost of ReinvestIncome for a plan, and record nothing", Access::operators,
+       type_of<RebalanceScope>(), type_of<PlanPreview>(), preview_reinvestment},
   };
 }
 

@@ -143,7 +143,8 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +
                       " requested, only the equity is paid. The statement shows the result");
   const bool defers_sales =
-      any_event(answer.cascade, is_a<RebalanceInvestors>) && any_event(answer.cascade, is_a<ResizeDeferred>);
+      (any_event(answer.cascade, is_a<RebalanceInvestors>) || any_event(answer.cascade, is_a<CollectFees>)) &&
+      any_event(answer.cascade, is_a<ResizeDeferred>);
   for (const DenialsOfRule& denied : denials.by_rule())
     if (defers_sales && denied.rule == Code::NOT_TRADING)
       remarks.push_back("the sales wait, because " + denied.reason + ". They continue by themselves");

@@ -13,6 +13,7 @@
 #include "messages/never_refused.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/failure.hpp"
+#include "node/views/lot_fractions.hpp"
 #include "node/views/plan_notes.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
@@ -109,7 +110,24 @@ struct PlanSentence {
     return kept.deposit.empty() ? "The uninvested deposits of " + std::string(kept.investor.text()) + " stay free cash" : "";
   }
 
+  std::string operator()(const ReinvestmentChosen& chosen) const {
+    const std::string plan = "plan " + std::string(chosen.plan.text());
+    if (chosen.when == Reinvestment::never) return "The " + plan + " keeps dividends and interest as cash";
+    if (chosen.when == Reinvestment::always) return "The " + plan + " reinvests dividends and interest as soon as they buy a lot";
+    return "Investing the idle income of the " + plan + ". A closed market or a halt delays the trades";
+  }
+
+  std::string fee_sentence(const InvestmentDue& due) const {
+    std::vector<std::string> sellers;
+    for (const InvestmentRow& row : due.rows)
+      if (row.amount > Money{}) sellers.emplace_back(row.investor.text());
+    if (due.rows.empty()) return "No fees can be collected now";
+    if (sellers.empty()) return "Nothing needs to be sold for the fees";
+    return "Selling for the fees of " + abridged_names(sellers) + ". They are paid when the sales are filled";
+  }
+
   std::string operator()(const InvestmentDue& due) const {
+    if (due.step == InvestmentStep::fee_sale) return fee_sentence(due);
     if (due.step != InvestmentStep::sale && due.step != InvestmentStep::pause) return "";
     std::vector<std::string> names;
     for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor.text());
@@ -137,9 +155,8 @@ struct PlanSentence {
         " stays cash until a rebalance, because the position in " + abridged_names(closed) + " was closed";
     if (!closed.empty() && closed.size() >= plan->parts.size()) return "The deposit" + stays_cash;
     if (treasury.restore.active) return "The deposit pays for its lost purchases, or else is invested when the restore ends";
-    const auto includes_investor = [&](const auto& open) { return std::ranges::binary_search(open.second.investors, investor); };
     const char* when = "now";
-    if (std::ranges::any_of(treasury.plans.rebalances, includes_investor)) when = "after the rebalance that is under way";
+    if (has_open_rebalance(treasury, investor)) when = "after the rebalance that is under way";
     if (treasury.payouts.contains(investor)) when = "after the withdrawal that is under way";
     if (treasury.plans.unposted.contains({investor, key})) when = "after the broker shows it";
     const auto held_parts = std::ranges::count_if(plan->parts, &PlanPart::is_held);
@@ -213,12 +230,13 @@ std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investo
 bool may_concern_plans(const Message& command) {
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command)) return withdrawal->immediate;
   return holds_one_of<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, DepositFunds, AmendBooks, AdvanceTransfer,
-                      AddSubscription, AllotCapital>(command);
+                      AddSubscription, AllotCapital, ReinvestIncome, CollectFees>(command);
 }
 
 std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
                                         const CommandAnswer& answer) {
-  using Described = events<PlanSet, PlanFollowed, CashKept, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
+  using Described =
+      events<PlanSet, PlanFollowed, CashKept, ReinvestmentChosen, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
   std::vector<std::string> lines;
   const auto* following = std::get_if<FollowPlan>(&command);
   const PlanSentence sentence{reading, account, following && following->deposit};
@@ -228,8 +246,11 @@ std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, c
   if (const auto* added = std::get_if<AddSubscription>(&command)) lines.push_back(unusual_terms_sentence(reading, *added));
   if (const auto* allotted = std::get_if<AllotCapital>(&command))
     lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
     lines.push_back(later_sales_sentence(reading, sentence.treasury, *withdrawal));
+    if (sentence.treasury.payouts.contains(withdrawal->investor))
+      lines.push_back(lot_fraction_notice(sentence.treasury, withdrawal->investor, withdrawal->amount));
+  }
   std::erase(lines, "");
   lines.erase(std::ranges::unique(lines).begin(), lines.end());
   return lines;
