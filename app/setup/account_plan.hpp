@@ -1,6 +1,7 @@
 // The answers to the questions of `tally init`, and the profile and subscriptions that follow from them.
 #pragma once
 
+#include "app/backtest/config/plan_file.hpp"
 #include "app/setup/broker_choice.hpp"
 #include "app/setup/broker_survey.hpp"
 #include "app/setup/strategy_choice.hpp"
@@ -17,7 +18,7 @@ struct AccountPlan {
   InvestorId investor{};
   Money cash{};  // the account's total cash
   bool console = true;
-  std::optional<InvestmentPlan> offered{};  // from --plan. It replaces the first subscriptions
+  std::optional<PlanFile> offered{};  // from --plan. It replaces the first subscriptions
 
   std::string currency() const { return broker ? broker->currency() : "USD"; }
   std::int64_t bar_ns() const;  // the greatest common divisor of the strategies' bar lengths, or 0 without a strategy

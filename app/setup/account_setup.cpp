@@ -93,6 +93,7 @@ class AccountSetup {
   }
 
   CreatedAccount run() {
+    if (answers_.reinvest && answers_.plan_file.empty()) throw BadRequest("--reinvest applies to a plan. Add --plan FILE");
     if (!answers_.plan_file.empty()) read_offered_plan();
     ask_for_broker();
     ask_for_products();
@@ -105,6 +106,7 @@ class AccountSetup {
     ask_for_investor();
     ask_for_protection();
     ask_for_backups();
+    ask_for_reinvestment();
     spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
     record_with_notifier();
     if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
@@ -257,7 +259,7 @@ class AccountSetup {
   void add_strategy(const std::string& choice) {
     ChosenStrategy strategy;
     int attempts = 0;
-    const std::vector<PlanPart> parts = plan_.offered.value_or(InvestmentPlan{}).parts;
+    const std::vector<PlanPart> parts = plan_.offered.value_or(PlanFile{}).parts;
     retry_with_corrections([&] { strategy = choose_strategy(choice, plan_.products, parts); },
                            [&](const std::string& why) -> Questions {
                              const bool may_change = asks_for_products() && plan_.strategies.empty() &&
@@ -382,6 +384,15 @@ class AccountSetup {
                         throw BadRequest("type a path such as /media/ada/disk/tally, or none");
                       set_backup_folder({draft_.path()}, prepare_backup_folder(data_, typed));
                     });
+  }
+
+  void ask_for_reinvestment() {
+    if (answers_.reinvest) plan_.offered->reinvest = true;
+    if (!plan_.offered || plan_.offered->reinvest || !asks_details() || !has_asked_question() || !is_person_typing()) return;
+    ask({"--reinvest", "Reinvest dividends and interest (yes or no)", "yes"}, "", [&](const std::string& typed) {
+      if (typed != "yes" && typed != "y" && typed != "no" && typed != "n") throw BadRequest("type yes or no");
+      plan_.offered->reinvest = typed.front() == 'y';
+    });
   }
 
   void deposit() {

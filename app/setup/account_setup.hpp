@@ -21,6 +21,7 @@ struct SetupAnswers {
   bool fractional = false;
   std::string plan_file{};
   std::string backup{};
+  bool reinvest = false;
 };
 
 struct CreatedAccount {

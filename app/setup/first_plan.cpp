@@ -25,6 +25,11 @@ OperatorId first_plan_author(std::string name) {
   return OperatorId(name.empty() ? "operator" : name.substr(0, Symbol::length_max));
 }
 
+const char* income_summary(std::optional<bool> reinvests) {
+  if (!reinvests) return "  Dividends stay cash. To reinvest them, run `tally plan reinvest main --always`.\n";
+  return *reinvests ? "  It reinvests dividends and interest.\n" : "";
+}
+
 }  // namespace
 
 std::string record_first_plan(const CommandLine& line, InvestorId investor, bool investor_follows_plan) {
@@ -74,6 +79,8 @@ std::string record_offered_plan(const CommandLine& line, const AccountPlan& acco
   plan.name = PlanId("main");
   const OperatorId by = first_plan_author(line.by);
   book(SetPlan{fresh_key(), by, plan});
+  const std::optional<bool> reinvests = account.offered->reinvest;
+  if (reinvests) book(ReinvestIncome{fresh_key(), by, plan.name, reinvestment_for(*reinvests)});
   book(FollowPlan{fresh_key(), by, account.investor, plan.name});
   if (!account.survey.simulated) book(KeepCash{fresh_key(), by, account.investor});  // the dry run would reject the purchases
   std::vector<std::string> parts;
@@ -85,7 +92,7 @@ std::string record_offered_plan(const CommandLine& line, const AccountPlan& acco
   }
   const std::string cash = plan_cash_note(plan);
   return "  " + std::string(account.investor.text()) + " follows the plan main: " + abridged_names(parts) +
-         (cash.empty() ? "" : ". " + cash) + ".\n";
+         (cash.empty() ? "" : ". " + cash) + ".\n" + income_summary(reinvests);
 }
 
 }  // namespace tally

@@ -7,7 +7,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/protection/instructions.hpp"
-#include "actors/treasury/treasury.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/config_limits.hpp"
 #include "app/backtest/inputs/inputs.hpp"
 #include "node/account/access/node_access.hpp"
@@ -185,10 +185,13 @@ void copy_plans(ShardReading& reading, const PlanRegister& recorded, Config& con
 
     InvestmentPlan plan = personal_plan(investor, portfolio, offered);
     if (plan != offered) plan.name = PlanId("variant:" + std::to_string(config.plans.size() + 1));
-    const auto same = std::ranges::find_if(config.plans, [&](const FollowedPlan& known) {
-      return known.plan.parts == plan.parts && known.plan.waits_for_signal == plan.waits_for_signal;
+    const bool reinvests = reinvestment_of(recorded, offered.name).value_or(false);
+    auto same = std::ranges::find_if(config.plans, [&](const FollowedPlan& known) {
+      return known.plan.parts == plan.parts && known.plan.waits_for_signal == plan.waits_for_signal &&
+             known.reinvest == reinvests;
     });
-    (same != config.plans.end() ? *same : config.plans.emplace_back(FollowedPlan{plan, {}})).investors.push_back(choice.investor);
+    if (same == config.plans.end()) same = config.plans.insert(same, FollowedPlan{plan, {}, reinvests});
+    same->investors.push_back(choice.investor);
   }
 }
 
@@ -217,7 +220,9 @@ std::string hash_of_copy(const Config& config, const PlanRegister& plans) {
   for (const AddGroup& add : config.groups) hash.add(add);
   for (const ChangeSubscription& change : config.member_changes) hash.add(change);
   for (const auto& [name, plan] : plans.offered) hash.add(SetPlan{{}, {}, plan});
-  for (const auto& [plan, investors] : config.plans) {
+  for (const auto& [name, reinvests] : plans.reinvests)
+    if (reinvests) hash.add(ReinvestIncome{{}, {}, name, Reinvestment::always});
+  for (const auto& [plan, investors, reinvests] : config.plans) {
     hash.add(SetPlan{{}, {}, plan});
     for (const InvestorId investor : investors) hash.add(FollowPlan{{}, {}, investor, plan.name});
   }
@@ -243,6 +248,8 @@ void copy_account(const Where& where, Config& config) {
   const PlanRegister plans = reading.state<Treasury>(opened.account).plans;
   copy_plans(reading, plans, config);
   config.account = {data.path, hash_of_copy(config, plans), plans.offered};
+  for (const auto& [name, reinvests] : plans.reinvests)
+    if (reinvests) config.account->reinvesting_plans.insert(name);
 }
 
 Config without_account_terms(Config config) {

@@ -23,12 +23,15 @@ std::string assumptions_text(const Config& config) {
   const Profile& profile = config.profile;
   Money capital;
   for (const InvestorChoice& investor : config.investors) capital += investor.deposit;
-  std::string text = "Assumed: capital " + money_text(capital, profile.account.minimum_unit) + ' ' + profile.account.currency +
-                     ", " + assumed_sizes_text(config) + (config.plans.empty() ? "" : plan_calendar_text(config.calendar)) +
-                     ", fee " + exact_percent(profile.venue.taker_fee) +
-                     (profile.venue.per_unit + profile.venue.per_order_min > Money{} ? " plus commission" : "") + ", spread " +
-                     noun_count(2 * static_cast<std::uint64_t>(profile.venue.half_spread_ticks), "tick") + ", slippage " +
-                     exact_percent(profile.venue.slippage);
+  std::string text =
+      "Assumed: capital " + money_text(capital, profile.account.minimum_unit) + ' ' + profile.account.currency + ", " +
+      assumed_sizes_text(config) +
+      (config.plans.empty() ? ""
+                            : plan_calendar_text(config.calendar, std::ranges::all_of(config.plans, &FollowedPlan::reinvest))) +
+      ", fee " + exact_percent(profile.venue.taker_fee) +
+      (profile.venue.per_unit + profile.venue.per_order_min > Money{} ? " plus commission" : "") + ", spread " +
+      noun_count(2 * static_cast<std::uint64_t>(profile.venue.half_spread_ticks), "tick") + ", slippage " +
+      exact_percent(profile.venue.slippage);
   if (!config.strategies.empty())
     if (const auto& program = config.strategies.front().program->extensions.program)
       text += ", lookback " + noun_count(program->lookback, "bar");

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -146,8 +147,9 @@ BOOST_DESCRIBE_STRUCT(InvestorChoice, (), (investor, deposit))
 struct FollowedPlan {
   InvestmentPlan plan;
   std::vector<InvestorId> investors;
+  bool reinvest = false;
 };
-BOOST_DESCRIBE_STRUCT(FollowedPlan, (), (plan, investors))
+BOOST_DESCRIBE_STRUCT(FollowedPlan, (), (plan, investors, reinvest))
 
 struct RecurringPayment {
   Money amount;
@@ -175,6 +177,7 @@ struct CopiedAccount {
   std::filesystem::path data;
   std::string sha256;  // of the settings that came from its journal
   std::map<PlanId, InvestmentPlan> offered_plans{};
+  std::set<PlanId> reinvesting_plans{};
 };
 
 struct BrokerModel;

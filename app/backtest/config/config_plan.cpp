@@ -10,20 +10,20 @@ namespace {
 
 std::string name_of_period(std::int32_t months) { return months == 1 ? "month" : months == 3 ? "quarter" : "year"; }
 
-InvestmentPlan read_offered_plan(YamlSection& top, const Config& config) {
+PlanFile read_offered_plan(YamlSection& top, const Config& config) {
   if (!config.account || top.has("plan"))
     top.refuse("dataPlan", "names a plan of an account. Use it with 'data', and without 'plan'");
   const auto wanted = top.value<std::string>("dataPlan");
   std::string names;
   for (const auto& [name, plan] : config.account->offered_plans) {
-    if (name.text() == wanted) return plan;
+    if (name.text() == wanted) return {plan, config.account->reinvesting_plans.contains(name)};
     names.append(names.empty() ? "" : ", ").append(name.text());
   }
   top.refuse("dataPlan",
              "the account has no plan '" + wanted + "'. Pass a plan file" + (names.empty() ? "" : ", or one of: " + names));
 }
 
-InvestmentPlan read_named_plan(YamlSection& top, Config& config) {
+PlanFile read_named_plan(YamlSection& top, Config& config) {
   if (top.has("dataPlan")) return read_offered_plan(top, config);
   if (top.is_section("plan")) {
     YamlSection section = top.section("plan");
@@ -47,7 +47,8 @@ std::string missing_input_of(const Config& config, const PlanPart& part, Product
 }  // namespace
 
 void read_followed_plan(YamlSection& top, Config& config) {
-  FollowedPlan followed{read_named_plan(top, config), {}};
+  const PlanFile named = read_named_plan(top, config);
+  FollowedPlan followed{named, {}, named.reinvest.value_or(false)};
   if (followed.plan.name.empty()) followed.plan.name = PlanId("main");
   for (const PlanPart& part : followed.plan.parts)
     for (const ProductId product : part.products)
@@ -62,7 +63,7 @@ void read_followed_plan(YamlSection& top, Config& config) {
 }
 
 void read_plan_calendar(YamlSection& top, Config& config) {
-  for (const char* key : {"deposit", "withdraw", "rebalance"})
+  for (const char* key : {"deposit", "withdraw", "rebalance", "reinvest"})
     if (top.has(key) && config.plans.empty())
       top.refuse(key, "applies to a plan, but no investor follows one. Add --plan, or the key 'plan'");
   const Money unit = config.profile.account.minimum_unit;
@@ -71,6 +72,7 @@ void read_plan_calendar(YamlSection& top, Config& config) {
     if (payment->amount.units() % unit.units() != 0) top.refuse(key, "must be a multiple of " + unit.text());
   }
   if (top.has("rebalance")) config.calendar.rebalance_months = read_at(top, "rebalance", months_of_period);
+  for (FollowedPlan& followed : config.plans) top.optional("reinvest", followed.reinvest);
   if (config.has_held_parts() && !config.profile.fees.empty() && config.calendar.rebalance_months == 0 &&
       !config.calendar.has_payments())
     config.notes.emplace_back(
@@ -93,8 +95,8 @@ RecurringPayment recurring_payment_of(const std::string& text) {
   return {amount, months_of_period(text.substr(slash + 1))};
 }
 
-std::string plan_calendar_text(const PlanCalendar& calendar) {
-  std::string text;
+std::string plan_calendar_text(const PlanCalendar& calendar, bool reinvests) {
+  std::string text = reinvests ? ", income reinvested" : "";
   for (const auto& [name, payment] : {std::pair{", deposit ", calendar.deposit}, {", withdraw ", calendar.withdrawal}})
     if (payment.months > 0) text += name + payment.amount.text() + '/' + name_of_period(payment.months);
   return text +

@@ -1,4 +1,4 @@
-// The keys `plan`, `dataPlan`, `deposit`, `withdraw` and `rebalance` of a backtest configuration.
+// The keys `plan`, `dataPlan`, `deposit`, `withdraw`, `rebalance` and `reinvest` of a backtest configuration.
 #pragma once
 
 #include "app/backtest/config/config.hpp"
@@ -17,6 +17,6 @@ std::int32_t months_of_period(const std::string& text);
 RecurringPayment recurring_payment_of(const std::string& text);
 
 // Such as ", deposit 500/month, rebalance each year".
-std::string plan_calendar_text(const PlanCalendar& calendar);
+std::string plan_calendar_text(const PlanCalendar& calendar, bool reinvests);
 
 }  // namespace tally::backtest

@@ -395,6 +395,7 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
                                &others.commission_min, &others.commission_max, &others.management_fee, &others.performance_fee,
                                &others.plan, &others.deposit, &others.withdraw, &others.rebalance})
     allowed->clear();
+  others.reinvest = false;
   if (!settings.plan.empty()) others.capital.clear();
   if (const char* option = others.first_option_of_defaults())
     refuse(std::string(option) + " cannot be combined with --data, which takes sizes and products from the account. To change " +

@@ -32,7 +32,7 @@ const char* DefaultSettings::first_option_of_defaults() const {
                                       {"--multiplier", &multiplier},
                                       {"--margin", &margin}})
     if (!value->empty()) return option;
-  return same_open ? "--same-open" : nullptr;
+  return same_open ? "--same-open" : reinvest ? "--reinvest" : nullptr;
 }
 
 std::string number_option(const char* option, const std::string& text) try {

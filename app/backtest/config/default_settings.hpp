@@ -25,6 +25,7 @@ struct DefaultSettings {
   bool program_has_stops = false;                   // see entries_have_stops()
   std::string lot{};
   std::string plan{}, deposit{}, withdraw{}, rebalance{};
+  bool reinvest = false;  // false leaves the setting to the plan
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -24,10 +24,11 @@ std::string calendar_key_text(const std::string& key, const std::string& value, 
 }  // namespace
 
 void check_plan_options(const DefaultSettings& settings, bool has_account, bool has_order_type) {
-  if (settings.plan.empty() && !has_account && !(settings.deposit + settings.withdraw + settings.rebalance).empty())
+  const bool needs_plan = settings.reinvest || !(settings.deposit + settings.withdraw + settings.rebalance).empty();
+  if (settings.plan.empty() && !has_account && needs_plan)
     throw CommandFailed(exit_usage,
-                        "--deposit, --withdraw and --rebalance apply to a plan. Add --plan FILE. A plan may follow strategies. "
-                        "See docs/reference/plan-backtests.md.");
+                        "--deposit, --withdraw, --rebalance and --reinvest apply to a plan. Add --plan FILE. A plan may follow "
+                        "strategies. See docs/reference/plan-backtests.md.");
   for (const auto& [is_set, option, key] : {std::tuple{!settings.risk.empty(), "--risk", "risk"},
                                             {!settings.slots.empty(), "--slots", "slots"},
                                             {has_order_type, "--order-type", "entry"}})
@@ -64,6 +65,7 @@ std::string plan_options_text(const DefaultSettings& settings) {
   std::string text = calendar_key_text("deposit", settings.deposit, recurring_payment_of);
   text += calendar_key_text("withdraw", settings.withdraw, recurring_payment_of);
   text += calendar_key_text("rebalance", settings.rebalance, months_of_period);
+  if (settings.reinvest) text += "reinvest: true\n";
   if (settings.plan.empty()) return text;
   const std::string capital =
       settings.capital == "0" && !settings.deposit.empty()

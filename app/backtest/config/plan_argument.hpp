@@ -20,7 +20,7 @@ std::filesystem::path strategy_beside_plan(const std::filesystem::path& plan, co
 // The products of each source, in the plan's order. Held products have an empty source.
 std::map<std::string, std::vector<std::string>> products_by_source(const InvestmentPlan& plan);
 
-// The configuration's keys for --deposit, --withdraw and --rebalance, and the investor of --plan.
+// The configuration's keys for --deposit, --withdraw, --rebalance and --reinvest, and the investor of --plan.
 std::string plan_options_text(const DefaultSettings& settings);
 
 }  // namespace tally::backtest

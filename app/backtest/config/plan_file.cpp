@@ -88,10 +88,11 @@ void write_plan_part(const PlanPart& part, std::ostream& out) {
 
 }  // namespace
 
-InvestmentPlan read_plan(YamlSection& section) {
-  InvestmentPlan plan;
+PlanFile read_plan(YamlSection& section) {
+  PlanFile plan;
   std::vector<WrittenWeight> weights;
   section.optional("waitForSignal", plan.waits_for_signal);
+  if (section.has("reinvest")) plan.reinvest = section.value<bool>("reinvest");
   for (YamlSection& part : section.list("parts")) {
     weights.push_back(read_part_weight(part));
     plan.parts.push_back(read_plan_part(part));
@@ -102,11 +103,11 @@ InvestmentPlan read_plan(YamlSection& section) {
   return plan;
 }
 
-InvestmentPlan read_plan_file(const std::filesystem::path& file) try {
+PlanFile read_plan_file(const std::filesystem::path& file) try {
   const std::string bytes = yaml_text_of(file);
   std::optional<TemporaryUpload> piped;  // a pipe can be read only once
   const std::filesystem::path readable = std::filesystem::is_regular_file(file) ? file : piped.emplace(bytes).path();
-  if (!lists_plan_parts(TextLines(readable).read_all(yaml_bytes_max), file)) return {{}, read_plan_table(readable)};
+  if (!lists_plan_parts(TextLines(readable).read_all(yaml_bytes_max), file)) return {{{}, read_plan_table(readable)}};
   const YAML::Node root = yaml_root(bytes, file.string());
   if (!root.IsMap()) throw ProfileError(file.string() + ": the key `parts` is missing. Write `parts:` above the list");
   YamlSection top(file.string(), "", root);
@@ -117,9 +118,11 @@ InvestmentPlan read_plan_file(const std::filesystem::path& file) try {
   throw ProfileError(error.what());
 }
 
-std::string plan_file_text(const InvestmentPlan& plan) {
+std::string plan_file_text(const PlanFile& plan) {
   std::ostringstream out;
-  out << std::boolalpha << "waitForSignal: " << plan.waits_for_signal << "\nparts:\n";
+  out << std::boolalpha << "waitForSignal: " << plan.waits_for_signal << '\n';
+  if (plan.reinvest) out << "reinvest: " << *plan.reinvest << '\n';
+  out << "parts:\n";
   for (const PlanPart& part : plan.parts) write_plan_part(part, out);
   return out.str();
 }

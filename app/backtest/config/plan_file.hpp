@@ -13,12 +13,18 @@ struct PlanWeightError : ProfileError {
   using ProfileError::ProfileError;
 };
 
+struct PlanFile : InvestmentPlan {
+  std::optional<bool> reinvest{};  // an account records it with a command of its own, ReinvestIncome
+};
+
+inline Reinvestment reinvestment_for(bool reinvests) { return reinvests ? Reinvestment::always : Reinvestment::never; }
+
 // These check only the form and the weights (files/plans/plan_weights.hpp), because the account validates the plan. A held part
 // has an empty source. They throw ProfileError with the file and the line.
-InvestmentPlan read_plan_file(const std::filesystem::path& file);
-InvestmentPlan read_plan(YamlSection& section);  // refuses the section's other keys, unless they were read before
+PlanFile read_plan_file(const std::filesystem::path& file);
+PlanFile read_plan(YamlSection& section);  // refuses the section's other keys, unless they were read before
 
 // Formats a plan as YAML that read_plan_file() reads back as the same plan.
-std::string plan_file_text(const InvestmentPlan& plan);
+std::string plan_file_text(const PlanFile& plan);
 
 }  // namespace tally

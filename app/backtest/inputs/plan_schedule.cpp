@@ -14,8 +14,9 @@ namespace tally::backtest {
 std::vector<Message> PlanSchedule::setup() {
   const OperatorId by("backtest");
   std::vector<Message> commands;
-  for (const auto& [plan, investors] : config_.plans) {
+  for (const auto& [plan, investors, reinvests] : config_.plans) {
     commands.emplace_back(SetPlan{next_key(), by, plan});
+    if (reinvests) commands.emplace_back(ReinvestIncome{next_key(), by, plan.name, Reinvestment::always});
     for (const InvestorId investor : investors) commands.emplace_back(FollowPlan{next_key(), by, investor, plan.name});
   }
   return commands;

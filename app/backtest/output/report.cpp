@@ -369,14 +369,14 @@ class Page {
            escaped(std::string(add.investor.text()) + " follows " + std::string(add.source.text()) + " in " +
                    noun_count(add.products.size(), "product") + " with " + money(add.capital) + " and " +
                    noun_count(static_cast<std::uint64_t>(add.slots), "slot"))});
-    for (const auto& [plan, followers] : config_.plans) {
+    for (const auto& [plan, followers, reinvests] : config_.plans) {
       std::string parts;
       for (const PlanPart& part : plan.parts) {
         parts += (parts.empty() ? "" : ", ") + percent(static_cast<double>(part.weight.units()) / 1e9);
         if (!part.is_held()) parts.append(" ").append(part.source.text()).append(" in");
         for (const ProductId product : part.products) parts.append(" ").append(product.text());
       }
-      row({"plan " + escaped(std::string(plan.name.text())), escaped(parts + plan_calendar_text(config_.calendar))});
+      row({"plan " + escaped(std::string(plan.name.text())), escaped(parts + plan_calendar_text(config_.calendar, reinvests))});
     }
     end_table();
   }

@@ -1,4 +1,4 @@
-// `tally fee`: sets, lists and charges management fees, performance fees and the shares of signal providers.
+// `tally fee`: sets, lists, charges and collects management fees, performance fees and the shares of signal providers.
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
@@ -6,7 +6,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/investors/amendment_commands.hpp"
 #include "app/commands/current_reads.hpp"
-#include "app/commands/submit.hpp"
+#include "app/commands/investors/previewed_command.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/config/read_accounting.hpp"
@@ -132,12 +132,41 @@ void add_fee_set(Command group, CommandLine& line) {
   command.callback([options, &line] { set_fee_terms(line, *options); });
 }
 
+void add_fee_collect(Command group, CommandLine& line) {
+  struct Options {
+    std::string investor, plan, key;
+    bool yes = false, dry_run = false;
+  };
+  Command command = add_account_command(
+      group, "collect",
+      "Pay the fees that are due, and sell as much as an investor's cash lacks. It sells from the parts that are furthest above "
+      "their weight, and buys nothing. It shows the sales first. Nothing is sold for a fee that an announced dividend will "
+      "cover.",
+      line);
+  command.example("tally fee collect").example("tally fee collect --plan main --dry-run");
+  const auto options = std::make_shared<Options>();
+  command.add_option("INVESTOR", options->investor, "Collect only from this investor (default: all)");
+  command.add_option("--plan", options->plan, "Instead of INVESTOR: all investors of this plan");
+  command.add_flag("--yes", options->yes, "Do not ask for confirmation");
+  command.add_flag("--dry-run", options->dry_run, "Show the expected sales, and change nothing");
+  add_key(command, line, options->key);
+  command.callback([options, &line] {
+    if (!options->investor.empty() && !options->plan.empty())
+      throw CommandFailed(exit_usage, "pass either an INVESTOR or --plan.");
+    const CollectFees collect{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
+                              parsed_if<InvestorId>(options->investor, "INVESTOR").value_or(InvestorId{}),
+                              parsed_if<PlanId>(options->plan, "--plan").value_or(PlanId{})};
+    preview_and_submit(line, collect, collect.key, confirmation_by_person("sell", options->yes, options->dry_run));
+  });
+}
+
 }  // namespace
 
 void add_fee_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "fee", "Set, list and charge management fees, performance fees and signal providers' shares");
+  Command group = add_group(app, "fee", "Set, list, charge and collect the fees of managers and signal providers");
   group.example("tally fee set --management 0.02 --performance 0.2 --to manager").example("tally fee list");
   add_fee_set(group, line);
+  add_fee_collect(group, line);
 
   const auto options = std::make_shared<FeeOptions>();
   Command list =
@@ -151,7 +180,7 @@ void add_fee_commands(Command app, CommandLine& line) {
 
   Command charge = add_account_command(group, "charge",
                                        "End the fee period now, and charge all accrued fees at the current prices. A fee is paid "
-                                       "from free cash, and no position is sold for it.",
+                                       "from free cash. To sell for the rest, run `tally fee collect`.",
                                        line);
   charge.example("tally fee charge").example("tally fee charge ann");
   charge.add_option("INVESTOR", options->investor, "Charge only this investor (default: all)");

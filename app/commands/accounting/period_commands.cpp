@@ -3,13 +3,16 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "actors/rules/rule_changes.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/accounting/report_commands.hpp"
-#include "app/commands/submit.hpp"
+#include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/utf8.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
+#include "node/operations/income_and_fee_tasks.hpp"
+#include "node/views/plan_rows.hpp"
 #include "node/views/statements/closing.hpp"
 #include "node/views/statements/statement_folder.hpp"
 #include "app/commands/row_table.hpp"
@@ -69,6 +72,30 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   return {command.seal, false};
 }
 
+// A person is asked, and a script gets the command.
+void offer_fee_collection(const CommandLine& line) {
+  InvestorAmounts uncovered;
+  {
+    const OpenedJournal opened = open_journal(line.where);
+    ShardReading reading(*opened.journal, opened.account);
+    const TreasuryState& treasury = reading.state<Treasury>(opened.account);
+    if (reinvests_income(treasury.rules)) uncovered = uncovered_fees(treasury);
+  }
+  if (uncovered.empty()) return;
+  std::vector<std::string> names;
+  for (const auto& [investor, due] : uncovered) names.emplace_back(investor.text());
+  std::cout << "The cash of " << abridged_names(names)
+            << " does not cover their fees. To sell just enough, run `tally fee collect" << fee_collection_scope(uncovered)
+            << "`.\n";
+  if (!on_terminal() || !is_person_typing() || !answers_yes("Show those sales now?")) return;
+  const CollectFees command{key_or_fresh(""), parsed<OperatorId>(line.by, "--by")};
+  try {
+    preview_and_submit(line, command, command.key, confirmation_by_person("sell", false, false));
+  } catch (const std::runtime_error& error) {  // the period is closed all the same
+    std::cerr << "tally: the fees were not collected: " << error.what() << '\n';
+  }
+}
+
 void close_period(const CommandLine& line, const PeriodOptions& options) {
   const auto [seal, repeated] = seal_period(line, options);
   if (!line.json)
@@ -80,7 +107,7 @@ void close_period(const CommandLine& line, const PeriodOptions& options) {
   if (!options.out.empty() && !closed_seal(open_journal(line.where), options.period))
     throw OutcomeUnknown("the period is closed, but this node has not received the seal yet. Run `tally period export`");
   if (!options.out.empty()) result["investors"] = export_period(line, options);
-  if (line.json) print_json(result);
+  line.json ? print_json(result) : offer_fee_collection(line);
 }
 
 void add_period_close(Command group, CommandLine& line) {

@@ -5,7 +5,8 @@
 #include <iostream>
 
 #include "actors/investor/investor.hpp"
-#include "actors/treasury/treasury.hpp"
+#include "actors/treasury/plans/plans.hpp"
+#include "app/backtest/config/plan_file.hpp"
 #include "app/broker/live_files.hpp"
 #include "files/yaml_document.hpp"
 #include "node/account/access/node_access.hpp"
@@ -32,7 +33,7 @@ struct GoLivePlan {
   std::string profile{};
   std::map<std::filesystem::path, std::filesystem::path> files{};
   SubscriptionCopies copies{};
-  std::vector<InvestmentPlan> holding_plans{};  // no signal would invest the copies of their held parts
+  std::vector<PlanFile> holding_plans{};  // no signal would invest the copies of their held parts
 };
 
 // Validates all inputs before anything is written.
@@ -50,8 +51,10 @@ GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
     if (options.no_subscriptions) return plan;
     const std::vector<ProductDefined>& products = live.products;
     ShardReading reading(*paper.journal, paper.account);
-    for (const auto& [name, offered] : reading.state<Treasury>(paper.account).plans.offered)
-      if (std::ranges::any_of(offered.parts, &PlanPart::is_held)) plan.holding_plans.push_back(offered);
+    const PlanRegister& plans = reading.state<Treasury>(paper.account).plans;
+    for (const auto& [name, offered] : plans.offered)
+      if (std::ranges::any_of(offered.parts, &PlanPart::is_held))
+        plan.holding_plans.push_back({offered, reinvestment_of(plans, name)});
     reading.for_each<Investor>([&](Symbol investor, const Investor::State& state) {
       for (const auto& [name, held] : state.holdings)
         if (held.source != delivery_source() &&
@@ -90,9 +93,12 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
 }
 
 // The account is complete without its plans, so a refusal is only reported. Returns whether the plan was copied.
-bool copy_holding_plan(const CommandLine& line, NodeAccess& node, const InvestmentPlan& plan) try {
+bool copy_holding_plan(const CommandLine& line, NodeAccess& node, const PlanFile& plan) try {
   const SetPlan command{fresh_key(), OperatorId("go-live"), plan};
   require_booked(node.submit(command, line.producer()), command);
+  if (!plan.reinvest) return true;
+  const ReinvestIncome setting{fresh_key(), command.by, plan.name, reinvestment_for(*plan.reinvest)};
+  require_booked(node.submit(setting, line.producer()), setting);
   return true;
 } catch (const std::runtime_error& error) {
   std::cerr << "The plan " << plan.name.text() << " was not copied: " << error.what() << '\n';
@@ -125,7 +131,7 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   for (const ChangeSubscription& change : plan.copies.member_changes)
     require_booked(node->submit(change, line.producer()), change);
   boost::json::array plans;
-  for (const InvestmentPlan& offered : plan.holding_plans)
+  for (const PlanFile& offered : plan.holding_plans)
     if (copy_holding_plan(line, *node, offered)) plans.emplace_back(offered.name.text());
   if (!line.json) {
     print_go_live_steps(plan, options);

@@ -7,10 +7,8 @@
 #include "app/commands/investors/amendment_commands.hpp"
 #include "app/commands/investors/fund_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
+#include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
-#include "app/commands/typed_yes.hpp"
-#include "messages/json_codec.hpp"
-#include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/answers/investor_ids.hpp"
 #include "node/operations/answers/plan_answers.hpp"
@@ -18,80 +16,17 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t printed_trades_max = 100;
-
 struct InvestingOptions {
   std::string name, amount, investor, plan, date, key;
   bool no_plan = false, yes = false, dry_run = false;
   std::string payer;
 };
 
-// Prints a table with the first rows of `items`.
-void print_preview_rows(std::vector<Column> columns, const auto& items, const auto& cells_of, std::ostream& out) {
-  if (items.empty()) return;
-  Table table(std::move(columns));
-  for (const auto& item : std::span(items).first(std::min(items.size(), printed_trades_max))) table.row(cells_of(item));
-  table.print(out, on_terminal());
-  if (items.size() > printed_trades_max) out << "and " << items.size() - printed_trades_max << " more (use --json to see all)\n";
-}
-
-void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasury, std::ostream& out) {
-  const auto money = [&](Money amount) { return money_text(abs(amount), treasury.minimum_unit) + ' ' + treasury.currency; };
-  const auto trade_text = [](const auto& trade) {
-    return (trade.quantity < Quantity{} ? "sell " : "buy ") + abs(trade.quantity).text() + ' ' +
-           std::string(trade.product.text());
-  };
-  const auto name = [](const auto& id) { return std::string(id.text()); };
-  const auto move_cells = [&](const PreviewedMove& move) {
-    return std::vector{name(move.investor), name(move.from), name(move.to), move.quantity.text() + ' ' + name(move.product),
-                       money(move.value)};
-  };
-  const auto trade_cells = [&](const PreviewedTrade& trade) {
-    return std::vector{name(trade.investor), name(trade.subscription), trade_text(trade),
-                       trade.price.text(),   money(trade.value),       trade.position.text()};
-  };
-  const auto gain_cells = [&](const PreviewedGain& sold) {
-    return std::vector{name(sold.investor), money_text(sold.gain, treasury.minimum_unit) + ' ' + treasury.currency};
-  };
-  const std::vector<PreviewedTrade>& trades = preview.trades;
-  if (!preview.moves.empty()) out << "Lots that move without a trade, and keep their date and cost:\n";
-  print_preview_rows({{"INVESTOR"}, {"FROM"}, {"TO"}, {"QUANTITY", true}, {"VALUE", true}}, preview.moves, move_cells, out);
-  out << (trades.empty() ? "No trades at the present prices.\n" : "Expected trades at the present prices:\n");
-  print_preview_rows({{"INVESTOR"}, {"SUBSCRIPTION"}, {"TRADE"}, {"PRICE", true}, {"VALUE", true}, {"NEW POSITION", true}},
-                     trades, trade_cells, out);
-  if (preview.orders.size() < trades.size())
-    for (const PreviewedOrder& order : preview.orders)
-      out << "Netted: " << trade_text(order) << " for " << money(order.value) << '\n';
-  if (!trades.empty()) out << "Estimated cost: " << (preview.estimated_cost ? money(*preview.estimated_cost) : "unknown") << '\n';
-  print_preview_rows({{"INVESTOR"}, {"REALIZED GAIN", true}}, preview.gains, gain_cells, out);
-  if (preview.fees_paid > Money{}) out << "Cash raised for unpaid fees: " << money(preview.fees_paid) << '\n';
-  for (const std::string& note : preview.notes) out << note << '\n';
-  out.flush();
-}
-
-// Prints the preview, and returns it as JSON. If a confirmation prompt follows, the user must see the preview even with --json.
-boost::json::value show_plan_preview(const CommandLine& line, AccountDryRun& trial, const Message& command, bool will_prompt) {
-  const PlanPreview preview = preview_plan_command(trial, line.where, command);
-  if (!line.json || will_prompt)
-    print_plan_preview(preview, trial.reading().state<Treasury>(trial.account()), line.json ? std::cerr : std::cout);
-  return state_json(preview);
-}
-
-void submit_previewed(const CommandLine& line, const Message& command, const boost::json::value& preview, bool dry_run) {
-  if (!dry_run) return submit_and_print(line, *open_account(line.where), command, {{"preview", preview}});
-  if (line.json) return print_json(boost::json::object{{"preview", preview}});
-  std::cout << "This was a dry run. Nothing was changed.\n";
-}
-
 PlanId only_plan(const TreasuryState& treasury) {
   const auto& plans = treasury.plans.offered;
   if (plans.size() > 1)
     throw CommandFailed(exit_usage, "the account has several plans (see `tally plan list`). Pass --plan NAME or --no-plan.");
   return plans.empty() ? PlanId{} : plans.begin()->first;
-}
-
-bool is_plan_retry(AccountDryRun& trial, const IdempotencyKey& key) {
-  return trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text())).has_value();
 }
 
 // FollowPlan books its deposit with the date that was declared under its key. An invalid date is denied before that.
@@ -142,12 +77,7 @@ void run_rebalance(const CommandLine& line, const InvestingOptions& options) {
   const RebalanceInvestors command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
                                    parsed_if<InvestorId>(options.investor, "INVESTOR").value_or(InvestorId{}),
                                    parsed_if<PlanId>(options.plan, "--plan").value_or(PlanId{})};
-  const bool will_prompt = !options.yes && !options.dry_run;
-  boost::json::value preview;
-  if (AccountDryRun trial = up_to_date_account_copy(line); !is_plan_retry(trial, command.key))
-    preview = show_plan_preview(line, trial, command, will_prompt);
-  if (will_prompt && !preview.is_null()) require_typed_yes("rebalance");
-  submit_previewed(line, command, preview, options.dry_run);
+  preview_and_submit(line, command, command.key, {options.yes ? "" : "rebalance", options.dry_run});
 }
 
 void run_investor_plan(const CommandLine& line, const InvestingOptions& options) {
@@ -200,7 +130,7 @@ void add_investing_commands(Command investor_group, CommandLine& line) {
 
   Command rebalance =
       add_one("rebalance", run_rebalance,
-              "Trade back to the plan's weights, and raise cash for unpaid fees. It also applies the plan's edits, and invests "
+              "Trade back to the plan's weights, and pay any fees that are due. It also applies the plan's edits, and invests "
               "the free cash. It shows the trades and their cost first. It moves lots between an investor's subscriptions if "
               "that saves a trade. It sells, then buys, and all investors share these orders. Without a plan, it sells only to "
               "pay fees or an overdraft, and buys with each subscription's idle cash.");

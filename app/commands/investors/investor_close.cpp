@@ -1,10 +1,13 @@
 #include "app/commands/investors/investor_close.hpp"
 
+#include "actors/treasury/treasury.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/answers/investor_closing.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "node/views/lot_fractions.hpp"
 #include "node/views/statements/statement_folder.hpp"
 
 namespace tally {
@@ -36,9 +39,18 @@ void print_investor_closed(const InvestorClosingResult& result) {
               << ". Record their payment with `tally investor deposit`, or see `tally investor write-off`.\n";
 }
 
+void print_fraction_notice(const CommandLine& line, InvestorId investor) {
+  if (!data_directory(line.where).has_journal()) return;  // the command reports that
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  if (const std::string notice = lot_fraction_notice(reading.state<Treasury>(opened.account), investor); !notice.empty())
+    (line.json ? std::cerr : std::cout) << notice << '.' << std::endl;
+}
+
 void run_investor_close(const CommandLine& line, const InvestorCloseOptions& options) {
   const CloseInvestor command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
                               parsed<InvestorId>(options.investor, "INVESTOR")};
+  print_fraction_notice(line, command.investor);
   if (!options.yes) require_typed_yes("close all positions of " + options.investor + " at market and pay out everything");
   const auto node = open_account(line.where);
   const InvestorClosingResult result = close_investor(*node, command, line.producer(), std::chrono::seconds(options.wait_s));

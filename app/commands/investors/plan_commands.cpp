@@ -1,9 +1,11 @@
 // `tally plan`: creates, changes and shows investment plans (model portfolios).
 #include "app/commands/investors/plan_commands.hpp"
 
+#include "actors/rules/keys/plan_keys.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/plan_file.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/listing.hpp"
 #include "messages/json_codec.hpp"
 #include "node/operations/answers/copied_plan.hpp"
@@ -17,6 +19,7 @@ struct PlanOptions {
   std::string name, like, key;
   std::filesystem::path file;
   bool waits = false, yaml = false;
+  bool reinvest = false, never = false, yes = false, dry_run = false;
 };
 
 std::string abridged_ids(const auto& ids) {
@@ -43,7 +46,7 @@ void print_plan_parts(const InvestmentPlan& plan) {
   if (held > 0) std::cout << "Held parts are bought without a signal.\n";
 }
 
-InvestmentPlan plan_from_option(const std::filesystem::path& file) try {
+PlanFile plan_from_option(const std::filesystem::path& file) try {
   return read_plan_file(file);
 } catch (const PlanWeightError& error) {
   throw CommandFailed(exit_denied, std::string("denied PLAN_INVALID: ") + error.what());
@@ -51,20 +54,43 @@ InvestmentPlan plan_from_option(const std::filesystem::path& file) try {
   throw CommandFailed(exit_usage, error.what());
 }
 
+std::optional<bool> reinvestment_in_force(const CommandLine& line, PlanId plan) {
+  const OpenedJournal opened = open_journal(line.where);
+  return reinvestment_of(ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).plans, plan);
+}
+
 void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction action) {
   if (action != PlanAction::remove && options.like.empty() == options.file.empty())
     throw CommandFailed(exit_usage, "pass either --like INVESTOR or --file FILE.");
-  InvestmentPlan plan = options.file.empty() ? InvestmentPlan{} : plan_from_option(options.file);
+  PlanFile plan = options.file.empty() ? PlanFile{} : plan_from_option(options.file);
+  if (options.reinvest) plan.reinvest = true;
   plan.name = parsed<PlanId>(options.name, "NAME");
   plan.waits_for_signal = plan.waits_for_signal || options.waits;
-  SetPlan command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), std::move(plan), action};
+  SetPlan command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), plan, action};
   if (!options.like.empty()) {
     AccountDryRun trial = up_to_date_account_copy(line);
     command.plan = copied_plan(trial, command, parsed<InvestorId>(options.like, "--like"),
                                options.waits ? std::optional(true) : std::nullopt);
     if (!line.json) print_plan_parts(command.plan);
   }
-  submit_and_print(line, command);
+  if (!plan.reinvest || reinvestment_in_force(line, plan.name) == plan.reinvest) return submit_and_print(line, command);
+  const auto node = open_account(line.where);
+  submit_and_print(line, *node, command);
+  const ReinvestIncome setting{numbered_key("reinvest-", fingerprint_of(command.key.text())), command.by, plan.name,
+                               reinvestment_for(*plan.reinvest)};
+  if (!line.json) return submit_and_print(line, *node, setting);
+  require_booked(submit_once(*node, setting, line.producer()).answer, setting);
+}
+
+void reinvest_income(const CommandLine& line, const PlanOptions& options) {
+  if (options.reinvest && options.never) throw CommandFailed(exit_usage, "pass either --always or --never.");
+  const ReinvestIncome command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
+                               parsed<PlanId>(options.name, "NAME"),
+                               options.reinvest ? Reinvestment::always
+                               : options.never  ? Reinvestment::never
+                                                : Reinvestment::once};
+  if (options.never && !options.dry_run) return submit_and_print(line, command);
+  preview_and_submit(line, command, command.key, confirmation_by_person("invest", options.yes, options.dry_run));
 }
 
 NewestMarks present_marks(const OpenedJournal& opened, const Where& where) {
@@ -96,8 +122,9 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   const auto row = std::ranges::find(rows, name, &PlanRow::name);
   if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
   if (line.json) return print_json(state_json(*row));
-  if (options.yaml) return void(std::cout << plan_file_text(*row));
+  if (options.yaml) return void(std::cout << plan_file_text({*row, row->reinvest}));
   print_plan_parts(*row);
+  std::cout << (row->reinvest == true ? "Dividends and interest are reinvested.\n" : "Dividends and interest stay cash.\n");
   std::cout << "Investors: " << (row->investors.empty() ? "none" : abridged_ids(row->investors)) << '\n';
   if (!row->differing.empty())
     std::cout << "These differ from it until you run `tally investor rebalance --plan " << options.name
@@ -126,6 +153,7 @@ void add_plan_commands(Command app, CommandLine& line) {
                          "weight: 0.6}]`");
       command.add_flag("--wait-for-signal", options->waits,
                        "New money waits for the next signal, instead of joining open positions");
+      command.add_flag("--reinvest", options->reinvest, "Invest dividends and interest like deposits, as `reinvest: true` does");
     }
     add_key(command, line, options->key);
     command.callback([options, action, &line] { submit_plan(line, *options, action); });
@@ -135,12 +163,26 @@ void add_plan_commands(Command app, CommandLine& line) {
            "Create a plan. Each part has a weight, and either holds a product or follows a signal source. The weights add up to "
            "at most 1, and the rest stays cash.")
       .example("tally plan create main --like ann")
-      .example("tally plan create balanced --file weights.csv");
+      .example("tally plan create balanced --file weights.csv --reinvest");
   add_edit("change", PlanAction::change,
            "Replace a plan. Nothing is traded until the next deposit or `tally investor rebalance`.")
       .example("tally plan change main --file main.yaml");
   add_edit("remove", PlanAction::remove, "Remove a plan that no investor follows").example("tally plan remove balanced");
   add_account_command(group, "list", "List the plans", line).example("tally plan list").callback([&line] { list_plans(line); });
+
+  Command reinvest = add_account_command(
+      group, "reinvest",
+      "Invest the dividends, coupons and interest that the broker has paid to a plan's investors. They buy the parts that are "
+      "furthest below their weight, and nothing is sold. It shows the purchases first.",
+      line);
+  reinvest.example("tally plan reinvest main").example("tally plan reinvest main --always");
+  reinvest.add_option("NAME", options->name, "Plan name").required();
+  reinvest.add_flag("--always", options->reinvest, "Also invest all later income, as soon as it buys a lot");
+  reinvest.add_flag("--never", options->never, "Invest nothing. Income stays cash, and the status does not list it");
+  reinvest.add_flag("--yes", options->yes, "Do not ask for confirmation");
+  reinvest.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");
+  add_key(reinvest, line, options->key);
+  reinvest.callback([options, &line] { reinvest_income(line, *options); });
 
   Command show = add_account_command(group, "show", "Show a plan's parts and investors", line);
   show.example("tally plan show main").example("tally plan show main --yaml");

@@ -105,6 +105,7 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--plan", answers->plan_file,
                      "Plan file, or CSV table of product and weight. The account gets its products and limits that fit it, and "
                      "the first investor follows it.");
+  command.add_flag("--reinvest", answers->reinvest, "Let the plan invest dividends and interest like deposits");
   command.add_option("--investor", answers->investor,
                      "Name of the first investor (default: me, or the only one in --opening-balances)");
   command.add_option("--deposit", answers->deposit, "Their deposit (default: the cash at the broker, or else 100000)");

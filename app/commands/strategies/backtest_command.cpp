@@ -23,6 +23,7 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
   command.add_option("--deposit", settings.deposit, "Deposit into the plan each month, quarter or year, e.g. 500/month");
   command.add_option("--withdraw", settings.withdraw, "Withdraw from the plan each month, quarter or year, e.g. 4000/year");
   command.add_option("--rebalance", settings.rebalance, "Rebalance the plan each month, quarter or year (default: never)");
+  command.add_flag("--reinvest", settings.reinvest, "Invest the plan's dividends and interest (default: as its file specifies)");
   command.add_option("--lookback", settings.lookback, "Number of bars that a Python file's decide() sees (default: 250)");
   command.add_option("--capital", settings.capital, "Initial capital (default: 100000)");
   command.add_option("--risk", settings.risk,

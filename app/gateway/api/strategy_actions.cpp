@@ -172,8 +172,11 @@ HttpAnswer backtest_plan(RequestContext& context) {
   scope.title = "Plan " + body.plan;
   TestedPlan& tested = scope.plan.emplace();
   context.mirrors.with(account_from_path(context), {}, [&](AccountMirror& mirror) {
-    for (const auto& [name, plan] : mirror.states().state<Treasury>(mirror.account()).plans.offered)
+    const PlanRegister& plans = mirror.states().state<Treasury>(mirror.account()).plans;
+    for (const auto& [name, plan] : plans.offered)
       if (name.text() == body.plan) tested.plan = plan;
+    const auto setting = plans.reinvests.find(tested.plan.name);
+    tested.reinvest = setting != plans.reinvests.end() && setting->second;
   });
   if (tested.plan.name.empty()) throw NotFound("$.plan: the account has no such plan. Check its name");
   tested.capital = body.capital == "0" && body.deposit

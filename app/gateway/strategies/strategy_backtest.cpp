@@ -62,7 +62,8 @@ std::string product_list_yaml(const std::vector<ProductId>& products) {
 }
 
 std::string tested_plan_yaml(const TestedPlan& tested) {
-  std::string text = fmt::format("plan:\n  waitForSignal: {}\n  parts:\n", tested.plan.waits_for_signal);
+  std::string text =
+      fmt::format("plan:\n  waitForSignal: {}\n  reinvest: {}\n  parts:\n", tested.plan.waits_for_signal, tested.reinvest);
   for (const PlanPart& part : tested.plan.parts) {
     const std::string products = product_list_yaml(part.products);
     text +=

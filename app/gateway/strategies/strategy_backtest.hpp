@@ -36,6 +36,7 @@ struct TestedPlan {
   Money capital{};
   std::map<std::string, std::string> calendar{};  // the keys deposit, withdraw and rebalance, which the backtest validates
   std::optional<Ratio> management_fee{};
+  bool reinvest = false;
 };
 
 struct BacktestScope {

@@ -7,7 +7,7 @@
 namespace tally::fuzz {
 
 bool check_plan_file(std::string_view input) {
-  InvestmentPlan plan;
+  PlanFile plan;
   if (!accepts<ProfileError>([&] { plan = read_plan_file(InMemoryFile(input).path()); })) return false;
   Ratio sum;
   for (const PlanPart& part : plan.parts) {
