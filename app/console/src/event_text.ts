@@ -154,6 +154,8 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   // Plans
   PlanFollowed: ({ plan }) => (plan.name ? `Follows the plan ${plan.name}` : 'Follows no plan'),
   CashKept: ({ by }) => `${by} kept a deposit as cash`,
+  ReinvestmentChosen: ({ by, plan, when }) =>
+    when === 'never' ? `${by} kept the income of the plan ${plan} as cash` : `${by} reinvested the income of the plan ${plan}`,
   PaymentDeclared: ({ keep_cash }) => (keep_cash ? 'Marked a deposit to stay in cash' : 'Noted the details of a payment'),
   LotMoveProposed: ({ move }) => `Proposed to move ${move_text(move)}`,
   LotMoveAccepted: ({ move }) => `Agreed to move ${move_text(move)}`,

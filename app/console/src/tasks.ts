@@ -14,6 +14,7 @@ export const is_cash_task = ({ code, is_alert }: StatusProblem): boolean =>
 const plan_codes = [
   'DEPOSIT_IDLE',
   'FEES_UNPAID',
+  'INCOME_IDLE',
   'PLAN_DIFFERS',
   'PLAN_PART_BLOCKED',
   'HELD_PART_IDLE',

@@ -40,7 +40,10 @@ export function CloseInvestor({ of = '', close }: { of?: string; close: () => vo
           <InvestorField value={investor} set={set_investor}>
             Investor
           </InvestorField>
-          <p className="muted">Their subscriptions end, and their fees are charged. Only they bear the trading costs.</p>
+          <p className="muted">
+            Their subscriptions end, and their fees are charged. Only they bear the trading costs. If the broker cannot sell a
+            fraction of a share, the other holders buy it, or their own fractions are sold with it.
+          </p>
         </ConfirmedForm>
       )}
     </Dialog>

@@ -11,6 +11,7 @@ import { abridged, draft_of, empty_draft, is_held, plan_text } from '../plan_par
 import { post_to_account, command, useRequest } from '../request';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
+import { useReinvestSetting } from './income_and_fees';
 import { Rebalance } from './investing';
 import { usePartsEditor } from './plan_editor';
 
@@ -33,7 +34,7 @@ export function Plans(): JSX.Element {
             {investors.length} {investors.length === 1 ? 'investor' : 'investors'}
           </span>
           <p className="muted">
-            {plan_text(plan)}.
+            {plan_text(plan)}.{plan.reinvest && ' Income is reinvested.'}
             {plan.waits_for_signal && !plan.parts.every(is_held) && ' New money for a source waits for its next signal.'}
           </p>
           {differing.length > 0 && <p>Not rebalanced to this plan yet: {abridged(differing.map(name_of))}.</p>}
@@ -79,9 +80,10 @@ export function NewPlan({ close }: { close: () => void }): JSX.Element {
   const [like, set_like] = useState('');
   const [waits_for_signal, set_waits] = useState(false);
   const editor = usePartsEditor([empty_draft]);
-  const create = useRequest((key, plan: object) =>
-    like ? post_to_account<CommandTold>('/plans', plan, key) : command({ message: 'SetPlan', plan, action: 'create' }, key),
-  );
+  const income = useReinvestSetting(true, false);
+  const save = (plan: object, key: string): Promise<CommandTold> =>
+    like ? post_to_account<CommandTold>('/plans', plan, key) : command({ message: 'SetPlan', plan, action: 'create' }, key);
+  const create = useRequest((key, plan: object) => income.after(save(plan, key), name, key));
   const content = like ? `the subscriptions and present weights of ${name_of(like)}` : editor.summary;
   return (
     <CommandDialog
@@ -100,6 +102,7 @@ export function NewPlan({ close }: { close: () => void }): JSX.Element {
         Copy the subscriptions of
       </InvestorField>
       {!like && editor.fields}
+      {income.field}
       {(like || editor.has_source) && (
         <CheckField on={waits_for_signal} set={set_waits}>
           {waits_label}
@@ -112,18 +115,23 @@ export function NewPlan({ close }: { close: () => void }): JSX.Element {
 function EditPlan({ of: plan, close }: { of: PlanRow; close: () => void }): JSX.Element {
   const editor = usePartsEditor(plan.parts.map(draft_of));
   const [waits_for_signal, set_waits] = useState(plan.waits_for_signal);
-  const change = useRequest((key, edited: object) => command({ message: 'SetPlan', plan: edited, action: 'change' }, key));
+  const income = useReinvestSetting(plan.reinvest === true, plan.reinvest === true);
+  const change = useRequest((key, edited: object) =>
+    income.after(command({ message: 'SetPlan', plan: edited, action: 'change' }, key), plan.name, key),
+  );
+  const invests_now = income.reinvests && !plan.reinvest ? ' Any idle income is invested now.' : '';
   return (
     <CommandDialog
       title={`Edit plan ${plan.name}`}
-      summary={editor.summary && `Change the plan ${plan.name} to ${editor.summary}?`}
+      summary={editor.summary && `Change the plan ${plan.name} to ${editor.summary}?${invests_now}`}
       confirm="Confirm plan"
       request={change}
       send={() => void change.run({ name: plan.name, parts: editor.parts, waits_for_signal })}
       close={close}
     >
-      <p className="muted">The weights add up to at most 100 %, and the rest stays cash. An edit trades nothing.</p>
+      <p className="muted">The weights add up to at most 100 %, and the rest stays cash. New weights trade nothing.</p>
       {editor.fields}
+      {income.field}
       {editor.has_source && (
         <CheckField on={waits_for_signal} set={set_waits}>
           {waits_label}

@@ -15,6 +15,7 @@ import { useWatch } from '../watch';
 import { AssignDrift } from './assign_drift';
 import { BrokerDialog, broker_decision } from './broker_dialogs';
 import { CloseInvestor } from './close_investor';
+import { CollectFees, ReinvestIncome } from './income_and_fees';
 import { Rebalance } from './investing';
 import { FundDeposit, fund_label, fundable_deposit } from './fund_deposit';
 import { LateEntry, can_enter_late } from './mismatches';
@@ -25,6 +26,7 @@ import { TakeStep, step_labels } from './transfers';
 type Action = { label: string; dialog: JSX.Element };
 
 const transfer_codes = ['MONEY_TO_SEND', 'TRANSFER_OPEN', 'APPROVAL_PENDING']; // their subject is a transfer's number
+const self_explaining_codes = ['FEES_UNPAID', 'INCOME_IDLE']; // their buttons state the remedy
 const investor_codes = ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'RESERVE_HELD', 'DEPOSIT_IDLE', 'FEES_UNPAID', 'CASH_OVERDRAWN'];
 
 export function TaskList(): JSX.Element {
@@ -37,7 +39,7 @@ export function TaskList(): JSX.Element {
     const actions = is_operator(me) && !is_alert ? actions_of(task) : [];
     // The remedy text is hidden if the row has an action, or if a critical problem's banner already shows it. Cash and plan tasks
     // keep it beside their actions, because it explains which one to choose.
-    const has_choices = is_cash_task(task) || is_plan_task(task);
+    const has_choices = is_cash_task(task) || (is_plan_task(task) && !self_explaining_codes.includes(code));
     const shows_remedy = has_choices ? severity !== 'critical' : actions.length === 0 && !is_alert && severity === 'warning';
     const shows_link = actions.length === 0 || code === 'DEPOSIT_IDLE';
     return (
@@ -73,7 +75,7 @@ export function TaskList(): JSX.Element {
 }
 
 function plan_actions(task: StatusProblem, name: string, close: () => void): Action[] {
-  const { code, subject, remedy = '' } = task;
+  const { code, subject = '', remedy = '' } = task;
   const scope = rebalance_in(task);
   const actions: Action[] = scope ? [{ label: 'Rebalance', dialog: <Rebalance of={scope} close={close} /> }] : [];
   const offer = (label: string, question: string, sends: Command): void => {
@@ -81,6 +83,16 @@ function plan_actions(task: StatusProblem, name: string, close: () => void): Act
   };
   if (code === 'DEPOSIT_IDLE')
     offer('Keep as cash', `Leave the uninvested deposits of ${name} as free cash?`, { message: 'KeepCash', investor: subject });
+  if (code === 'FEES_UNPAID' && !scope) actions.push({ label: 'Collect fees', dialog: <CollectFees of={subject} close={close} /> });
+  if (code === 'INCOME_IDLE') {
+    actions.push({ label: 'Invest now', dialog: <ReinvestIncome plan={subject} when="once" close={close} /> });
+    actions.push({ label: 'Always reinvest', dialog: <ReinvestIncome plan={subject} when="always" close={close} /> });
+    offer('Keep as cash', `Keep the dividends and interest of the plan ${subject} as cash from now on?`, {
+      message: 'ReinvestIncome',
+      plan: subject,
+      when: 'never',
+    });
+  }
   if (code === 'RESIZE_REFUSED' && remedy.includes('subscription accept')) {
     const entry = { message: 'EnterLate', subscription: subject };
     if (remedy.includes('subscription enter')) offer('Enter now', `Invest the cash of ${subject} at the current price?`, entry);
@@ -121,7 +133,8 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
       ];
     if (code === 'NEGATIVE_EQUITY')
       return [{ label: 'Record a deposit', dialog: <DepositDialog investor={subject} close={close} /> }];
-    if (code === 'LEAVER_TO_PAY') return [{ label: 'Pay out', dialog: <CloseInvestor of={subject} close={close} /> }];
+    if (code === 'LEAVER_TO_PAY' || (code === 'PAYOUT_INCOMPLETE' && task.remedy?.includes('investor close')))
+      return [{ label: 'Pay out', dialog: <CloseInvestor of={subject} close={close} /> }];
     if (code === 'TRADING_HALTED') return [{ label: 'Resume trading', dialog: <ResumeDialog close={close} /> }];
     const decision = broker_decision(code, subject);
     return decision ? [{ label: decision.title, dialog: <BrokerDialog of={decision} close={close} /> }] : [];
