@@ -254,6 +254,14 @@ TEST_CASE("Lots move between held parts, strategies and groups, in both kinds of
   });
 }
 
+TEST_CASE("Savings plans reinvest income, collect fees and pay for fractions, in random weeks", "[histories]") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 20);
+  range.scenario = saving_scenario_of;
+  run_with_coverage(range, "Savings plans*", seeds_for_coverage / 20, [](const CheckReached& check_reached, std::uint64_t) {
+    check_reached({"income reinvested", "position reduced for fees", "fraction settled"}, 3);
+  });
+}
+
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {
   for (const std::string_view name : commands_and_reports()) {
     INFO(name << " has no generator. Add one to tests/system/account_simulation, and teach the oracle what it does");

@@ -220,12 +220,19 @@ void AccountingOracle::on_conversion(const PositionsConverted& converted, Time a
     return book_change(row.subscription, converted.product, row.after - row.before, row.cash, at);
   }
   if (converted.kind == FactKind::cash_in_lieu) {
+    const Quantity lot = accounting_universe().definition(converted.product).lot;
+    Quantity sum;
     for (const ConvertedRow& row : converted.rows) {
       const Money cash = traded_value(converted.product, converted.price, row.before - row.after);
-      if (abs(row.before) >= accounting_universe().definition(converted.product).lot || cash != row.cash + row.residual)
-        violate("only fractions of a lot are pooled, at one price", row.subscription, "gets", row.cash, "for", row.before);
+      if (abs(row.after - row.before) >= lot || row.before != subscriptions_.at(row.subscription).position ||
+          cash != row.cash + row.residual)
+        violate("only fractions of a lot pass between investors, at one price", row.subscription, "gets", row.cash, "for",
+                row.before);
+      sum += row.after - row.before;
       book_change(row.subscription, converted.product, row.after - row.before, cash, at);
     }
+    if (sum != Quantity{})
+      violate("fractions of a lot do not change the account's position", converted.product, "changes by", sum);
     return;
   }
   const bool is_fee = converted.kind == FactKind::broker_fee;

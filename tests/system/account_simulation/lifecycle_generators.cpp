@@ -127,10 +127,7 @@ void release_uncovered_reserves(AccountingWorld& world) {
 }
 
 // Sometimes the closure is still in progress during later steps.
-void close_some_investor(AccountingWorld& world, Random& random) {
-  const auto& investors = world.oracle().investors();
-  if (investors.empty()) return;
-  const InvestorId investor = std::next(investors.begin(), random.below(std::ssize(investors)))->first;
+void close_investor(AccountingWorld& world, InvestorId investor, Random& random) {
   const Symbol account = universe().account.symbol();
   const Offset from = world.journal().end(account) + 1;
   world.publish_all_prices();
@@ -152,6 +149,38 @@ void close_some_investor(AccountingWorld& world, Random& random) {
   }
   if (world.oracle().equity(investor) > leaver_dust_max) release_uncovered_reserves(world);
   check_closed(world, investor, fees_earned_since_closing(world, investor, from), *paid);
+}
+
+void close_some_investor(AccountingWorld& world, Random& random) {
+  const auto& investors = world.oracle().investors();
+  if (!investors.empty()) close_investor(world, std::next(investors.begin(), random.below(std::ssize(investors)))->first, random);
+}
+
+// Three members own 30 shares in tenths. Some follow the plan, and then one may leave or withdraw nearly everything.
+void import_club(AccountingWorld& world, Random& random) {
+  world.fill_and_deliver();
+  world.publish_all_prices();
+  if (world.oracle().has_ended(acme)) return;
+  ImportBalances command{world.next_key(), universe().operator_name, {}};
+  std::int64_t tenths_left = 300;
+  for (const char* name : {"p", "q", "r"}) {
+    const std::int64_t tenths = command.rows.size() == 2 ? tenths_left : 1 + random.below(120);
+    tenths_left -= tenths;
+    command.rows.push_back({InvestorId(name + word(command.key)), Money::whole(random.chance(50) ? 0 : random.below(200)), "",
+                            acme, fraction_of(Quantity::whole(1), tenths, 10), world.broker().price(acme), accounting_start});
+  }
+  if (!world.command(command) || !approve_import(world, command, random)) return;
+  for (const OpeningRow& lot : command.rows) world.broker().book({}, {}, -deliver_to_broker(world, lot));
+  world.reconcile();
+  for (const OpeningRow& lot : command.rows)
+    if (random.chance(70)) world.command(FollowPlan{world.next_key(), universe().operator_name, lot.investor, PlanId("main")});
+  const InvestorId seller = random.one_of(command.rows).investor;
+  if (const std::int64_t dice = random.below(100); dice < 40) {
+    close_investor(world, seller, random);
+  } else if (dice < 70) {
+    const Money amount = whole_units(fraction_of(world.oracle().equity(seller), 98, 100), one_cent).whole;
+    world.command(WithdrawFunds{world.next_key(), seller, amount, true});
+  }
 }
 
 // Creates an investor, usually charges them more than they have, and checks the write-off of the debt.
@@ -182,7 +211,8 @@ void write_off_debtor(AccountingWorld& world, Random& random) {
 std::vector<AccountingGenerator> lifecycle_generators() {
   return {{"import opening balances", 2, {"ImportBalances"}, import_newcomer},
           {"close an investor", 2, {"CloseInvestor", "ReleaseReserve"}, close_some_investor},
-          {"write off a shortfall", 1, {"WriteOffShortfall"}, write_off_debtor}};
+          {"write off a shortfall", 1, {"WriteOffShortfall"}, write_off_debtor},
+          {"import a club", 0, {}, import_club}};
 }
 
 }  // namespace tally::account_simulation

@@ -24,7 +24,13 @@ void PlanChecks::on_event(const Message& event) {
   track_signals(event);
   track_stops(event);
   if (const auto* command = std::get_if<RebalanceInvestors>(&event)) rebalances_.try_emplace(command->key, *command);
+  track_income(event);
+  track_fee_sales(event);
   if (const auto* due = std::get_if<InvestmentDue>(&event)) on_investment(*due);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->kind == FactKind::cash_in_lieu) {
+    has_settled_fractions_ = true;
+    log_.coverage.count("fraction settled");
+  }
   if (const auto* moved = std::get_if<LotsMoved>(&event)) check_move(*moved->move);
   if (const auto* deferred = std::get_if<ResizeDeferred>(&event))
     log_.coverage.count(sentence("resize waits:", deferred->obstacle));
@@ -37,6 +43,7 @@ void PlanChecks::on_event(const Message& event) {
 }
 
 void PlanChecks::check_between_inputs() {
+  has_settled_fractions_ = false;
   for (const auto& [step, allocation] : std::exchange(allocations_, {})) check_allocation(allocation);
   note_completed_exits();
 }
@@ -133,7 +140,8 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
   for (const InvestmentRow& row : due.rows) {
     investments_.insert({row.investor, due.key});
     for (auto& [subscription, holding] : holdings_)  // a rebalance makes a held part enter again
-      if (due.digest != 0 && holding.terms.investor == row.investor && holding.terms.source == holding_source())
+      if (due.digest != 0 && due.step != InvestmentStep::fee_sale && holding.terms.investor == row.investor &&
+          holding.terms.source == holding_source())
         holding.stays_flat = false;
     if (due.step == InvestmentStep::purchase && flattened_rebalances_.contains({row.investor, due.key}))
       violate("a rebalance buys nothing after its investor was flattened", due.key, row.investor);
@@ -143,7 +151,8 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
     if (due.step != InvestmentStep::sale) continue;
     const RebalanceInvestors& command = rebalances_[due.key];
     const bool follows = followers_.contains(row.investor) && followers_.at(row.investor) == command.plan;
-    if ((!follows && command.investor != row.investor) || !rebalanced_.insert({row.investor, due.key}).second)
+    const bool is_repeated = !rebalanced_.insert({row.investor, due.key}).second && !has_settled_fractions_;
+    if ((!follows && command.investor != row.investor) || is_repeated)
       violate("a rebalance acts once, on the investors that it names", due.key, row.investor);
   }
   if (due.step == InvestmentStep::move) marks_of_moves_[due.number] = due.marks;
@@ -409,9 +418,10 @@ void PlanChecks::track_stops(const Message& event) {
 
 void PlanChecks::check_sale(const IntentCreated& intent) const {
   constexpr std::string_view invariant =
-      "a deposit sells nothing, and only a payout or an operator's rebalance reduces a position";
+      "a deposit sells nothing, and only a payout or an operator's rebalance or fee collection reduces a position";
   const SubscriptionId subscription = intent.intent.subscription;
   if (intent.reason == IntentReason::rebalance) {
+    if (fee_sales_.contains({intent.investor, intent.signal})) return log_.coverage.count("position reduced for fees");
     if (payouts_.contains({intent.investor, intent.signal})) return log_.coverage.count("weight restored after a payout");
     if (!rebalanced_.contains({intent.investor, intent.signal}) || intent.by != rebalances_.at(intent.signal).by)
       violate(invariant, subscription, "sells for", intent.signal);

@@ -91,6 +91,8 @@ class PlanChecks {
   void on_flatten(const FlattenPositions& flatten);
   void track_stops(const Message& event);
   void check_move(const LotMove& move);
+  void track_income(const Message& event);
+  void track_fee_sales(const Message& event);
   void note_completed_exits();
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
@@ -126,6 +128,12 @@ class PlanChecks {
   std::map<std::uint64_t, std::vector<ProductMark>> marks_of_moves_;  // by step
   std::set<std::pair<SignalSourceId, ProductId>> stopped_out_;
   std::set<SubscriptionId> entered_by_operator_;  // by a late entry since their last signal or stop
+  std::set<PlanId> reinvesting_;
+  std::set<InvestorId> income_to_invest_;
+  std::map<IdempotencyKey, CollectFees> collections_;
+  std::map<std::uint64_t, InvestmentDue> fee_steps_;  // by number
+  std::set<DepositKey> fee_sales_;
+  bool has_settled_fractions_ = false;  // since the last input; a rebalance then repeats its sales
   bool entity_has_stopped_ = false;
 };
 

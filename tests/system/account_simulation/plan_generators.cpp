@@ -190,6 +190,38 @@ void change_source(AnyWorld& world, Random& random) {
   if (random.chance(70)) world.command(RebalanceInvestors{world.next_key(), OperatorId("rebalancer"), {}, name});
 }
 
+void choose_reinvestment(AccountingWorld& world, Random& random) {
+  const auto when = random.chance(60) ? Reinvestment::always : random.chance(70) ? Reinvestment::once : Reinvestment::never;
+  const ReinvestIncome command{world.next_key(), universe().operator_name, some_plan(random), when};
+  if (random.chance(90)) publish_prices(world);
+  world.command(command);
+  if (random.chance(20)) world.command(command);
+}
+
+void collect_fees(AccountingWorld& world, Random& random) {
+  CollectFees command{world.next_key(), OperatorId("collector")};
+  if (random.chance(30)) command.plan = some_plan(random);
+  if (random.chance(command.plan.empty() ? 30 : 5)) command.investor = some_member(random);
+  if (random.chance(90)) publish_prices(world);
+  if (random.chance(70)) world.command(ChargeFees{world.next_key(), universe().operator_name});
+  world.command(command);
+  if (random.chance(20)) world.command(command);
+  if (random.chance(50)) world.fill_and_deliver();
+}
+
+// A fully invested plan, whose followers have no cash for their fees.
+void hold_everything(AccountingWorld& world, Random& random) {
+  InvestmentPlan plan{PlanId("main"), {}};
+  for (const ProductId product : {acme, random.chance(50) ? euro_share : beta_share})
+    plan.parts.push_back(
+        {{}, {product}, Ratio::parse("0.5"), {Ratio::whole(1), Ratio::whole(1), {}, {}, false}, 0, {}, product == euro_share});
+  publish_prices(world);
+  const bool exists = world.plans().plans().contains(plan.name);
+  world.command(SetPlan{world.next_key(), universe().operator_name, plan, exists ? PlanAction::change : PlanAction::create});
+  world.command(RebalanceInvestors{world.next_key(), OperatorId("rebalancer"), {}, plan.name});
+  for (int round = 0; round < 3; ++round) world.fill_and_deliver();
+}
+
 // ---- steps for only one kind of history
 
 void crash_while_investing(World& world, Random& random) {
@@ -336,6 +368,9 @@ std::vector<AccountingGenerator> accounting_plan_generators() {
   rows.push_back({"invest beside stops", 0, {}, plan_steps::beside_resting_stops<plan_steps::invest_more>});
   rows.push_back({"move beside stops", 0, {}, plan_steps::beside_resting_stops<plan_steps::change_source<AccountingWorld>>});
   rows.push_back({"undo a top-up", 0, {}, plan_steps::undo_top_up});
+  rows.push_back({"choose a reinvestment", 0, {"ReinvestIncome"}, plan_steps::choose_reinvestment});
+  rows.push_back({"collect fees", 0, {"CollectFees"}, plan_steps::collect_fees});
+  rows.push_back({"hold everything", 0, {}, plan_steps::hold_everything});
   return rows;
 }
 
@@ -353,6 +388,13 @@ Scenario moving_scenario_of(std::uint64_t seed) {
   if (seed % 2 == 0) return plan_steps::with_plan_steps(scenario_of(seed), generators(), names);
   names.insert(names.end(), {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});
   if (seed % 4 == 3) names.insert(names.end(), 4, "move beside stops");
+  return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(), names);
+}
+
+Scenario saving_scenario_of(std::uint64_t seed) {
+  std::vector<std::string_view> names{"undisturbed rebalance", "invest beside stops", "change a source", "set fees", "set fees"};
+  for (const char* name : {"choose a reinvestment", "collect fees", "hold everything", "dividend", "import a club", "price move"})
+    names.insert(names.end(), 4, name);
   return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(), names);
 }
 

@@ -17,6 +17,9 @@ Scenario accounting_plan_scenario_of(std::uint64_t seed);
 // One of the two by turns, with held parts and with changes of source.
 Scenario moving_scenario_of(std::uint64_t seed);
 
+// An accounting history whose plans reinvest income and collect fees, and whose members import fractions of a lot.
+Scenario saving_scenario_of(std::uint64_t seed);
+
 // Removes every obstacle to trading, such as a halt, and checks that all deposits, resizes, rebalances and exits complete.
 void finish_plans(World& world);
 void finish_plans(AccountingWorld& world);
