@@ -52,7 +52,6 @@ class MockBroker:
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
         self.cash = ODD_BALANCE if rules.has_odd_amounts else Decimal(0)
         self.in_transit: list[tuple[int, Decimal]] = []  # bank transfers, with the time at which each moves the cash
-        self.peak_equity = self.drawdown = Decimal(0)  # both are maxima since reset_peak()
         self.positions = dict.fromkeys(plan.products, Decimal(0))
         self.orders: list[Order] = []
         self.fills: list[Fill] = []
@@ -133,10 +132,7 @@ class MockBroker:
             self._accept("", product, quantity)
 
     def transfer(self, amount: Decimal, delay: int = 0) -> None:
-        """A deposit or a withdrawal, which does not reduce the drawdown."""
         with self.lock:
-            equity = self.equity()
-            self.peak_equity += max(amount, amount * self.peak_equity / equity) if equity >= CENT else amount
             self.in_transit.append((self.clock.now() + delay, amount))
             self.complete_transfers(self.clock.now())
 
@@ -154,12 +150,6 @@ class MockBroker:
             return Decimal(0)
         quantity /= self.in_current_shares(product, Decimal(1), trade[1])
         return quantity * trade[0] * self.plan.products[product].multiplier
-
-    def equity(self) -> Decimal:
-        return self.cash + self.cash_in_transit() + sum(self.value_of(product, held) for product, held in self.positions.items())
-
-    def reset_peak(self) -> None:
-        self.peak_equity, self.drawdown = self.equity(), Decimal(0)
 
     def is_too_small(self, product: str, quantity: Decimal) -> bool:
         sizes = self.rules.sizes.get(product, SizeLimits())
@@ -272,7 +262,6 @@ class MockBroker:
             self._payments_due = [(due, amount) for due, amount in self._payments_due if due > moment]
             for order in self.open_orders():
                 self._match(order)
-            self._track_drawdown(self.equity())
 
     def publish(self, product: str) -> None:
         """Makes the product's closed bars available. Like a real feed, it streams only the newest."""
@@ -362,13 +351,9 @@ class MockBroker:
         after = {**self.positions, product: self.positions[product] + quantity}
         if self.rules.buying_power is None or after[product] * quantity <= 0:
             return True
-        equity = self.equity() - self.cash_in_transit() - self.fee(quantity, self.value_of(product, quantity))
+        equity = self.cash + sum(self.value_of(*position) for position in self.positions.items())
+        equity -= self.fee(quantity, self.value_of(product, quantity))
         return sum(abs(self.value_of(*position)) for position in after.items()) <= self.rules.buying_power * equity
-
-    def _track_drawdown(self, equity: Decimal) -> None:
-        self.peak_equity = max(self.peak_equity, equity)
-        if self.peak_equity > 0:
-            self.drawdown = max(self.drawdown, 1 - equity / self.peak_equity)
 
     def _emit(self, event: Event) -> None:
         order = getattr(event, "order", event)

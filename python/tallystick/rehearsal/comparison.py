@@ -9,11 +9,12 @@ from bisect import bisect_right
 from decimal import Decimal
 from typing import Iterator, NamedTuple
 
-from .broker import CENT, MockBroker
+from .broker import CENT
 from .clock import DAY, MINUTE
 from .fee_quotes import equity_range_from_quotes
 from .invariants import DIRECTIONS
 from .late_fees import LATE_FEE_MESSAGES, fees_released_before
+from .ledger import Ledger
 from .plan import Json, plain
 from .record import AccountRecord, Signal, Trade
 
@@ -60,7 +61,8 @@ def trades_text(trades: list[Trade]) -> str:
 
 
 class Comparison:
-    def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
+    def __init__(self, backtest: AccountRecord, ledger: Ledger, outages: list[Outage]) -> None:
+        live, broker, self.ledger = ledger.live, ledger.broker, ledger
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
         self._diverged: set[str] = set()  # investors with a fill that differs from the backtest
         self._rounding = sum((abs(fill.rounding) for fill in broker.fills), Decimal(0)) + sum(
@@ -229,7 +231,10 @@ class Comparison:
                      if rule in SIZE_LIMITS and rule not in expected), "")
 
     def _equity_differences(self) -> Iterator[Difference]:
-        """A backtest does not round to cents, so the two may differ by what the broker has rounded."""
+        """A backtest does not round to cents, so the two may differ by what the broker has rounded.
+
+        After an excused difference, the equity must be the one that follows from the live trades.
+        """
         rounding = self._rounding
         actual = self.live.equity()
         recipients = {terms["recipient"] for _, body in self.backtest.events("FeeTermsSet") for terms in body["terms"]}
@@ -241,12 +246,15 @@ class Comparison:
             payers = {investor, *(actual if investor in recipients else [])}
             coin_fees = sum(map(self._profit_tolerance, payers)) if self._size_tolerance else 0
             if (excess := abs(expected - equity) - rounding - fee_rounding - coin_fees) > 0:
-                cause = "the fills differ" if payers & (self._diverged | self._changed_capital) else UNKNOWN_CAUSE
-                excused = bool(payers & self._changed_capital) and not payers & self._unexcused
+                cause, is_explained = UNKNOWN_CAUSE, False
+                if payers & (self._diverged | self._changed_capital):
+                    calculated = self.ledger.equity(investor) - sum(paid for paid in self.ledger.payments(investor) if paid < 0)
+                    cause = f"the fills differ. The live payments, fills and fees give {calculated:.2f}"
+                    is_explained = not payers & self._unexcused and abs(equity - calculated) <= self.ledger.rounding(investor)
                 least, most = equity_range_from_quotes(fee_commands[0], fee_commands[1], investor)
                 if cause == UNKNOWN_CAUSE and least <= excess.copy_sign(equity - expected) <= most:
-                    cause, excused = "live, fees were set or charged at a quote that was newer than the last close", True
-                yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
+                    cause, is_explained = "live, fees were set or charged at a quote that was newer than the last close", True
+                yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, is_explained)
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}

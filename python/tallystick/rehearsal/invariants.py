@@ -1,18 +1,16 @@
-"""The invariants of a rehearsal (a simulated live run), which hold with and without injected faults.
+"""The invariants that hold during a rehearsal (a simulated live run), with and without injected faults.
 
 The mock broker and the backtest are the oracles. The Stack is the system under test. A green status has no warnings.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Iterator
 
-from .broker import ODD_BALANCE, MockBroker
-from .clock import SECOND
-from .plan import Json, Plan, plain, subscriptions_of
+from .broker import MockBroker
+from .plan import Json, plain
 from .record import AccountRecord
 from .stack import PartFailure, Stack
 
@@ -119,23 +117,6 @@ def check_resting_stops(seen: Observation, broker: MockBroker) -> Iterator[Viola
                             f"stops for {plain(resting)} {product} rest, but the status shows {plain(shown)}")
 
 
-def check_stop_fills(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
-    for order in broker.oversold:
-        yield Violation("oversold", f"stop {order.client_id} traded more {order.product} than the account held")
-    held: defaultdict[str, Decimal] = defaultdict(Decimal)
-    for _, body in live.events("FillSplit", "InternalNettingSettled", "PositionsConverted", "DriftResolved"):
-        if body["message"] == "DriftResolved" and body.get("subscription"):
-            held[body["subscription"]] += Decimal(body["quantity"])
-        for row in body.get("rows", []):
-            if body["message"] == "PositionsConverted":
-                held[row["subscription"]] = Decimal(row["after"])
-                continue
-            name, quantity = row["intent"].rpartition("#")[0], Decimal(row["quantity"])
-            held[name] += quantity
-            if body["batch"] in live.stop_orders and held[name] * quantity > 0:
-                yield Violation("oversold", f"stop {body['batch']} traded {plain(abs(held[name]))} more than {name} held")
-
-
 def check_holdings(seen: Observation, stack: Stack) -> Iterator[Violation]:
     for product, held in stack.broker.positions.items():
         booked = sum((seen.positions[name] for name, row in stack.subscriptions.items() if row.product == product),
@@ -200,87 +181,3 @@ def check_positions(seen: Observation, stack: Stack, backtest: AccountRecord) ->
             yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
         elif listed["status"] == "missed" and listed["rule"] in TEMPORARY_OBSTACLES:
             yield Violation("lost entry", f"{text}, and the entry is not tried again", listed["reason"])
-
-
-def check_halts(live: AccountRecord) -> Iterator[Violation]:
-    """Checks that a signal from before trading resumed opens no position after a halt. An order already sent may still fill."""
-    signalled = {body["key"]: at for at, body in live.events("SignalReceived", "LateEntryGranted")}
-    for began, halt in live.events("TradingHalted"):
-        ended = next((at for at, rearmed in live.events("TradingRearmed")
-                      if at >= began and rearmed.get("scope") == halt.get("scope")), None)
-        if ended is None or halt.get("until"):  # entries wait for a halt that ends by itself
-            continue
-        investor = halt.get("scope", {}).get("name")
-        for at, intent in live.events("IntentCreated"):
-            if at > began and signalled.get(intent["signal"], ended) < ended and investor in (None, "", intent["investor"]):
-                traded = sum((trade.quantity for trade in live.trades if trade.intent == intent["intent"]), Decimal(0))
-                if abs(traded) > abs(Decimal(intent["close"])):
-                    yield Violation("halt", f"intent {intent['intent']} entered although a halt had cancelled its signal")
-
-
-def check_assignments(live: AccountRecord, stack: Stack) -> Iterator[Violation]:
-    """Checks who was assigned manual trades. Subscriptions to one source exit together, so any of them may get such a trade."""
-    traded = {stack.subscriptions[name][1:] for name in stack.hand_trades}
-    for at, drift in live.events("DriftResolved"):
-        name = drift.get("subscription", "")
-        if drift["kind"] == "position" and name in stack.subscriptions and stack.subscriptions[name][1:] not in traded:
-            yield Violation("remedy", f"{name} was assigned {drift['quantity']} {drift['product']}, which nobody traded for it")
-        if drift["kind"] == "position" and any(
-                0 <= created - at < 10 * SECOND and intent["intent"].rpartition("#")[0] == name
-                and Decimal(intent["close"]) * Decimal(drift["quantity"]) < 0
-                for created, intent in live.events("IntentCreated")):
-            yield Violation("doubled order", f"{name} had to trade back an exit that was made twice")
-
-
-def check_entry_costs(live: AccountRecord, plan: Plan, outages: list[tuple[int, int]]) -> Iterator[Violation]:
-    """An unleveraged entry is paid from its own capital, unless a fault lets the price move while its order is open."""
-    unleveraged = {name for command in plan.commands if Decimal(command["terms"]["leverage_max"]) <= 1
-                   for name in subscriptions_of(command)}
-    for at, intent in live.events("IntentCreated"):
-        trades = [trade for trade in live.trades if trade.intent == intent["intent"] and trade.subscription in unleveraged]
-        if not trades or Decimal(intent["close"]) or any(began < trades[-1].time and at < ended for began, ended in outages):
-            continue
-        cost = sum(trade.quantity * trade.price for trade in trades) * plan.products[intent["product"]].multiplier
-        if cost > Decimal(intent["virtual_capital"]):
-            yield Violation("overspent",
-                            f"intent {intent['intent']} cost {cost:.2f}, with a capital of {intent['virtual_capital']}")
-
-
-def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
-    yield from check_halts(live)
-    yield from check_stop_fills(live, broker)
-    for client_id, count in Counter(order.client_id for order in broker.orders if order.client_id).items():
-        if count > 1:
-            yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")
-    for client_id, count in Counter(order.client_id for order in broker.cancelled_twice).items():
-        yield Violation("repeated cancel", f"the accepted cancel of {client_id} was repeated {count} times while it was pending")
-    traded: defaultdict[str, Decimal] = defaultdict(Decimal)
-    for trade in live.trades:
-        traded[trade.intent] += trade.quantity
-    for intent, quantity in traded.items():
-        wanted = Decimal(live.intents[intent]["close"]) + Decimal(live.intents[intent]["open"])
-        if "#stop-" in intent and broker.rules.adjusts_stops:
-            stop = live.intents[intent]
-            wanted = max(abs(wanted), broker.in_current_shares(stop["product"], abs(wanted), stop["at"]))
-        if abs(quantity) > abs(wanted):
-            yield Violation("doubled order", f"intent {intent} asked for {plain(wanted)}, but traded {plain(quantity)}")
-    executed = Counter((fill.order.product, fill.quantity - fill.coin_fee, fill.price)
-                       for fill in broker.fills if fill.order.client_id)
-    booked = Counter((body["batch"].rpartition("#")[0], Decimal(body["quantity"]), Decimal(body["price"]))
-                     for _, body in live.events("FillSplit"))
-    for fills, text in ((executed - booked, "belongs to no investor"), (booked - executed, "did not happen at the broker")):
-        for product, quantity, price in fills:
-            yield Violation("books", f"the fill of {plain(quantity)} {product} at {plain(price)} {text}")
-    true_losses = {body["subscription"] for _, body in backtest.events("LossLimitReached")}
-    for _, body in live.events("LossLimitReached"):
-        if body["subscription"] not in true_losses:
-            yield Violation("books", f"{body['subscription']} was closed for a loss, at an equity of {body['equity']}")
-    totals = live.statement["conservation"]
-    if not totals["holds"]:
-        yield Violation("books", f"the investors' books differ from the account's by {totals['difference']}")
-    cash = broker.cash + broker.cash_in_transit()
-    if abs(Decimal(totals["account_cash"]) - cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
-        yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(cash)}")
-    for drift in live.statement["drifts"]:
-        yield Violation("books", f"reconciliation break {drift['drift']} is open",
-                        f"{drift['kind']} {drift['product']}".strip())

@@ -25,7 +25,7 @@ CASH_TASKS = {"CASH_MISSING", "CASH_UNASSIGNED", "MONEY_TO_SEND", "TRANSFER_OPEN
 def submit_with_money(stack: Stack, command: Json, delay: int = 0) -> None:
     stack.submit(command)
     if command["message"] == "DepositFunds":
-        stack.broker.transfer(Decimal(command["amount"]), delay)
+        stack.pay(command["investor"], Decimal(command["amount"]), delay)
     if command["message"] == "CloseInvestor":
         stack.departed.add(command["investor"])
 
@@ -59,12 +59,13 @@ class BackOffice:
 
     def _send_money(self) -> None:
         """Sends the due payouts. No confirmation is needed, because the account detects each one in the broker's balance."""
-        amounts = {str(row["number"]): Decimal(row["amount"]) for row in json.loads(self.stack.operate("transfer", "list"))}
+        payouts = {str(row["number"]): row for row in json.loads(self.stack.operate("transfer", "list"))}
         for task in json.loads(self.stack.operate("status"))["accounts"][0]["hosted"]["tasks"]:
-            if task["code"] != "MONEY_TO_SEND" or task["subject"] not in amounts.keys() - self._sent:
+            if task["code"] != "MONEY_TO_SEND" or task["subject"] not in payouts.keys() - self._sent:
                 continue
             self._sent.add(task["subject"])
-            self.stack.broker.transfer(-amounts[task["subject"]], BANK_DELAY)
+            payout = payouts[task["subject"]]
+            self.stack.pay(payout["investor"], -Decimal(payout["amount"]), BANK_DELAY)
             command = printed_commands(task, "tally transfer sent")[0]
             if (finished := self.stack.run_as_printed(shlex.split(command))).returncode:
                 raise RehearsalError(f"`{command}` failed: {finished.stderr.strip()}")

@@ -6,7 +6,6 @@ import json
 import re
 import shlex
 from bisect import bisect_right
-from decimal import Decimal
 from typing import Iterator, NamedTuple
 
 from .clock import MINUTE, SECOND
@@ -85,8 +84,6 @@ class Operator:
         if not due:
             return
         cause = DRAWDOWN if seen.has_drawdown_halt else fault
-        if seen.has_drawdown_halt:
-            yield from self._check_drawdown()
         printed = self._read_status()
         for name in sorted(due, key=lambda name: not name.startswith("TRADING_HALTED")):  # a halt would deny a late entry
             commands = self._commands_for(printed[name], seen) if name in printed else []
@@ -133,8 +130,6 @@ class Operator:
             finished = self.stack.run_as_printed(shlex.split(command))
             if finished.returncode == 0:
                 break
-        if "--reset-peak" in command:
-            self.broker.reset_peak()
         return f"`{command}` exited with {finished.returncode}. {finished.stderr}".strip()
 
     def _commands_for(self, alarm: Json, seen: Observation) -> list[str]:
@@ -162,9 +157,3 @@ class Operator:
         plan = self.broker.plan
         opened = seen.time - plan.bar_length
         return 0 <= opened - plan.steps[bisect_right(plan.steps, opened) - 1] < CALL_TIME
-
-    def _check_drawdown(self) -> Iterator[Violation]:
-        """Checks that a drawdown halt is justified. The broker ignores accrued income, so its drawdown may be a little lower."""
-        limit = Decimal(json.loads(self.stack.operate("risk", "show"))["limits"]["drawdown_max"])
-        if self.broker.drawdown < limit * Decimal("0.9"):
-            yield Violation("halt", f"the account halted for a drawdown, but has lost only {self.broker.drawdown:.1%}")

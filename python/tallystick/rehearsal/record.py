@@ -55,9 +55,8 @@ class AccountRecord:
         self.statement: Json = json.loads(run_tally(programs, ["statement"], data, environment))
         lines = run_tally(programs, ["topic", "read", *TOPICS, "--shard", self.statement["account"]], data, environment)
         self._events = [json.loads(line) for line in lines.splitlines()]
-        # The idempotency key of a strategy's signal ends with the close time of its bar.
-        self.signals = [Signal(int(body["key"].rpartition("-")[2]), body["source"], body["product"], body["direction"],
-                               body.get("stop_loss_ratio")) for _, body in self.events("SignalReceived")]
+        for serial, event in enumerate(self._events):  # the journal's order, because events can share a time
+            event["body"]["serial"] = serial
         self.trades = [Trade(body.get("at", at), intent_of(row, body["batch"]), Decimal(row["quantity"]),
                              Decimal(body.get("mid") or body["price"]))
                        for at, body in self.events("FillSplit", "InternalNettingSettled") for row in body["rows"]]
@@ -73,6 +72,12 @@ class AccountRecord:
                 terms = {"signal": "", "product": product, "at": at, "open": "0"}
                 self.intents.update({intent_of(row, cross["batch"]): {**row, **terms, "close": row["quantity"]}
                                      for row in cross["rows"]})
+
+    @cached_property
+    def signals(self) -> list[Signal]:
+        """The idempotency key of a strategy's signal ends with the close time of its bar."""
+        return [Signal(int(body["key"].rpartition("-")[2]), body["source"], body["product"], body["direction"],
+                       body.get("stop_loss_ratio")) for _, body in self.events("SignalReceived")]
 
     def events(self, *messages: str) -> Iterator[tuple[int, Json]]:
         return ((event["at"], event["body"]) for event in self._events if event["body"]["message"] in messages)

@@ -19,8 +19,10 @@ from .broker import MockBroker
 from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
 from .comparison import RECOVERY_TIME, Comparison, Outage
 from .faults import Durations, Fault, draw_faults, with_outage_across_split, with_outage_across_stop
+from .final_books import check_assignments, check_entry_costs, check_final_books
 from .green_status import PositionWatch
-from .invariants import Observation, Violation, check_assignments, check_entry_costs, check_final_books, check_running_account
+from .invariants import Observation, Violation, check_running_account
+from .ledger import Ledger
 from .life import BackOffice, submit_with_money
 from .operator_calls import Operator
 from .plan import RehearsalError, plain
@@ -51,7 +53,14 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
         except RehearsalError as error:
             report.add(broker.clock.now(), Violation("process", str(error)))
             return report
-    for violation in check_final_books(live, backtest, broker):
+    evaluate(report, live, backtest, stack)
+    return report
+
+
+def evaluate(report: Report, live: AccountRecord, backtest: BacktestRecord, stack: Stack) -> None:
+    """Completes the report of a run that has ended."""
+    plan, broker, ledger = backtest.plan, stack.broker, Ledger(live, stack)
+    for violation in check_final_books(ledger):
         report.add(plan.end, violation)
     for call in report.calls:
         if plan.of_account and not call.cause:
@@ -64,8 +73,7 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
     report.signals, report.fills = len(live.signals), sum(bool(order.filled and order.client_id) for order in broker.orders)
     report.results = {name: Result.of(record, plan)
                       for name, record in (("live", live), ("backtest", backtest), ("plain_backtest", backtest.plain))}
-    report.differences = Comparison(backtest, live, broker, report.outages).differences()
-    return report
+    report.differences = Comparison(backtest, ledger, report.outages).differences()
 
 
 def open_account(stack: Stack) -> None:

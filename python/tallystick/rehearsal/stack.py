@@ -78,6 +78,8 @@ class Stack:
                             for number, strategy in enumerate(merged_by_name(broker.plan.strategies), 1)]
         self.is_halted = False
         self.subscriptions: dict[str, Subscription] = {}  # the subscriptions added so far
+        self.payments: dict[str, list[Decimal]] = {}  # each investor's bank transfers. A payout is negative
+        self._commands: list[tuple[int, Json]] = []
         self.departed: set[str] = set()  # investors whose accounts were closed
         self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
         self.resumed_at = 0  # when the last injected halt ended
@@ -176,7 +178,17 @@ class Stack:
             if event["message"] == "CommandDenied":
                 raise RehearsalError(f"the account denied {command['message']}: {event['reason']}")
         self.subscriptions.update(subscriptions_of(command))
+        self._commands.append((self.broker.clock.now(), command))
         return events
+
+    def submitted(self, *messages: str) -> list[tuple[int, Json]]:
+        """The accepted commands of these kinds, with their times."""
+        return [(time, command) for time, command in self._commands if command["message"] in messages]
+
+    def pay(self, investor: str, amount: Decimal, delay: int = 0) -> None:
+        """Moves an investor's money to the broker, or from it if the amount is negative."""
+        self.payments.setdefault(investor, []).append(amount)
+        self.broker.transfer(amount, delay)
 
     def operate(self, *arguments: str, data: Path | None = None) -> str:
         """Runs an operator's command."""

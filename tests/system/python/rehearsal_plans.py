@@ -27,7 +27,9 @@ from support import TALLY
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, HOUR, MINUTE, ShiftedClock, from_iso, to_iso
-from tallystick.rehearsal.invariants import Observation, check_final_books, check_resting_stops
+from tallystick.rehearsal.final_books import check_final_books
+from tallystick.rehearsal.invariants import Observation, check_resting_stops
+from tallystick.rehearsal.ledger import Ledger
 from tallystick.rehearsal.plan import Bar, RehearsalError, SizeLimits
 from tallystick.rehearsal.record import AccountRecord
 from tallystick.rehearsal.run import TICKS
@@ -218,7 +220,7 @@ class PlanRun:
             self.restart()
             self.type(line)
         self.arrivals[investor] = arrival_day + NOON
-        self.broker.transfer(amount, self.arrivals[investor] - self.broker.clock.now())
+        self.stack.pay(investor, amount, self.arrivals[investor] - self.broker.clock.now())
         self.books.setdefault(investor, Books()).record_deposit(amount)
         self.await_rest()
 
@@ -228,15 +230,17 @@ class PlanRun:
         amount = cents(books.equity(self.opens) * [5, 15, 1][self.counts["withdrawals"] % 3] / 100)
         self.counts["withdrawals"] += 1
         books.withdraw(amount, self.directions, self.opens)
-        require(sum(self.pay(f"investor withdraw {investor} {amount} --immediate")), amount, f"the payouts to {investor}")
+        payouts = self.pay(investor, f"investor withdraw {investor} {amount} --immediate")
+        require(sum(payouts), amount, f"the payouts to {investor}")
 
     def close(self, investor: str) -> None:
         books = self.books[investor]
         books.close_positions(self.opens)
-        payouts = self.pay(f"investor close {investor} --yes --wait 0")
+        self.stack.departed.add(investor)
+        payouts = self.pay(investor, f"investor close {investor} --yes --wait 0")
         require(sum(payouts), books.leave(max(payouts), self.opens), f"the payouts to the leaver {investor}")
 
-    def pay(self, line: str) -> list[Decimal]:
+    def pay(self, investor: str, line: str) -> list[Decimal]:
         """Runs a command that may return before its payout. Sends the amounts that the account then lists, and returns them."""
         self.stack.run_as_printed(["tally", *shlex.split(line), "--by", "ada", "--data", "node"])
         self.await_rest("MONEY_TO_SEND", "RESERVE_HELD")
@@ -246,7 +250,7 @@ class PlanRun:
                 self.await_rest("MONEY_TO_SEND")
         payouts = [row for row in json.loads(self.stack.operate("transfer", "list")) if row["kind"] == "withdrawal"]
         amounts = [Decimal(row["amount"]) for row in payouts]
-        self.broker.transfer(-sum(amounts))
+        self.stack.pay(investor, -sum(amounts))
         self.type("transfer confirm " + " ".join(str(row["number"]) for row in payouts))
         self.await_rest()
         return amounts
@@ -350,7 +354,7 @@ def run_plan(seed: int, span: str = "weeks", has_crashes: bool = False) -> tuple
             run.play()
             live = AccountRecord(programs, stack.node_directory, stack.environment)
             require(stack.run_as_printed(["tally", "replay", "--verify", "--data", "node"]).returncode, 0, "the replay")
-        require(list(check_final_books(live, live, broker)), [], "the violations")
+        require(list(check_final_books(Ledger(live, stack))), [], "the violations")
         require(sum(body["step"] == "deposit" for _, body in live.events("InvestmentDue")), run.counts["deposits"],
                 "the investments")
         run.counts["payers above the hurdle"] = sum(books.charged["performance"] > 0 for books in run.books.values())

@@ -21,7 +21,9 @@ from tallystick.drills.exchange import Exchange, FlatPlan, flat_bar
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
-from tallystick.rehearsal.invariants import Observation, check_final_books, check_holdings, check_resting_stops
+from tallystick.rehearsal.final_books import check_final_books
+from tallystick.rehearsal.invariants import Observation, check_holdings, check_resting_stops
+from tallystick.rehearsal.ledger import Ledger
 from tallystick.rehearsal.life import submit_with_money
 from tallystick.rehearsal.market import SHORTEST_CLOSURE, Market
 from tallystick.rehearsal.plan import RehearsalError, plain
@@ -242,7 +244,7 @@ class Episodes:
         self.await_stop(lambda: abs(self.held()["ann"]) < abs(held))
         self.until("the payout", lambda: any(Decimal(row["withdrawals"]) == amount
                                              for row in json.loads(self.stack.operate("statement"))["investors"]))
-        self.broker.transfer(-amount)
+        self.stack.pay("ann", -amount)
         self.crash()
 
     def split(self):
@@ -336,7 +338,7 @@ class Episodes:
         return list(self.broker.orders)
 
     def restore_and_assign(self, known):
-        """The fills of later orders must become a break. run_episodes() checks that exactly those were assigned."""
+        """The fills of later orders must become a break. The final checks require that exactly those were assigned."""
         self.restore()
         forgotten = [order for order in self.broker.orders[len(known):] if order.filled]
         if forgotten:
@@ -546,9 +548,7 @@ def play(seed, names, products):
             live = AccountRecord(programs, stack.node_directory, stack.environment)
         for order in episodes.forgotten:  # like a trade by hand, it is assigned instead of allocated
             order.client_id = ""
-        assigned = sum(Decimal(body["quantity"]) for _, body in live.events("DriftResolved") if body.get("subscription"))
-        require(assigned, sum(fill.quantity for fill in broker.fills if not fill.order.client_id), "the assigned quantity")
-        require(list(check_final_books(live, live, broker)), [], "the violations")
+        require(list(check_final_books(Ledger(live, stack))), [], "the violations")
     except RehearsalError as error:
         return (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"
                 f"  To repeat: tests/system/python/rehearse.py --seed {seed} --stops {' '.join(names)}")
