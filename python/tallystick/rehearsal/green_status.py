@@ -8,21 +8,20 @@ from typing import Iterator
 from .clock import DAY, MINUTE
 from .faults import HALT_RULES
 from .invariants import Observation, Violation
+from .plan import subscriptions_of
 from .record import BacktestRecord
+from .report import Report
 from .stack import Stack
 
 TOLERATED_TIME = 6 * MINUTE  # the status must report a mismatch after five minutes
 # The smallest acceptable position, as a fraction of the backtest's. It is lower after a fault, which may change an entry's price
 # or delay a deposit that doubles the position.
 SIZE_MIN, SIZE_MIN_AFTER_FAULT = Decimal("0.9"), Decimal("0.4")
-# Rule codes for which a flat position is intended, because of a user's choice, the strategy or the limits.
-FLAT_ON_PURPOSE = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT",
-                   "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED", "CLOSED_OUT"}
 
 
 class PositionWatch:
-    def __init__(self, stack: Stack, backtest: BacktestRecord, days: set[int]) -> None:
-        self.stack, self.broker, self.backtest, self.days = stack, stack.broker, backtest, days
+    def __init__(self, stack: Stack, backtest: BacktestRecord, report: Report) -> None:
+        self.stack, self.broker, self.backtest, self.report = stack, stack.broker, backtest, report
         self._wrong_since: dict[tuple[str, int], int] = {}  # by subscription and signal
 
     def next_check(self, now: int) -> int | None:
@@ -36,7 +35,7 @@ class PositionWatch:
         self._wrong_since = {key: self._wrong_since.get(key, seen.time) for key in self._out_of_position(seen, size_min)}
         for (name, _), since in self._wrong_since.items():
             if seen.time - since >= TOLERATED_TIME:
-                self.days.add(seen.time // DAY)
+                self.report.days_out_of_position.add(seen.time // DAY)
                 yield Violation("green status", f"{name} is out of position in an open market",
                                 seen.mismatches.get(name, {}).get("reason", ""))
 
@@ -47,8 +46,7 @@ class PositionWatch:
                 continue
             position, target = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
             rule = seen.mismatches.get(name, {}).get("rule")
-            was_halted = rule in HALT_RULES and (self.stack.is_halted or signal.time < self.stack.resumed_at)
-            should_enter = target and rule not in FLAT_ON_PURPOSE and not was_halted
+            should_enter = target and not (rule and self._may_stay_flat(name, rule, signal.time))
             if self.broker.is_too_small(product, position):
                 if should_enter and self._backtest_has_entered(name, target, seen.time):
                     yield name, signal.time
@@ -56,6 +54,23 @@ class PositionWatch:
                 yield name, signal.time
             elif should_enter and abs(position) + self.broker.plan.products[product].lot < size_min * self._size(name, seen.time):
                 yield name, signal.time
+
+    def _may_stay_flat(self, name: str, rule: str, signalled_at: int) -> bool:
+        """Whether the rule means that no entry is intended, and the rehearsal has done something that can lead to it."""
+        stack, plan = self.stack, self.broker.plan
+        joined_at, added = next((at, command) for at, command in stack.submitted("AddSubscription", "AddGroup")
+                                if name in subscriptions_of(command))
+        was_traded = any(stack.subscriptions[other][1:] == stack.subscriptions[name][1:] for other in stack.hand_trades)
+        was_accepted = any(" accept " in command for call in self.report.calls for command in call.commands)
+        return {**dict.fromkeys(HALT_RULES, stack.is_halted or signalled_at < stack.resumed_at),
+                **dict.fromkeys(["PROTECTIVE_STOP", "STOP_LEVEL_CROSSED"], plan.has_stops),
+                "JOINED_LATE": signalled_at < joined_at,
+                "DRIFT_ASSIGNED": was_traded,
+                "ACCEPTED": was_accepted or was_traded,
+                "WITHDRAWAL": "loss_limit" in added,
+                "NO_FREE_SLOT": "group" in added,
+                "CLOSED_OUT": any(command.get("close_out") for command in plan.settings),
+                "DAILY_LOSS_PAUSE": True}.get(rule, False)  # halts.py checks the cause of each pause
 
     def _size(self, name: str, now: int) -> Decimal:
         """Returns the quantity of the backtest's entry that has filled by `now`, adjusted for splits."""

@@ -94,7 +94,7 @@ class Run:
         self._agenda: list[tuple[int, int, Callable[[], None] | None]] = []
         self._sequence = itertools.count()
         self._back_office, self._operator = BackOffice(stack), Operator(stack, backtest, report.calls)
-        self._positions = PositionWatch(stack, backtest, report.days_out_of_position)
+        self._positions = PositionWatch(stack, backtest, report)
         self._last_observation: Observation | None = None
         self._schedule_market()
         for moment in {moment for moment, _ in self._back_office.due}:
