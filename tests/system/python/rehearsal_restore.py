@@ -1,7 +1,7 @@
 """A week that a restored backup loses, on the whole stack: a newcomer, a payout, a rebalance and a filled stop.
 
 The operator knows the bank statement and the day of the rebalance, and follows the printed steps. Every investor must then have
-the statement that the lost node had.
+the statement that the lost node had, which is first checked against the broker's records.
 """
 
 from __future__ import annotations
@@ -22,8 +22,11 @@ from tallystick.drills.exchange import flat_bar
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, HOUR, SECOND, ShiftedClock, from_iso, to_iso
+from tallystick.rehearsal.final_books import check_final_books
 from tallystick.rehearsal.invariants import Observation, check_resting_stops
+from tallystick.rehearsal.ledger import Ledger
 from tallystick.rehearsal.plan import Json, RehearsalError
+from tallystick.rehearsal.record import AccountRecord
 from tallystick.rehearsal.run import TICKS
 from tallystick.rehearsal.stack import Stack
 
@@ -91,10 +94,10 @@ class LostWeek:
         if command == "withdraw":
             self.type(f"investor withdraw {investor} {amount} --immediate")
             self.await_rest("MONEY_TO_SEND")
-            self.broker.transfer(Decimal(-amount))
+            self.stack.pay(investor, Decimal(-amount))
         else:
             self.type(f"investor {command} {investor} {amount}")
-            self.broker.transfer(Decimal(amount))
+            self.stack.pay(investor, Decimal(amount))
         self.type("reconcile")
         self.await_rest()
 
@@ -199,9 +202,12 @@ def run_lost_week(seed: int) -> tuple[bool, str]:
     broker = MockBroker(plan, ShiftedClock(directory / "clock", plan.start + HOUR), adapter.rules)
     try:
         with ExitStack() as cleanup:
-            week = LostWeek(Stack(TALLY.resolve().parent, directory, broker, adapter, cleanup), Random(seed))
+            stack = Stack(TALLY.resolve().parent, directory, broker, adapter, cleanup)
+            week = LostWeek(stack, Random(seed))
             week.open_account()
             week.play_week()
+            lost = AccountRecord(TALLY.resolve().parent, stack.node_directory, stack.environment)
+            require(list(check_final_books(Ledger(lost, stack))), [], "the violations before the restore")
             expected = week.outcome()
             week.restore(keeps_broker_directory=seed % 2 == 0)
             week.follow_steps()
