@@ -155,7 +155,8 @@ class Comparison:
         live_exit, live_entry = self.live.exit_and_entry(live)
         if reference and live and {trade.price for trade in reference} != {trade.price for trade in live}:
             return ""
-        if not self._sizes_agree(backtest_exit, live_exit) and name not in self._changed_position:
+        exits_own_entry = (backtest_exit, live_exit) == (-backtest_entry, -live_entry)  # so the entry's size decides
+        if not self._sizes_agree(backtest_exit, live_exit) and name not in self._changed_position and not exits_own_entry:
             return ""
         if self._sizes_agree(backtest_entry, live_entry):
             self._changed_position.discard(name)
