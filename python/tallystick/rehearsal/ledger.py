@@ -242,8 +242,9 @@ class Ledger:
         """The account chooses whose shares are rounded up. Fractions are settled at the last close."""
         fact, product, price = posting.fact, posting.fact["product"], self._price_after(posting)
         lot, _, multiplier = self.plan.products[product]
-        split: Json = next((body for _, body in self.live.events("PositionsConverted")
-                            if (body["product"], body["effective_at"]) == (product, fact["effective_at"])), {})
+        splits = [body for _, body in self.live.events("PositionsConverted") if body["product"] == product]
+        # An adapter may give the ex-date another time of day.
+        split: Json = next((body for body in splits if abs(body["effective_at"] - fact["effective_at"]) < DAY), {})
         after = defaultdict(Decimal, {row["subscription"]: Decimal(row["after"]) for row in split.get("rows", [])})
         in_lieu = (posting.position_before * fact["new_shares"] / fact["old_shares"] - posting.position) * price
         for name, before in self._holders(posting).items():
