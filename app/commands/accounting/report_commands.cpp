@@ -20,7 +20,7 @@ namespace {
 
 struct ReturnsAndGainsOptions {
   std::string period, investor, source;
-  bool income = false, dividends = false, monthly = false;
+  bool income = false, dividends = false, whole_account = false, monthly = false;
 };
 
 Table monthly_returns_table(const PerformanceReport& report, Money unit) {
@@ -80,6 +80,14 @@ Table returns_report_table(const ReturnsReport& report) {
   return table;
 }
 
+void print_account_gains(const CommandLine& line, const AccountGains& year) {
+  if (line.json) return print_json(state_json(year));
+  std::cout << account_gains_csv(year);
+  const auto shown = [&](Money amount) { return money_text(amount) + ' ' + year.currency; };
+  std::cerr << "The account realized " << shown(year.total.account_total) << ", and the investors "
+            << shown(year.total.investors_total) << ". The difference is " << shown(year.total.difference) << ".\n";
+}
+
 }  // namespace
 
 void add_returns_command(Command app, CommandLine& line) {
@@ -122,12 +130,19 @@ void add_gains_command(Command app, CommandLine& line) {
   command.add_option("--year,--period", options->period, "A year, or a range such as 2025-04-06..2026-04-05").required();
   command.add_flag("--income", options->income, "Export income, tax, costs and fees by kind instead of the gains");
   command.add_flag("--dividends", options->dividends, "Export each dividend with its pay date and tax instead of the gains");
+  command.add_flag("--whole-account", options->whole_account,
+                   "Match lots across all investors, as the broker does, and add the difference to the investors' gains");
   command.callback([options, current = add_current(command), &line] {
+    if (options->whole_account && (options->income || options->dividends || !options->investor.empty()))
+      throw CommandFailed(exit_usage,
+                          "--whole-account exports the gains of all investors. Omit INVESTOR, --income and --dividends.");
     if (options->income && options->dividends)
       throw CommandFailed(exit_usage, "--income and --dividends write different tables. Pass one of them.");
     await_current(*current, line.where);
     const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
     const OpenedJournal opened = open_journal(line.where);
+    if (options->whole_account)
+      return print_account_gains(line, account_gains({opened.journal.get(), opened.account}, options->period));
     const YearlyExport year = yearly_export({opened.journal.get(), opened.account}, only, options->period);
     if (line.json) return print_json(state_json(year));
     std::cout << (options->income ? income_csv(year) : options->dividends ? dividends_csv(year) : gains_csv(year));

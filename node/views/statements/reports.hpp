@@ -57,5 +57,6 @@ ReturnsReport returns_report(const ReportSource& source, const std::optional<Inv
 std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol account, const std::vector<FillSplit>& fills);
 
 YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period);
+AccountGains account_gains(const ReportSource& source, std::string_view period);
 
 }  // namespace tally

@@ -19,11 +19,14 @@ class TaxYear {
         clock_(latest_books.started_at, latest_books.periods, latest_books.clock.corrections),
         lots_(LotMatching::tax, [this](const LedgerChange& change) { apply_change(change); }) {}
 
-  void fold(const Entry& entry) {
+  void fold(const Entry& entry) { fold(entry, entry); }
+
+  // `for_lots` has the same events, but may name other owners.
+  void fold(const Entry& entry, const Entry& for_lots) {
     now_ = clock_.advance(entry);
-    for (const Event& event : entry.events) {
-      books_.fold(event.body);
-      apply_with_corrections(event.body);
+    for (std::size_t i = 0; i < entry.events.size(); ++i) {
+      books_.fold(entry.events[i].body);
+      apply_with_corrections(for_lots.events[i].body);
     }
   }
 
@@ -215,6 +218,26 @@ class TaxYear {
   std::map<std::pair<std::tuple<InvestorId, ProductId, std::string, std::string>, std::uint64_t>, DividendPayment> dividends_;
 };
 
+// Gives all ledger changes of the entry to one investor. The rows of a trade then share their lots, and those of a cross cancel
+// out.
+Entry with_one_owner(Entry entry) {
+  const InvestorId owner("account");
+  for (Event& event : entry.events) {
+    const auto take_over_rows = [&](auto* found) {
+      if (!found) return;
+      for (auto& row : found->rows) row.investor = owner;
+    };
+    take_over_rows(std::get_if<FillSplit>(&event.body));
+    take_over_rows(std::get_if<InternalNettingSettled>(&event.body));
+    take_over_rows(std::get_if<FillCorrected>(&event.body));
+    take_over_rows(std::get_if<CashAttributed>(&event.body));
+    take_over_rows(std::get_if<PositionsConverted>(&event.body));
+    take_over_rows(std::get_if<PositionsSettled>(&event.body));
+    if (auto* drift = std::get_if<DriftResolved>(&event.body)) drift->investor = owner;
+  }
+  return entry;
+}
+
 }  // namespace
 
 std::map<InvestorId, Money> gains_of_fills(const Journal& journal, Symbol account, const std::vector<FillSplit>& fills) {
@@ -243,6 +266,31 @@ YearlyExport yearly_export(const ReportSource& source, const std::optional<Inves
   TaxYear year(latest_books, only, resolve_period(latest_books, period));
   for_each_entry(*source.journal, source.account, 1, latest_books.offset, [&](const Entry& entry) { year.fold(entry); });
   return std::move(year).result();
+}
+
+AccountGains account_gains(const ReportSource& source, std::string_view period) {
+  const AccountBooks latest_books = account_books(*source.journal, source.account, {});
+  const ReportPeriod resolved = resolve_period(latest_books, period);
+  TaxYear of_investors(latest_books, std::nullopt, resolved), of_account(latest_books, std::nullopt, resolved);
+  for_each_entry(*source.journal, source.account, 1, latest_books.offset, [&](const Entry& entry) {
+    of_investors.fold(entry);
+    of_account.fold(entry, with_one_owner(entry));
+  });
+  AccountGains year{resolved.label, latest_books.account.currency, std::move(of_account).result().gains};
+  std::map<ProductId, GainComparison> products;
+  for (RealizedGain& gain : year.gains) {
+    gain.investor = {};
+    products[gain.product].account_total += gain.account_gain;
+  }
+  for (const RealizedGain& gain : std::move(of_investors).result().gains)
+    products[gain.product].investors_total += gain.account_gain;
+  for (const auto& [product, sums] : products) {
+    year.products.push_back({product, sums.account_total, sums.investors_total, sums.account_total - sums.investors_total});
+    year.total.account_total += sums.account_total;
+    year.total.investors_total += sums.investors_total;
+  }
+  year.total.difference = year.total.account_total - year.total.investors_total;
+  return year;
 }
 
 }  // namespace tally

@@ -1,5 +1,7 @@
 #include "node/views/statements/yearly_export.hpp"
 
+#include <algorithm>
+
 #include "node/views/statements/statement_tables.hpp"
 
 namespace tally {
@@ -10,16 +12,33 @@ void add_export_row(std::string& text, std::initializer_list<std::string> cells)
   text.back() = '\n';
 }
 
+constexpr std::string_view lot_columns =
+    "product,isin,quantity,opened,closed,proceeds,cost,gain,days_held,currency,open_rate,close_rate,account_gain";
+
+std::string lot_cells(const RealizedGain& row) {
+  std::string text;
+  add_export_row(text, {inert_csv_cell(row.product.text()), inert_csv_cell(row.isin), row.quantity.text(), row.opened, row.closed,
+                        row.proceeds.text(), row.cost.text(), row.gain.text(), std::to_string(row.days_held),
+                        inert_csv_cell(row.currency), row.open_rate.text(), row.close_rate.text(), row.account_gain.text()});
+  text.pop_back();
+  return text;
+}
+
 }  // namespace
 
 std::string gains_csv(const YearlyExport& year) {
-  std::string text =
-      "investor,product,isin,quantity,opened,closed,proceeds,cost,gain,days_held,currency,open_rate,close_rate,account_gain\n";
-  for (const RealizedGain& row : year.gains)
-    add_export_row(text, {inert_csv_cell(row.investor.text()), inert_csv_cell(row.product.text()), inert_csv_cell(row.isin),
-                          row.quantity.text(), row.opened, row.closed, row.proceeds.text(), row.cost.text(), row.gain.text(),
-                          std::to_string(row.days_held), inert_csv_cell(row.currency), row.open_rate.text(),
-                          row.close_rate.text(), row.account_gain.text()});
+  std::string text = "investor," + std::string(lot_columns) + '\n';
+  for (const RealizedGain& row : year.gains) add_export_row(text, {inert_csv_cell(row.investor.text()), lot_cells(row)});
+  return text;
+}
+
+std::string account_gains_csv(const AccountGains& year) {
+  std::string text = std::string(lot_columns) + ",account_total,investors_total,difference\n";
+  for (const RealizedGain& row : year.gains) add_export_row(text, {lot_cells(row), "", "", ""});
+  const std::string no_lot(static_cast<std::size_t>(std::ranges::count(lot_columns, ',')), ',');
+  for (const GainComparison& row : year.products)
+    add_export_row(text, {inert_csv_cell(row.product.text()) + no_lot, row.account_total.text(), row.investors_total.text(),
+                          row.difference.text()});
   return text;
 }
 

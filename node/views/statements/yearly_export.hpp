@@ -68,7 +68,28 @@ struct YearlyExport {
 };
 BOOST_DESCRIBE_STRUCT(YearlyExport, (), (period, currency, gains, income, dividends))
 
+// The year's realized gain in the account's currency, by both ways of matching lots.
+struct GainComparison {
+  ProductId product{};  // empty in the total
+  Money account_total{};
+  Money investors_total{};
+  Money difference{};  // the account's less the investors'
+};
+BOOST_DESCRIBE_STRUCT(GainComparison, (), (product, account_total, investors_total, difference))
+
+// The gains as the broker sees them: lots are matched FIFO across all investors, and internal crosses are no trades.
+struct AccountGains {
+  std::string period{};
+  std::string currency{};
+  std::vector<RealizedGain> gains{};  // without an investor
+  std::vector<GainComparison> products{};
+  GainComparison total{};
+};
+BOOST_DESCRIBE_STRUCT(AccountGains, (), (period, currency, gains, products, total))
+
 std::string gains_csv(const YearlyExport& year);
+// A row for each lot, and then one for each product. They fill different columns, so each column can be summed.
+std::string account_gains_csv(const AccountGains& year);
 std::string income_csv(const YearlyExport& year);
 std::string dividends_csv(const YearlyExport& year);
 

@@ -1,5 +1,6 @@
 // A separate FIFO calculation of the realized gains, for the account simulation. It has one queue of lots for each investor and
-// product, and knows nothing of subscriptions or of the lots that move between them.
+// product, and knows nothing of subscriptions or of the lots that move between them. The whole account has a queue too,
+// under an empty investor.
 #include <cmath>
 #include <deque>
 
@@ -41,13 +42,16 @@ void book_in_queues(FifoQueues& queues, const Message& event) {
     if (!traded || !traded->base_currency.empty() || traded->batch.kind == BatchKind::move) return;
     std::map<InvestorId, std::pair<Quantity, Money>> sums;
     for (const SplitRow& row : traded->rows) {
-      sums[row.investor].first += row.quantity;
-      sums[row.investor].second -= row.cash + row.residual;
+      for (const InvestorId owner : {row.investor, InvestorId{}}) {
+        sums[owner].first += row.quantity;
+        sums[owner].second -= row.cash + row.residual;
+      }
     }
     for (const auto& [investor, sum] : sums) queues[{investor, traded->batch.product}].trade(sum.first, sum.second);
   };
   const auto leave_out = [&](const auto* changed) {
     if (!changed) return;
+    queues[{{}, changed->product}].is_modelled = false;
     for (const auto& row : changed->rows) queues[{row.investor, changed->product}].is_modelled = false;
   };
   trade(std::get_if<FillSplit>(&event));
@@ -60,6 +64,7 @@ void book_in_queues(FifoQueues& queues, const Message& event) {
   if (!converted) return;
   const bool imports = converted->kind == FactKind::opening_balance && !converted->reversal && !converted->corrected_lot;
   if (!imports) leave_out(converted);
+  for (const ProductId product : {converted->product, converted->into}) queues[{{}, product}].is_modelled = false;
   for (const ConvertedRow& row : converted->rows) queues[{row.investor, converted->into}].is_modelled = false;
   std::vector<OpeningLot> lots = converted->lots;
   std::ranges::stable_sort(lots, {}, &OpeningLot::opened_at);
@@ -74,8 +79,8 @@ void check_gains_by_fifo(const Journal& journal, HistoryLog& log) {
   for_each_entry(journal, source.account, 1, journal.end(source.account), [&](const Entry& entry) {
     for (const Event& event : entry.events) book_in_queues(queues, event.body);
   });
-  for (const RealizedGain& gain : yearly_export(source, std::nullopt, "2024").gains)
-    queues[{gain.investor, gain.product}].gain -= as_long_double(gain.gain);
+  for (const auto& gains : {yearly_export(source, std::nullopt, "2024").gains, account_gains(source, "2024").gains})
+    for (const RealizedGain& gain : gains) queues[{gain.investor, gain.product}].gain -= as_long_double(gain.gain);
   for (const auto& [holder, queue] : queues) {
     if (!queue.is_modelled) continue;
     if (std::abs(queue.gain) > 1e-6L)

@@ -291,6 +291,29 @@ class Statements(Account):
         self.do("order", "correct", first["orderId"], first["fillId"], "--price", 41, "--reason", "notice")
         self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2025)], ["948.5"])
 
+    def test_the_whole_account_s_export_matches_lots_across_investors_and_shows_the_difference(self):
+        self.open()
+        self.bar("2025-01-15", SPY=40)
+        self.invest("ann", 4000)
+        self.bar("2025-06-10", SPY=50)
+        self.invest("bob", 2500)
+        self.bar("2025-11-20", SPY=60)
+        self.trade("bob-2", "flat")  # Bob bought his 50 shares at 50, but the broker sells Ann's older ones
+
+        lot, total = self.rows("gains", "--year", 2025, "--whole-account")
+        self.assertEqual([lot[column] for column in ("opened", "quantity", "cost", "account_gain", "difference")],
+                         ["2025-01-15", "50", "2000", "1000", ""])
+        self.assertEqual({column: cell for column, cell in total.items() if cell},
+                         {"product": "SPY", "account_total": "1000", "investors_total": "500", "difference": "500"})
+        self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2025)], ["500"])
+
+        self.bar("2026-02-02", SPY=70)
+        self.trade("ann-1", "flat")
+        year = json.loads(self.do("gains", "--year", 2026, "--whole-account", "--json"))
+        self.assertEqual([year["total"][key] for key in ("account_total", "investors_total", "difference")],
+                         ["2500", "3000", "-500"])
+        self.assertIn("Omit INVESTOR", self.refused("gains", "ann", "--year", "2026", "--whole-account"))
+
     def test_a_corrected_settlement_changes_the_gain_of_its_lots(self):
         self.open(PRODUCTS.replace("multiplier: 1", "multiplier: 1, contract: {kind: future, expires: 2026-03-04}"))
         self.bar("2026-03-02", SPY=100)
