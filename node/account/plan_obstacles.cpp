@@ -1,4 +1,4 @@
-// Compares an investment plan with the strategies' products, the sources' budgets and the limit on open positions.
+// Compares an investment plan with the strategies' products, the sources' budgets, and the limits on open positions and drawdown.
 #include "node/account/plan_obstacles.hpp"
 
 #include <fmt/format.h>
@@ -79,6 +79,18 @@ void add_position_limit(const InvestmentPlan& plan, const PlanRegister& plans, c
          fmt::format("Run `tally risk set maxOpenPositions={}`, or change the plan", needed), is_certain});
 }
 
+// A held part is not sold in a falling market, so the drawdown can reach the plan's whole invested share.
+void add_drawdown_limit(const InvestmentPlan& plan, const RiskState& risk, std::vector<PlanObstacle>& found) {
+  if (!risk.limits.drawdown_max || !std::ranges::all_of(plan.parts, &PlanPart::is_held)) return;
+  Ratio invested;
+  for (const PlanPart& part : plan.parts) invested += part.weight;
+  if (*risk.limits.drawdown_max >= std::min(invested, Ratio::whole(1))) return;
+  found.push_back({fmt::format("The plan {} only holds its products, but the account halts when its drawdown exceeds "
+                               "drawdownMax={}. A falling market would then stop the purchases of deposits and rebalances",
+                               plan.name.text(), risk.limits.drawdown_max->text()),
+                   "To keep investing, run `tally risk set drawdownMax=1`. That limit applies to the whole account", false});
+}
+
 }  // namespace
 
 std::vector<PlanObstacle> plan_obstacles(ShardReading& reading, Symbol account, const InvestmentPlan& plan,
@@ -88,6 +100,7 @@ std::vector<PlanObstacle> plan_obstacles(ShardReading& reading, Symbol account, 
   add_unbound_products(plan, strategies, found);
   if (risk.budgets_on) add_missing_budgets(plan, risk, found);
   add_position_limit(plan, reading.state<Treasury>(account).plans, risk, found);
+  add_drawdown_limit(plan, risk, found);
   return found;
 }
 

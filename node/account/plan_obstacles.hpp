@@ -12,7 +12,7 @@ using BindingsByStrategy = std::map<SignalSourceId, std::vector<StrategyBinding>
 
 struct PlanObstacle {
   std::string text, remedy;  // sentences without their final period
-  bool is_certain = true;    // otherwise it depends on the signals
+  bool is_certain = true;    // otherwise it depends on the signals or the prices
 };
 
 std::vector<PlanObstacle> plan_obstacles(ShardReading& reading, Symbol account, const InvestmentPlan& plan,

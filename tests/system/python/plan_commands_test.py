@@ -332,6 +332,16 @@ class HeldParts(PlanAccount):
         self.assertRegex(self.do("statement ann --period all"), r"Realized P&L +0\.00")
         self.check_books()
 
+    def test_a_drawdown_limit_that_would_halt_a_held_plan_is_a_warning_but_no_task(self) -> None:
+        self.assertRegex(self.set_plan("create held", "A: 100%"), "Warning: .*drawdownMax=0.5.*`tally risk set drawdownMax=1`")
+        self.assertNotIn("Warning", self.set_plan("change held", "A: 50%"))  # the cash keeps the drawdown within the limit
+        self.assertNotIn("Warning", self.set_plan("create signalled", "parts: [{source: rules, product: X, weight: 1}]"))
+        self.assertIn("drawdownMax=0.5", self.set_plan("change held", "A: 60%\nB: 40%"))
+        self.do("investor add ann 1000 --plan held")
+        self.assertNotIn("PLAN_PART_BLOCKED", self.status())
+        self.do("risk set drawdownMax=1")
+        self.assertNotIn("Warning", self.set_plan("change held", "A: 100%"))
+
     def test_a_part_that_can_never_trade_is_a_warning_and_then_a_task(self) -> None:
         unbound = "parts: [{source: rules, product: Y, weight: 1}]"
         self.assertIn("can never trade Y with the strategy rules", self.set_plan("create other", unbound))
