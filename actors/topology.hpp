@@ -6,15 +6,20 @@
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/host/shard/route.hpp"
+#include "actors/investor/invariants.hpp"
 #include "actors/investor/investor.hpp"
+#include "actors/netting_book/invariants.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
+#include "actors/subscription/invariants.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/transfers/invariants.hpp"
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/invariants.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally::keys {
@@ -539,6 +544,9 @@ using AccountTopology = Topology<
         decides<ShardStarted, Reconciliation, keys::of_account>,
         decides<EntityStopped, RiskAuthority, keys::of_account>,
         decides<InputQuarantined, RiskAuthority, keys::of_account>,
+        decides<InvariantBroken, RiskAuthority, keys::of_account>,
+        folds<InvariantBroken, Treasury, keys::of_account>,
+        decides<FindingsAccepted, Treasury, keys::of_account>,
         decides<DeadlineReached, Investor, keys::of_target<EntityKind::investor>>,
         decides<DeadlineReached, Treasury, keys::of_target<EntityKind::treasury>>,
         decides<DeadlineReached, Transfers, keys::of_target<EntityKind::transfers>>,

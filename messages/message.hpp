@@ -22,6 +22,7 @@
 #include "messages/holdings.hpp"
 #include "messages/instructions.hpp"
 #include "messages/instruments.hpp"
+#include "messages/invariants.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/lot_moves.hpp"
 #include "messages/pending_entries.hpp"
@@ -80,7 +81,7 @@ using AnyMessage = std::variant<
     InstrumentResolved, InstrumentRejected, IndicatorUpdated,
     // time and supervision
     DeadlineSet, DeadlineReached, PriceReached, ShardStarted, EntityRestarted, EntityStopped, EntityResumed, InputQuarantined,
-    QueuedInputTaken,
+    QueuedInputTaken, InvariantBroken, InvariantsRestored, FindingsAccepted,
     // a cluster of itself
     LinkReported, ClockReported,
     // solvency

@@ -152,10 +152,11 @@ void cancel_openings(const RiskState& state, const IdempotencyKey& key, const Tr
   cancel_pending_entries(state, key, Code::OPENINGS_STOPPED, scope, out);
 }
 
+// The alert's subject is the account, unless `subject` is given.
 void halt_for(const RiskState& state, std::string_view rule, std::string reason, std::uint64_t count, const Moment& moment,
-              Output& out) {
+              Output& out, std::string_view subject = {}) {
   const RuleId id(rule);
-  out(AlertTriggered{id, Severity::critical, std::string(moment.self.text()), reason, moment.now});
+  out(AlertTriggered{id, Severity::critical, std::string(subject.empty() ? moment.self.text() : subject), reason, moment.now});
   const IdempotencyKey key(std::string(rule) + ":" + std::to_string(state.halt_count + count));
   out(TradingHalted{key, OperatorId{}, id, std::move(reason)});
   cancel_openings(state, key, {}, out);
@@ -371,6 +372,12 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
            1, moment, out);
 }
 
+// Each finding halts again, which voids a request to resume that was made without knowing it.
+void RiskAuthority::decide(const State& state, const InvariantBroken& broken, const Moment& moment, Out<Events>& out) {
+  halt_for(state, text_of(Code::INVARIANT_BROKEN), text_of(broken) + " Entries and payouts are held, and exits continue.", 1,
+           moment, out, text_of(broken.entities.at(0)));
+}
+
 void RiskAuthority::decide(const State& state, const ChangeLimits& change, const Moment&, Out<Events>& out) {
   if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
@@ -494,6 +501,7 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   TradingRearmed rearmed{confirm.key, confirm.by, confirm.request, state.rearm_scope};
   if (state.rearm_resets_peak) rearmed.peak = equity_without_unconfirmed_gains(state);
   out(std::move(rearmed));
+  if (of_account && state.halts.contains(Code::INVARIANT_BROKEN)) out(FindingsAccepted{confirm.key, confirm.by});
   if (of_account && state.halts.empty()) return unblock_paused_entries(state, out);  // it was only a pause
   // wished while it was halted, and not judged
   if (cancels_waiting_entries(state.rules)) cancel_openings(state, confirm.key, state.rearm_scope, out);

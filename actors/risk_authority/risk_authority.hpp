@@ -27,6 +27,7 @@
 //    cash, and no exposure. A written option counts by what it can cost.
 //  - A split, a delivery or a settlement is no gain and no loss in itself.
 //  - An input set aside unread halts, too: what some entity knows of the account is then in doubt.
+//  - A broken invariant halts, too. Resuming the account accepts it, which also ends the treasury's hold on payouts.
 #pragma once
 
 #include <array>
@@ -36,6 +37,7 @@
 #include "actors/risk_authority/state.hpp"
 #include "messages/accounting.hpp"
 #include "messages/instructions.hpp"
+#include "messages/invariants.hpp"
 #include "messages/stops.hpp"
 #include "messages/strategies.hpp"
 #include "messages/supervision.hpp"
@@ -54,10 +56,11 @@ struct RiskAuthority {
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded,
-                        ClockChecked, RestoreBegan, RestoreEnded>;
+                        ClockChecked, RestoreBegan, RestoreEnded, InvariantBroken>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
-                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack, ClosedMarketsNoted>;
+                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack, ClosedMarketsNoted,
+                        FindingsAccepted>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
@@ -73,6 +76,7 @@ struct RiskAuthority {
   static void decide(const State&, const OrderRejected&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntityStopped&, const Moment&, Out<Events>&);
   static void decide(const State&, const InputQuarantined&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvariantBroken&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const ChangeLimits&, const Moment&, Out<Events>&);
   static void decide(const State&, const ChangeBudgets&, const Moment&, Out<Events>&);
@@ -126,6 +130,7 @@ struct RiskAuthority {
   // Its own events.
   static void evolve(State&, const StopCrossingConfirmed&) {}
   static void evolve(State&, const ClockSetBack&) {}
+  static void evolve(State&, const FindingsAccepted&) {}
   static void evolve(State&, const RiskApproved&);
   static void evolve(State&, const RiskRejected&);
   static void evolve(State&, const ReservationReleased&);

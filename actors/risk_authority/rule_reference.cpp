@@ -43,6 +43,7 @@ constexpr auto risk_alerts = std::to_array<NamedRule>({
     {text_of(Code::LEVERAGE_EXCEEDED),
      "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
     {text_of(Code::INPUT_QUARANTINED), "An operator quarantined an input. Entries are halted."},
+    {text_of(Code::INVARIANT_BROKEN), "An entity's state breaks an invariant. Entries are halted, and payouts are held."},
     {text_of(Code::ENTITY_STOPPED),
      "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
     {text_of(Code::LIMITS_NOT_SPLIT),
@@ -65,7 +66,7 @@ std::string rules_page() {
       "## Entry denials\n\n"
       "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
       "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
-      "For size limits, the offending direction is that of the net order. For rules 21 and 22 (the trade picker), it is the\n"
+      "For size limits, the offending direction is that of the net order. For rules 22 and 23 (the trade picker), it is the\n"
       "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
       "and the event names the source.\n\n"
       "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"

@@ -67,6 +67,11 @@ string quarantined_reason(const BatchCase& asked) {
   return asked.state.halts.at(quarantine_halt).reason;
 }
 
+const RuleId invariant_halt{Code::INVARIANT_BROKEN};
+
+Sides books_in_doubt(const BatchCase& asked) { return if_so(asked.state.halts.contains(invariant_halt)); }
+string books_in_doubt_reason(const BatchCase& asked) { return standing_halt_reason(asked, invariant_halt); }
+
 Sides drifting(const BatchCase& asked) { return if_so(asked.product.drift != Quantity{}); }
 string drifting_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::entries_blocked_by_drift,
@@ -367,6 +372,8 @@ constexpr auto table = std::to_array<OpeningRule>({
     {text_of(Code::INPUT_QUARANTINED),
      "An operator quarantined an input of this account, and trading has not been resumed since.",
      quarantined, quarantined_reason},
+    {text_of(Code::INVARIANT_BROKEN), "The node found a broken invariant, and trading has not been resumed since.",
+     books_in_doubt, books_in_doubt_reason},
     {text_of(Code::DRIFT_OPEN),
      "A position drift is open: the broker's position in the product differs from the recorded position.", drifting,
      drifting_reason},

@@ -387,6 +387,8 @@ constexpr bool keeps_currency_for_retries(std::uint16_t rules) { return rules >=
 constexpr bool replaces_old_marks(std::uint16_t rules) { return rules >= 10; }
 
 // ---- rules 11 ----
+// The host records a broken invariant as InvariantBroken. Before, it can only raise an alert and halt entries.
+constexpr bool records_broken_invariants(std::uint16_t rules) { return rules >= 11; }
 
 // A plan can reinvest income, and fees can be collected. New money buys nothing with income that is only announced.
 constexpr bool reinvests_income(std::uint16_t rules) { return rules >= 11; }

@@ -1,4 +1,4 @@
-// The invariants of a subscription's state, which hold between any two inputs. The account simulation checks them.
+// The invariants of a subscription's state, which hold between any two inputs.
 #pragma once
 
 #include <algorithm>

@@ -167,8 +167,9 @@ bool is_busy(const State& state) {
 }
 
 bool is_halt(const RuleId& rule) {
-  return is_among(rule, {Code::TRADING_HALTED, Code::SOURCE_HALTED, Code::INVESTOR_HALTED, Code::SUBSCRIPTION_HALTED,
-                         Code::STRATEGY_OFF, Code::DRAWDOWN_EXCEEDED, Code::DAILY_LOSS_EXCEEDED, Code::INPUT_QUARANTINED});
+  return is_among(
+      rule, {Code::TRADING_HALTED, Code::SOURCE_HALTED, Code::INVESTOR_HALTED, Code::SUBSCRIPTION_HALTED, Code::STRATEGY_OFF,
+             Code::DRAWDOWN_EXCEEDED, Code::DAILY_LOSS_EXCEEDED, Code::INPUT_QUARANTINED, Code::INVARIANT_BROKEN});
 }
 
 Quantity additional_quantity_allowed(const State& state, const SignalReceived& signal) {

@@ -30,7 +30,7 @@ SubscriptionIndex open_subscription(TreasuryState& state, SubscriptionId subscri
 void book_cash(TreasuryState& state, InvestorIndex investor, Money amount) {
   InvestorAccount& account = state.accounts[investor];
   account.cash += amount;
-  if (account.positions.empty() && (account.cash + account.unpaid < Money{} || !account.foreign.empty()))
+  if (account.is_flat_debtor())
     state.flat_debtors.insert(investor);
   else if (!state.flat_debtors.empty())
     state.flat_debtors.erase(investor);

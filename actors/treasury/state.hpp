@@ -36,6 +36,8 @@ struct InvestorAccount {
   Money payable{};                                           // the payables that no subscription carries
   boost::container::flat_map<std::string, Money> foreign{};  // cash and receivables less payables, by currency
   IdempotencyKey own_withdrawal{};                           // the last one that no operator requested
+
+  bool is_flat_debtor() const { return positions.empty() && (cash + unpaid < Money{} || !foreign.empty()); }
 };
 BOOST_DESCRIBE_STRUCT(InvestorAccount, (),
                       (investor, cash, positions, subscriptions, buffer, unpaid, payable, foreign, own_withdrawal))

@@ -358,6 +358,10 @@ void Treasury::decide(const State& state, const EntityResumed&, const Moment& mo
   review_after_input(state, ReviewScope::reconciled, moment, out);
 }
 
+void Treasury::decide(const State& state, const FindingsAccepted&, const Moment& moment, Out<Events>& out) {
+  review_after_input(state, ReviewScope::reconciled, moment, out);
+}
+
 void Treasury::decide(const State& state, const PayoutRequested&, const Moment& moment, Out<Events>& out) {
   review_after_input(state, ReviewScope::everybody, moment, out);
 }

@@ -16,6 +16,7 @@
 #include "actors/entity.hpp"
 #include "actors/rules/price_watch.hpp"
 #include "actors/treasury/state.hpp"
+#include "messages/invariants.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/pending_entries.hpp"
 #include "messages/transfers.hpp"
@@ -38,7 +39,7 @@ struct Treasury {
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
              LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, ReinvestIncome, CollectFees,
-             IntentCreated>;
+             IntentCreated, InvariantBroken, FindingsAccepted>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -63,6 +64,7 @@ struct Treasury {
   static void decide(const State&, const RestoreEnded&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReconciliationCompleted&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntityResumed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const FindingsAccepted&, const Moment&, Out<Events>&);
   static void decide(const State&, const PayoutRequested&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConfirmPrice&, const Moment&, Out<Events>&);
   static void decide(const State&, const VenuePermissionsReported&, const Moment&, Out<Events>&);
@@ -131,6 +133,8 @@ struct Treasury {
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State&, const EntityStopped&);
   static void evolve(State&, const EntityResumed&);
+  static void evolve(State& state, const InvariantBroken&) { state.proof.awaits_review = true; }
+  static void evolve(State& state, const FindingsAccepted&) { state.proof.awaits_review = false; }
   static void evolve(State&, const InvestorOpened&);
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const WithdrawalSettled&);

@@ -23,6 +23,7 @@
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
+#include "node/operations/task_list.hpp"
 #include "node/views/lot_fractions.hpp"
 #include "node/views/position_mismatches.hpp"
 
@@ -53,8 +54,18 @@ HealthProblem halt_problem(const TradingScope& scope, const Halt& halt, bool res
 void add_halts(const RiskState& risk, AccountCondition& condition) {
   if (risk.pause) condition.tasks.push_back(problem_of(Code::DAILY_LOSS_PAUSE, risk.pause->reason, "", "No action is needed."));
   const bool resets_peak = risk.halts.contains(Code::DRAWDOWN_EXCEEDED) && drawdown_exceeded(risk);
-  if (!risk.halts.empty()) condition.problems.push_back(halt_problem({}, risk.halts.begin()->second, resets_peak));
+  const auto other = std::ranges::find_if(risk.halts, [](const auto& halt) { return halt.first != Code::INVARIANT_BROKEN; });
+  if (other != risk.halts.end()) condition.problems.push_back(halt_problem({}, other->second, resets_peak));
   for (const auto& [scope, halt] : risk.scoped_halts) condition.problems.push_back(halt_problem(scope, halt, false));
+}
+
+void add_broken_invariants(const RiskState& risk, const ShardState& shard, AccountCondition& condition) {
+  if (const auto halt = risk.halts.find(Code::INVARIANT_BROKEN); halt != risk.halts.end())
+    return condition.problems.push_back(problem_of(Code::INVARIANT_BROKEN, halt->second.reason));
+  TaskList accepted;
+  for (const auto& [entity, invariant] : shard.broken)
+    accepted.add(problem_of(Code::INVARIANT_ACCEPTED, text_of(InvariantBroken{invariant, {entity}}), text_of(entity)));
+  accepted.append_to(condition.tasks);
 }
 
 // Lists up to rows_per_code_max subjects per rule. A full list means that any subject may be affected.
@@ -157,6 +168,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits, strategies), std::back_inserter(condition.tasks));
   condition.resizes = open_resizes(reading);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
+  add_broken_invariants(reading.state<RiskAuthority>(account), reading.core(), condition);
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, now, condition);
   add_restore_problem(reading, account, now, condition);

@@ -1,6 +1,7 @@
 #include "actors/host/backtest/engine.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/host/backtest/fast_path/waiting_intents.hpp"
@@ -101,6 +102,12 @@ void Engine::open_for_command(const MarketChunk& chunk) {
 
 void Engine::finish() {
   if (to_sample_) sample_at(now_);
+  // The entities do not replay the fast path's last inputs for this, because that would cost all the time that it has saved.
+  pair_.for_each_entity([](const AnyCell& cell) {
+    if (std::string broken = cell.check_invariants(); !broken.empty())
+      throw std::logic_error("the backtest has no valid result. " + text_of(InvariantBroken{std::move(broken), {cell.ref()}}) +
+                             " This is a bug in Tallystick. Please report it");
+  });
 }
 
 // Advances to whichever comes first: a timed event, a bar that an order or a price watch waits for, a sample, or `to`.

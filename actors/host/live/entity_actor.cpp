@@ -41,6 +41,7 @@ caf::behavior EntityActor::make_behavior() {
         taken.rows.push_back(snapshot_row_of(*cell_, snapshot.offset));
         return taken;
       },
+      [this](const CheckInvariants& ask) { send(ask.shard, InvariantsChecked{{entity_, cell_->check_invariants()}}); },
       [this](const AskState& ask) { ask.answer->set_value(cell_ ? cell_->state_as_json() : boost::json::value()); },
   };
 }
@@ -53,6 +54,7 @@ void EntityActor::run(const RunTask& run) {
   if (run.slot + 1 < run.part->slots.size()) prefetch(run.part->slots[run.slot + 1].state, subscription_state_bytes);
   cell_->take(*step.entry, step.plan.of(step.plan.tasks[run.task]), step.when, slot.outputs);
   slot.watch = watch_of(*cell_);
+  slot.check = check_after_step(*cell_);
   slot.filled.store(true, std::memory_order_release);
   if (run.part->count_down()) send(caf::actor_cast<caf::actor>(run.part->supervisor), PartRan{});
 }
@@ -76,6 +78,7 @@ TaskDone EntityActor::run(const RunEntries& run) {
     ++done_;
   }
   report.watch = watch_of(*cell_);
+  report.check = check_after_step(*cell_);
   return report;
 }
 

@@ -64,6 +64,7 @@ caf::behavior KindSupervisor::make_behavior() {
         std::ranges::move(taken.rows, std::back_inserter(snapshot_rows_));
         answered(taken.offset);
       },
+      [this](const CheckInvariants& ask) { check_child(ask); },
       [this](const InjectFault& fault) {
         faults_[fault.entity.key] = {fault.times, fault.cause};
       },
@@ -162,7 +163,7 @@ void KindSupervisor::collect() {
       prefetch(results->slots[slot + slots_ahead].outputs.data(), 1);
       prefetch(&child_of(slots_[slot + slots_ahead].key), sizeof(Child));
     }
-    TaskDone report{slot, std::move(result.outputs), 0, 0, std::move(result.watch)};
+    TaskDone report{slot, std::move(result.outputs), 0, 0, std::move(result.watch), std::move(result.check)};
     finished(report);
   }
   close_if_done();
@@ -174,6 +175,7 @@ void KindSupervisor::fold_here(Child& child, const Task& task, std::uint32_t slo
     if (!child.cell) child.cell = context_->program->make_cell(task.entity);
     child.cell->fold(*step_->entry, step_->plan.of(task));
     if (auto watch = watch_of(*child.cell)) watches_.emplace_back(task.entity.key, std::move(watch));
+    if (auto check = check_after_step(*child.cell)) checks_.push_back(std::move(check));
     --open_;
   } catch (const std::exception& failure) {
     child.cell = nullptr;
@@ -189,6 +191,7 @@ void KindSupervisor::finished(TaskDone& report) {
   child.restarting = false;
   slot.outputs = std::move(report.outputs);
   if (report.watch) watches_.emplace_back(slot.key, std::move(report.watch));
+  if (report.check) checks_.push_back(std::move(report.check));
   if (!slot.outputs.empty()) child.stream_version = slot.outputs.back().stream_sequence;
   if (slot.trouble && slot.trouble->stopping) {
     stop(report.slot);
@@ -281,7 +284,7 @@ void KindSupervisor::stop(std::uint32_t index) {
 
 void KindSupervisor::close_if_done() {
   if (!step_ || open_ != 0 || results_) return;
-  PartDone report{step_->entry->offset, kind_, resumed_, {}, std::exchange(watches_, {})};
+  PartDone report{step_->entry->offset, kind_, resumed_, {}, std::exchange(watches_, {}), std::exchange(checks_, {})};
   std::size_t total = 0;
   for (const Slot& slot : slots_) total += slot.outputs.size();
   if (slots_.size() == 1) {

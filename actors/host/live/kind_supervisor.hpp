@@ -75,6 +75,7 @@ class KindSupervisor : public caf::event_based_actor {
   void stop(std::uint32_t slot);
   void close_if_done();
   void passivate_idle(Offset offset);
+  void check_child(const CheckInvariants& ask);
   void take_snapshot(const TakeSnapshot& ask);
   void answered(Offset offset);
   const caf::actor& wake(Child& child, Symbol key);
@@ -99,6 +100,7 @@ class KindSupervisor : public caf::event_based_actor {
   std::vector<Slot> slots_;
   std::shared_ptr<PartResults> results_;                // of first attempts, until they are collected
   std::vector<std::pair<Symbol, PriceWatchPtr>> watches_;   // what the part's entities wait for now
+  std::vector<InvariantCheckPtr> checks_;               // as in PartDone
   std::size_t open_ = 0;                                // slots not finished
   std::int64_t now_ms_ = 0;                             // when the part began
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "actors/host/live/node.hpp"
+#include "actors/host/shard/invariant_watch.hpp"
 #include "actors/host/shard/shard_core.hpp"
 
 namespace tally::live {
@@ -54,6 +55,7 @@ struct PartDone {
   bool resumed = false;
   std::vector<Event> outputs;
   std::vector<std::pair<Symbol, PriceWatchPtr>> watches{};
+  std::vector<InvariantCheckPtr> checks{};  // those that failed or were deferred
 };
 // kind -> shard: an entity was restarted and got through.
 struct Restarted {
@@ -66,6 +68,7 @@ struct PartResults {
   struct Slot {
     std::vector<Event> outputs;
     PriceWatchPtr watch;
+    InvariantCheckPtr check;
     std::atomic<bool> filled{false};
     const void* state = nullptr;  // where the entity's state was last seen; only for prefetching
   };
@@ -102,7 +105,19 @@ struct TaskDone {
   std::uint64_t replayed = 0;     // entries read where it was rebuilt first
   std::int64_t rebuild_us = 0;
   PriceWatchPtr watch{};
+  InvariantCheckPtr check{};
 };
+
+// shard -> kind -> entity: run the check that you deferred. The shard waits for the result between two cascades.
+struct CheckInvariants {
+  EntityRef entity;
+  caf::actor shard;
+};
+struct InvariantsChecked {
+  InvariantCheck check;
+};
+// shard, to itself, after a pause
+struct DeferredChecksDue {};
 
 // kind -> entity: give up your actor, keep your state.
 struct Passivate {
@@ -276,6 +291,9 @@ TALLY_LOCAL_MESSAGE(RunTask)
 TALLY_LOCAL_MESSAGE(PartRan)
 TALLY_LOCAL_MESSAGE(RunEntries)
 TALLY_LOCAL_MESSAGE(TaskDone)
+TALLY_LOCAL_MESSAGE(CheckInvariants)
+TALLY_LOCAL_MESSAGE(InvariantsChecked)
+TALLY_LOCAL_MESSAGE(DeferredChecksDue)
 TALLY_LOCAL_MESSAGE(Passivate)
 TALLY_LOCAL_MESSAGE(Passive)
 TALLY_LOCAL_MESSAGE(Retry)

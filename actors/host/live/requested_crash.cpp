@@ -92,6 +92,7 @@ void ShardActor::end_crash(const CrashEnded& ended) {
   crashing_ = false;
   if (ended.watch) watches_.set(test->entity, std::move(*ended.watch), false, false);
   if (report.result == CrashReport::Result::restarted) {
+    if (!report.state_equal) invariants_.note({test->entity, {}, true});
     // The inlet never refuses these two.
     inlet_.offer(
         own_input(EntityRestarted{test->entity, test->end, 0, test->cause, report.entries, report.duration_us}, "supervisor"));

@@ -76,6 +76,12 @@ caf::behavior ShardActor::make_behavior() {
       [this](const AskDeadlines& ask) {
         ask.answer->set_value(std::vector<Deadline>(core_.state().deadlines.begin(), core_.state().deadlines.end()));
       },
+      [this](const InvariantsChecked& checked) { end_deferred_check(checked.check); },
+      [this](const DeferredChecksDue&) {
+        check_timer_set_ = false;
+        checks_due_ = true;
+        pump();
+      },
       [this](SnapshotTaken& taken) { snapshot_taken(taken); },
       [this](const SnapshotStored&) {
         storing_ = false;
@@ -108,7 +114,7 @@ void ShardActor::on_exit() {
   prices_.clear();
   inlet_ =
       Inlet<Submit>(options_.inlet_capacity);  // the node keeps this actor's handle, and whoever settles waits for these tickets
-  snapshot_ticket_ = starting_ = nullptr;
+  snapshot_ticket_ = starting_ = checking_ = nullptr;
   stopping_ = nullptr;
   crash_ = nullptr;
 }
@@ -126,7 +132,9 @@ void ShardActor::recover() {
   if (auto rows = standby->take_snapshot(); !rows.empty()) store(std::move(rows), nullptr);
   const EntryPtr open_step = standby->last();
   core_ = standby->take_core();
+  invariants_ = InvariantWatch(core_.state().broken);
   for (auto& [entity, cell] : standby->take_cells()) {
+    invariants_.note({entity, cell->check_invariants()});  // the last host may have ended before it recorded a finding
     if (const auto watch = watch_of(*cell)) watches_.set(entity, std::move(*watch));
     recovered_[entity.kind].push_back(std::move(cell));
   }
@@ -169,11 +177,12 @@ void ShardActor::offer(Submit input) {
 
 // Takes inputs while nothing is under way.
 void ShardActor::pump() {
-  while (!step_ && !snapshot_ticket_ && !crashing_ && core_.idle() &&
+  while (!step_ && !snapshot_ticket_ && !crashing_ && !checking_ && core_.idle() &&
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
     set_watches();
     read_clock();
-    if (take_clock_change() || take_due_deadline() || take_reached_prices() || take_crash()) continue;
+    if (take_clock_change() || take_findings() || begin_deferred_check()) continue;
+    if (take_due_deadline() || take_reached_prices() || take_crash()) continue;
     auto input = inlet_.next();
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited
@@ -286,6 +295,9 @@ void ShardActor::plan_step(EntryPtr entry) {
         it->second.outcome.waits.push_back({task.entity, step_->entry->offset});
       return true;
     });
+  if (!invariants_.suspects_any()) return;
+  for (const RunResumed& run : resuming_) invariants_.expect_step(run.entity);
+  for (const Task& task : tasks) invariants_.expect_step(task.entity);
 }
 
 // First what was resumed, one after the other; then the plan, all kinds at once.
@@ -319,6 +331,7 @@ void ShardActor::send_parts(caf::execution_unit* on) {
 void ShardActor::part_done(PartDone& part) {
   if (!step_ || part.taken != step_->entry->offset) return;
   --parts_open_;
+  for (const InvariantCheckPtr& check : part.checks) invariants_.note(*check);
   if (!part.watches.empty()) unset_watches_.push_back({part.taken, part.kind, part.resumed, {}, std::move(part.watches)});
   if (part.resumed) {
     std::move(part.outputs.begin(), part.outputs.end(), std::back_inserter(resumed_outputs_));

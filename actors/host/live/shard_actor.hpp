@@ -88,6 +88,9 @@ class ShardActor : public caf::event_based_actor {
   bool take_due_deadline();
   bool take_reached_prices();
   void arm_timer();
+  bool take_findings();
+  bool begin_deferred_check();
+  void end_deferred_check(const InvariantCheck& check);
   void snapshot_if_due();
   bool worth_keeping_at_end() const;
   void snapshot_round();
@@ -132,6 +135,12 @@ class ShardActor : public caf::event_based_actor {
 
   CrashTestPtr crash_;     // waiting or under way
   bool crashing_ = false;  // no input is taken meanwhile
+
+  InvariantWatch invariants_;
+  std::shared_ptr<Ticket> checking_;  // during a deferred check; no input is taken meanwhile
+  std::chrono::steady_clock::time_point check_began_, next_check_at_;
+  bool check_timer_set_ = false;
+  bool checks_due_ = false;
 
   PriceWatches watches_;
   std::vector<PartDone> unset_watches_;  // only their watches, which can wait until the cascade's order is on its way

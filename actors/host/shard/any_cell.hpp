@@ -32,6 +32,11 @@ class AnyCell {
   virtual bool watch(PriceWatch& out) = 0;
   bool noted = false;   // for a host: it will ask
 
+  // The invariant that the state breaks, or an empty text. It is meaningful between two inputs, and does not throw.
+  virtual std::string check_invariants() const { return {}; }
+  // Whether that check takes too long to follow every step.
+  virtual bool defers_check() const { return false; }
+
   template <class E>
   const typename E::State& state_of() const {
     TALLY_ASSERT(ref().kind == E::kind);

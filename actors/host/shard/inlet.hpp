@@ -25,6 +25,9 @@ class Inlet {
     return true;
   }
 
+  // The input that next() would return, or null.
+  const Input* peek() const { return !reports_.empty() ? &reports_.front() : !waiting_.empty() ? &waiting_.front() : nullptr; }
+
   std::optional<Input> next() {
     auto& queue = reports_.empty() ? waiting_ : reports_;
     if (queue.empty()) return std::nullopt;

@@ -51,6 +51,6 @@ class Replayer {
 
 // The snapshot row of a shard's core stands under this entity.
 EntityRef core_row(Symbol shard);
-constexpr int core_version = 4;  // rows of before do not know by which rules entities decide
+constexpr int core_version = 5;  // older rows lack the broken invariants
 
 }  // namespace tally

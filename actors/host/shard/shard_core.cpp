@@ -100,6 +100,10 @@ void ShardCore::fold(const Entry& entry) {
     } else if (const auto* aside = std::get_if<InputQuarantined>(&event.body)) {
       if (state_.folds_aside_from != 0 && state_.aside.insert({aside->entity, aside->input}).second) continue;
       if (auto it = state_.stopped.find(aside->entity); it != state_.stopped.end()) std::erase(it->second, aside->input);
+    } else if (const auto* finding = std::get_if<InvariantBroken>(&event.body)) {
+      for (const EntityRef& entity : finding->entities) state_.broken[entity] = finding->invariant;
+    } else if (const auto* restored = std::get_if<InvariantsRestored>(&event.body)) {
+      for (const EntityRef& entity : restored->entities) state_.broken.erase(entity);
     } else if (const auto* started = std::get_if<ShardStarted>(&event.body)) {
       state_.rules = started->rules;
       if (started->set_back_ns > 0) state_.deadlines = corrected_deadlines(state_.deadlines, *started);

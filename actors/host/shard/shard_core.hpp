@@ -12,6 +12,7 @@
 #pragma once
 
 #include <boost/container/flat_map.hpp>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -53,9 +54,10 @@ struct ShardState {
   std::set<SetAside> aside;        // once, since then
   Time resumed_at;                 // when one of them was last resumed; ns 0: never
   std::uint16_t rules = 1;         // by which entities decide, as the last start says
+  std::map<EntityRef, std::string> broken{};  // the invariant that each entity breaks, as recorded
 };
 BOOST_DESCRIBE_STRUCT(ShardState, (),
-                      (end, cursor, correlation, now, deadlines, stopped, folds_aside_from, aside, resumed_at, rules))
+                      (end, cursor, correlation, now, deadlines, stopped, folds_aside_from, aside, resumed_at, rules, broken))
 
 class ShardCore {
  public:

@@ -42,6 +42,19 @@ class TypedCell final : public AnyCell {
     }
     return false;
   }
+  // An entity declares its two functions in its invariants.hpp, which the topology includes.
+  std::string check_invariants() const override {
+    try {
+      if constexpr (requires { broken_invariant(cell_.state()); }) return std::string(broken_invariant(cell_.state()));
+      else return {};
+    } catch (const std::exception&) {  // stopping the entity instead could hold an exit
+      return "the state has no unknown names and no amounts that overflow";
+    }
+  }
+  bool defers_check() const override {
+    if constexpr (requires { is_costly_to_check(cell_.state()); }) return is_costly_to_check(cell_.state());
+    else return false;
+  }
 
  private:
   const void* state() const override { return &cell_.state(); }

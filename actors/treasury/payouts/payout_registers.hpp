@@ -35,9 +35,11 @@ struct CashProof {
   InvestorAmounts new_income{};      // income booked after reconciliation `compared`
   InvestorAmounts doubted_income{};  // income booked earlier, which that reconciliation did not confirm
   std::optional<CashDoubt> doubt{};
+  bool awaits_review = false;  // an invariant was broken, and no operator has accepted that yet
 };
 BOOST_DESCRIBE_STRUCT(CashProof, (),
-                      (requested, answered, compared, before_booking, reported_fact, new_income, doubted_income, doubt))
+                      (requested, answered, compared, before_booking, reported_fact, new_income, doubted_income, doubt,
+                       awaits_review))
 
 // The market value of the short positions in one product, or the debit balances in one currency. No amount is negative.
 struct Borrowing {

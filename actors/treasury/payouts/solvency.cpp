@@ -174,6 +174,9 @@ std::optional<PayoutHold> hold_for_fee_valuation(const TreasuryState& state, Inv
 
 std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now) {
   if (state.restore.active) return hold_for_restore(state, investor);
+  if (state.proof.awaits_review)
+    return PayoutHold{Code::INVARIANT_BROKEN,
+                      "an internal check of the books has failed. An operator must review them first (see `tally status`)"};
   if (must_wait(state, TreasuryCommand::payout))
     return PayoutHold{payout_rule::entity_stopped,
                       "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "

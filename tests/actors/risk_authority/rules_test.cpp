@@ -18,6 +18,7 @@ struct Situation {
   bool armed = true;
   bool halted = false;
   bool quarantined = false;
+  bool breaks_invariant = false;
   bool drifts = false;
   bool checks_clock = false;
   std::int64_t price = 100;
@@ -36,6 +37,7 @@ const Break breaks[] = {
     {"NOT_RECONCILED", [](Situation& s) { s.armed = false; }},
     {"TRADING_HALTED", [](Situation& s) { s.halted = true; }},
     {"INPUT_QUARANTINED", [](Situation& s) { s.quarantined = true; }},
+    {"INVARIANT_BROKEN", [](Situation& s) { s.breaks_invariant = true; }},
     {"DRIFT_OPEN", [](Situation& s) { s.drifts = true; }},
     {"CLOCK_UNCHECKED", [](Situation& s) { s.checks_clock = true; }},
     {"LIMIT_MISSING", [](Situation& s) { s.limits.open_positions_max.reset(); }},
@@ -70,6 +72,7 @@ std::vector<Message> judged(const Situation& situation) {
   if (situation.checks_clock) account.give(ClockChecked{"node", ClockVerdict::checking});
   if (situation.halted) account.halt();
   if (situation.quarantined) account.give(InputQuarantined{{EntityKind::signal, Symbol("BTC")}, 1, "a broken law"});
+  if (situation.breaks_invariant) account.give(InvariantBroken{"a sum", {{EntityKind::investor, Symbol("ann")}}});
   account.pass(situation.mark_age_ms);
   account.pass(situation.batch_age_ms);
   const char* product = situation.price == 0 ? "NEW" : "BTC";

@@ -96,6 +96,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - LotMoveAccepted, LotsMoved: follow at most twice from one proposal of the investor.
   //  - LostFillAssigned, LostEntryMatched: follow once from one command.
   //  - RestoreEnded: spends one response of the broker.
+  //  - FindingsAccepted: follows once from one command.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
@@ -107,7 +108,8 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "SelftestSettled",
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
       "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded",
-      "DepositsChecked", "LotMoveAccepted", "LotsMoved", "LostFillAssigned", "LostEntryMatched", "RestoreEnded"};
+      "DepositsChecked", "LotMoveAccepted", "LotsMoved", "LostFillAssigned", "LostEntryMatched", "RestoreEnded",
+      "FindingsAccepted"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

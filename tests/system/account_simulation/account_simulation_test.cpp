@@ -199,6 +199,14 @@ TEST_CASE("A close-out acts exactly below its level and completes, in random his
   });
 }
 
+TEST_CASE("A broken invariant holds payouts until it is accepted, in random histories of a whole account", "[histories]") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 6);
+  range.scenario = findings_scenario_of;
+  run_with_coverage(range, "A broken invariant*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t) {
+    check_reached({"FindingsAccepted", "payout held: INVARIANT_BROKEN", "withdrawal paid in full"}, 10);
+  });
+}
+
 TEST_CASE("A distant stop exits once or rests when it can, in random histories of a whole account", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 6);
   range.scenario = stop_scenario_of;

@@ -186,6 +186,19 @@ void resume_entity(World& world, Random& random) {
   world.resume(entity);
 }
 
+void report_broken_invariant(World& world, Random& random) {
+  const EntityRef entity{EntityKind::investor, random.one_of(universe().investors).symbol()};
+  world.submit_without_admission(InvariantBroken{"a drill", {entity}});
+}
+
+// No loss limit may keep the payouts held.
+void accept_findings(World& world, Random&) {
+  world.command(ChangeLimits{world.next_key(), by_operator(), generous_limits()});
+  const RiskState& risk = world.node().state<RiskAuthority>(world.node().shard());
+  world.command(RequestRearm{world.next_key(), by_operator(), "checked", {}, risk.halts.contains(Code::DRAWDOWN_EXCEEDED)});
+  world.command(ConfirmRearm{world.next_key(), by_operator(), world.last_resume_request()});
+}
+
 void compare_exports(World& world, Random&) { world.check_exports(); }
 
 }  // namespace
@@ -248,6 +261,8 @@ std::vector<Generator> operator_generators() {
       {"restart", 2, Usage::sometimes, {}, restart_node},
       {"fail an entity", 6, Usage::failure, {}, fail_entity},
       {"resume an entity", 16, Usage::failure, {"EntityResumed", "InputQuarantined"}, resume_entity},
+      {"report a broken invariant", 0, Usage::sometimes, {}, report_broken_invariant},
+      {"accept the findings", 0, Usage::sometimes, {}, accept_findings},
       {"compare the exports", 1, Usage::sometimes, {}, compare_exports},
   };
 }

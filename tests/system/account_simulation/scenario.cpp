@@ -87,6 +87,18 @@ Scenario close_out_scenario_of(std::uint64_t seed) {
   return scenario;
 }
 
+Scenario findings_scenario_of(std::uint64_t seed) {
+  const auto index_of = [](std::string_view name) {
+    return static_cast<std::size_t>(std::ranges::find(generators(), name, &Generator::name) - generators().begin());
+  };
+  Scenario scenario = scenario_of(seed);
+  for (std::size_t i = 0; i < scenario.steps.size(); ++i)
+    if (i % 20 == 19 || scenario.steps[i].generator == index_of("fail an entity"))
+      scenario.steps[i].generator = index_of("report a broken invariant");
+  scenario.steps.back().generator = index_of("accept the findings");
+  return scenario;
+}
+
 Scenario booking_scenario_of(std::uint64_t seed) {
   Scenario scenario = scenario_of(seed);
   scenario.reports_cash = scenario.slow_transfers = scenario.checks_bookings = true;

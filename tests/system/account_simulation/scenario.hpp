@@ -44,6 +44,8 @@ struct Scenario {
 Scenario scenario_of(std::uint64_t seed);
 // Like scenario_of(), but at a margin broker, with the close-out enabled and more price gaps.
 Scenario close_out_scenario_of(std::uint64_t seed);
+// Like scenario_of(), but the host reports broken invariants instead of failures. The last step accepts them.
+Scenario findings_scenario_of(std::uint64_t seed);
 // As on a live node, a deposit or a confirmed payout requests a reconciliation. Transfers are slow.
 Scenario booking_scenario_of(std::uint64_t seed);
 

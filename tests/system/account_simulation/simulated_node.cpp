@@ -76,7 +76,9 @@ void SimulatedNode::submit_with_prices(Message input) {
 }
 
 void SimulatedNode::check_states() try {
-  if (stopped().empty() && !has_lost_input_ && !state_violation_) check_entity_states(*host_, shard());
+  if (state_violation_) return;
+  check_entity_invariants(*host_);
+  if (stopped().empty() && !has_lost_input_) check_transfer_lists(*host_, shard());
 } catch (const Violation& violation) {
   state_violation_ = violation;
 }

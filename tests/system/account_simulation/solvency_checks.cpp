@@ -37,6 +37,9 @@ void SolvencyChecks::on_event(const Message& event) {
     last_query_before_payout_.erase({settled->investor, settled->key});
   if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
     last_query_before_payout_.erase({held->investor, held->key});
+  if (std::holds_alternative<InvariantBroken>(event)) awaits_review_ = true;
+  if (const auto* resumed = std::get_if<TradingRearmed>(&event); resumed && resumed->scope.kind == ScopeKind::account)
+    awaits_review_ = false;
   if (const auto* split = std::get_if<FillSplit>(&event)) on_fill(*split);
   if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_query_number_ = request->request;
   if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
@@ -135,6 +138,7 @@ void SolvencyChecks::check_payout(InvestorId investor, const IdempotencyKey& key
   if (cash_was_reconciled_ &&
       last_completed_query_ <= std::max(last_query_before_booking_, last_query_before_payout_.at({investor, key})))
     violate("a payout follows a reconciliation that began after its request and the last booking", investor, "was paid", amount);
+  if (awaits_review_) violate("nobody is paid until a broken invariant is accepted", investor, "was paid", amount);
   if (cash_missing_) violate("nobody is paid while more than 1 % is missing", investor, "was paid", amount);
   for (const ProductDefined& definition : universe().products)
     if (oracle_.has_position_drift(definition.product) && oracle_.holds(investor, definition.product))

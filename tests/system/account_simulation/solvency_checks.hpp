@@ -60,6 +60,7 @@ class SolvencyChecks {
   std::set<std::uint64_t> unpriced_drifts_;
   bool is_reconciling_ = false;  // the current input is the broker's response to a reconciliation query
   bool was_set_back_ = false;
+  bool awaits_review_ = false;
   bool cash_missing_ = false;  // more than 1 % of the equity
   bool cash_alerted_ = false;
   bool books_unverified_ = false;

@@ -1,23 +1,14 @@
 // Runs the entities' invariants, and compares their lists of pending transfers with the reconciliation's.
 #include "tests/system/account_simulation/state_checks.hpp"
 
-#include "actors/investor/invariants.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/subscription/invariants.hpp"
-#include "actors/transfers/invariants.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally::account_simulation {
 namespace {
 
 constexpr std::string_view lists_invariant = "all lists of pending transfers agree";
-
-template <class Entity>
-void check_invariants_of(AnyCell& cell) {
-  if (cell.ref().kind != Entity::kind) return;
-  if (const std::string_view broken = broken_invariant(cell.state_of<Entity>()); !broken.empty())
-    violate(broken, text_of(cell.ref()));
-}
 
 void compare_open_transfers(const PendingTransfers& pending, const TransfersState& transfers) {
   std::map<std::uint64_t, std::pair<InvestorId, Money>> expected, listed;
@@ -49,15 +40,16 @@ void compare_treasury_lists(const PendingTransfers& pending, const TransfersStat
 
 }  // namespace
 
-void check_entity_states(DeterministicHost& host, Symbol account) {
+void check_entity_invariants(DeterministicHost& host) {
+  host.for_each_cell([](const AnyCell& cell) {
+    if (const std::string broken = cell.check_invariants(); !broken.empty()) violate(broken, text_of(cell.ref()));
+  });
+}
+
+void check_transfer_lists(DeterministicHost& host, Symbol account) {
   const auto state_of = [&]<class Entity>(Entity) -> const typename Entity::State& {
     return host.cell({Entity::kind, account}).template state_of<Entity>();
   };
-  host.for_each_cell([](AnyCell& cell) {
-    check_invariants_of<Subscription>(cell);
-    check_invariants_of<Investor>(cell);
-    check_invariants_of<Transfers>(cell);
-  });
   const PendingTransfers& pending = state_of(Reconciliation{}).pending;
   compare_open_transfers(pending, state_of(Transfers{}));
   compare_treasury_lists(pending, state_of(Transfers{}), state_of(Treasury{}));

@@ -5,7 +5,9 @@
 
 namespace tally::account_simulation {
 
-// Checks the invariants of each subscription, each investor and the transfers, and that all lists of pending transfers agree.
-void check_entity_states(DeterministicHost& host, Symbol account);
+// Checks each entity's invariants, as a running node does.
+void check_entity_invariants(DeterministicHost& host);
+// Checks that all lists of pending transfers agree. That requires each entity to have taken all its inputs.
+void check_transfer_lists(DeterministicHost& host, Symbol account);
 
 }  // namespace tally::account_simulation

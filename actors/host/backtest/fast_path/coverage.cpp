@@ -31,6 +31,7 @@ std::span<const Code> covered_rules() {
       Code::CLOCK_SET_BACK,
       Code::TRADING_HALTED,
       Code::INPUT_QUARANTINED,
+      Code::INVARIANT_BROKEN,
       Code::DRIFT_OPEN,
       Code::LIMIT_MISSING,
       Code::BUDGET_MISSING,
