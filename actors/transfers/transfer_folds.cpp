@@ -139,6 +139,10 @@ void Transfers::evolve(State& state, const TransferUpdated& updated) {
                        static_cast<std::uint32_t>(updated.digest));
   if (transfer.kind == TransferKind::withdrawal && (state.policy.enabled || !transfer.is_automatic()))
     note_withdrawal_history(state.histories[transfer.investor], transfer, is_new);
+  if (transfer.kind == TransferKind::withdrawal && transfer.status == TransferStatus::sent)
+    state.sent_at.try_emplace(transfer.number, updated.at);
+  else
+    state.sent_at.erase(transfer.number);
   if (transfer.is_open()) return void(state.open.insert_or_assign(transfer.number, transfer));
   const bool was_open = state.open.erase(transfer.number) > 0;
   if (was_open && transfer.status == TransferStatus::confirmed && updated.by.empty()) state.matched.insert(transfer.number);

@@ -72,7 +72,8 @@ struct TransfersState {
   std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` since rules version 9
   std::uint16_t rules = 1;
   PaymentHistory payments{};
-  bool is_paper = false;  // the broker has declared that its money is simulated
+  bool is_paper = false;                    // the broker has declared that its money is simulated
+  std::map<std::uint64_t, Time> sent_at{};  // of the open payouts that are marked as sent
 
   const Transfer* find(std::uint64_t number) const;
   const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
@@ -82,11 +83,11 @@ struct TransfersState {
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
                        closings, recorded, automatic, has_balance, matched, import_key, last_dated, unannounced, rules, payments,
-                       is_paper))
+                       is_paper, sent_at))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested

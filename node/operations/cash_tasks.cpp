@@ -23,7 +23,7 @@ namespace tally {
 namespace {
 
 constexpr std::size_t named_suspects_max = 3;
-constexpr int deposit_working_days = 5;
+constexpr int transit_working_days = 5;
 constexpr Int128 transfer_to_fee_ratio_min = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
 constexpr const char* outdated_cash_remedy =
     "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
@@ -48,11 +48,11 @@ std::string pending_text(const CashView& cash, const PendingTransfer& transfer) 
          money_text(transfer.amount, cash.treasury.minimum_unit) + " by " + std::string(transfer.investor.text()) + ')';
 }
 
-// A deposit is overdue after deposit_working_days, or after account.cashTransitMs if that is configured.
+// A transfer is overdue after transit_working_days, or after account.cashTransitMs if that is configured.
 bool is_overdue(const CashView& cash, Time recorded) {
   if (cash.reconciliation.transit_ms != default_cash_transit_ms)
     return (cash.now - recorded) / ns_per_ms >= cash.reconciliation.transit_ms;
-  for (int days = 0; days < deposit_working_days;) {
+  for (int days = 0; days < transit_working_days;) {
     recorded = recorded + ns_per_day;
     days += std::chrono::weekday(std::chrono::sys_days(std::chrono::days(recorded.ns / ns_per_day))).iso_encoding() <= 5 ? 1 : 0;
   }
@@ -117,6 +117,8 @@ std::string sending_remedy(const CashView& cash, const Transfer& payout) {
   const TreasuryState& treasury = cash.treasury;
   const auto index = treasury.account_index.find(payout.investor);
   const std::string sent = "run `tally transfer sent " + std::to_string(payout.number) + "`.";
+  if (treasury.proof.awaits_review)
+    return "Do not order the payment until you have checked the books. If you already have, " + sent;
   const bool is_uncovered = index != treasury.account_index.end() && treasury.insolvent.contains(index->second) &&
                             !treasury.shortfalls.small.contains(payout.investor);
   const bool is_unused_funding = cash.transfers.is_paper && payout.payee.starts_with(paper_payee_prefix);
@@ -165,7 +167,11 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
 
   const bool has_arrived = compared && compared->moved && !is_ambiguous;
   if (compared && !compared->moved) add_paper_deposit_task(cash, transfer, tasks);
-  if (transfer.is_recorded_deposit() && !is_ambiguous && !is_overdue(cash, transfer.requested_at)) return;
+  const auto sent = cash.transfers.sent_at.find(transfer.number);
+  const bool is_sent_payout = sent != cash.transfers.sent_at.end();
+  const Time since = is_sent_payout ? sent->second : transfer.requested_at;
+  const bool posts_by_itself = !is_ambiguous && (transfer.is_recorded_deposit() || (is_sent_payout && cash.was_compared()));
+  if (posts_by_itself && !is_overdue(cash, since)) return;
   if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // counted, but not listed
   std::string text = name + ", is not confirmed yet.";
   std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
@@ -187,6 +193,8 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   } else if (transfer.is_recorded_deposit() && !is_ambiguous) {
     text = name + ", has not arrived since " + local_date_text(cash.treasury, transfer.requested_at) + '.';
     remedy = "Ask the investor.";
+  } else if (posts_by_itself) {
+    text = name + ", was sent on " + local_date_text(cash.treasury, since) + ", but the broker's balance does not show it.";
   }
   if (transfer.is_recorded_deposit() && is_ambiguous)
     remedy += " If you recorded a wrong amount, run " + deposit_reversal_command(cash, transfer.number, "wrong amount") +
@@ -195,7 +203,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
   HealthProblem task = problem_of(Code::TRANSFER_OPEN, std::move(text), number, std::move(remedy));
-  task.is_early = !has_arrived && !is_ambiguous && !may_be_duplicate && !is_overdue(cash, transfer.requested_at);
+  task.is_early = !has_arrived && !is_ambiguous && !may_be_duplicate && !is_overdue(cash, since);
   tasks.add(std::move(task));
 }
 
