@@ -92,6 +92,9 @@ template <class E>
 void to_listed_subscriptions(const E& event, Keys& out) {
   for (const SubscriptionId subscription : event.subscriptions) out(subscription);
 }
+inline void to_commission_rows(const CommissionsReported& reported, Keys& out) {
+  for (std::uint32_t i = 0; i < reported.rows.size(); ++i) out(reported.rows[i].product, i);
+}
 inline void to_cash_products(const BrokerTermsReported& terms, Keys& out) {
   for (const ProductId product : terms.cash_products) out(product);
 }
@@ -245,6 +248,7 @@ using AccountTopology = Topology<
         folds<EntryDeferred, RiskAuthority, keys::of_account>,
         decides<EntryDeferred, Signal, keys::of_product>,
         folds<QuoteCaptured, Signal, keys::of_product>,
+        folds<CommissionsReported, Signal, keys::to_commission_rows>,
         folds<QuoteApplied, Subscription, keys::to_listed_subscriptions>,
         decides<EntryExpired, Signal, keys::of_product>,
         decides<EntriesUnblocked, Signal, keys::of_product>,
@@ -380,6 +384,7 @@ using AccountTopology = Topology<
         folds<InstrumentReported, Treasury, keys::of_account>,
         folds<QuoteCaptured, Treasury, keys::of_account>,
         folds<VenueConfigured, Treasury, keys::of_account>,
+        folds<CommissionsReported, Treasury, keys::of_account>,
         folds<ClosingMarksAwaited, Treasury, keys::of_account>,
         decides<ClosingMarksRecorded, Treasury, keys::of_account>,
         decides<ClosingMarksRecorded, RiskAuthority, keys::of_account>,
@@ -443,6 +448,8 @@ using AccountTopology = Topology<
         decides<ResizeDeferred, Signal, keys::of_product>,
         decides<ResizeDue, Subscription, keys::to_resizing>,
         folds<ResizeDue, RiskAuthority, keys::of_account>,
+        folds<ResizeDeferred, RiskAuthority, keys::of_account>,
+        folds<BrokerTermsReported, RiskAuthority, keys::of_account>,
         decides<ResizeEnded, Treasury, keys::if_sale>,
         decides<LotMoveProposed, Subscription, keys::to_giver_and_receiver>,
         folds<LotMoveProposed, Treasury, keys::of_account>,

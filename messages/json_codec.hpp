@@ -164,6 +164,8 @@ void read_members(const json::value& value, const JsonPath& path, T& out, std::i
   [&]<template <class...> class List, class... Member>(List<Member...>) {
     (fields.read_next(out.*Member::pointer), ...);
   }(members<T>{});
+  const auto has_field = [&](std::string_view name) { return value.get_object().contains(name); };
+  if constexpr (requires { out.set_defaults(has_field); }) out.set_defaults(has_field);  // those that depend on other fields
 }
 
 template <class T>

@@ -269,8 +269,20 @@ struct LotTerms {
 };
 BOOST_DESCRIBE_STRUCT(LotTerms, (), (product, lot, value, margin, lots_min, cost_rate, cash_cap_rate))
 
+// The trading costs of a product that LotTerms::cost_rate leaves out, in the account's currency.
+struct FixedCosts {
+  ProductId product{};
+  Money per_lot{};         // the commission per unit, the ticks of spread and slippage, and converting the proceeds
+  Money per_order{};       // the minimum commission
+  Money per_conversion{};  // the same for the pair that converts the product's currency
+
+  Money per_trade() const { return per_order + per_conversion; }
+};
+BOOST_DESCRIBE_STRUCT(FixedCosts, (), (product, per_lot, per_order, per_conversion))
+
 struct WithdrawalRequested {
-  static constexpr About about{56, 3, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 10, {{{1, 6}, {6, 7}}}};
+  static constexpr About about{56, 4, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 11,
+                               {{{1, 6}, {6, 7}, {10, 8}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;                     // wanted in all
@@ -279,8 +291,9 @@ struct WithdrawalRequested {
   Time at{};
   std::vector<Price> rates{};       // exchange rates by row, zero where none applies; empty if none does
   std::vector<LotTerms> lots{};     // by row; empty before format 10
+  std::vector<FixedCosts> costs{};  // ascending by product, without those that have none
 };
-BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at, rates, lots))
+BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at, rates, lots, costs))
 
 // The end of a withdrawal: `paid` left the account; less than asked if the investor's equity fell short, a part of it
 // is held back, or the withdrawal was cancelled.

@@ -106,7 +106,7 @@ using AnyMessage = std::variant<
     AmendBooks, BooksAmended, AccrualsRecorded,
     ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
     // capped entries and stalled orders
-    QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled,
+    QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled, CommissionsReported,
     // standing instructions
     SetInstructions, InstructionsApplied, MarginUpdated,
     StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,

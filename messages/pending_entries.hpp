@@ -41,16 +41,34 @@ struct QuoteCaptured {
 };
 BOOST_DESCRIBE_STRUCT(QuoteCaptured, (), (product, quote))
 
+// A product's commission for a market order. An empty field means that the broker does not report it.
+struct Commission {
+  ProductId product{};
+  std::optional<Ratio> rate{};
+  std::optional<Money> minimum{};  // per order, in the product's currency
+  bool operator==(const Commission&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Commission, (), (product, rate, minimum))
+
+// The broker's commissions that differ from the recorded ones.
+struct CommissionsReported {
+  static constexpr About about{695, 1, Layer::market, "system.product", "at", all_fields, Speaker::shard, 11};
+  std::vector<Commission> rows;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(CommissionsReported, (), (rows, at))
+
 // Passes the captured quote to the subscriptions affected by the signal or retry that follows.
 struct QuoteApplied {
-  static constexpr About about{511, 1, Layer::intent, "strategy.intent", "product at", all_fields, Speaker::shard, 8};
+  static constexpr About about{511, 2, Layer::intent, "strategy.intent", "product at", 5, Speaker::shard, 11, {{{8, 5}}}};
   ProductId product;
   BrokerQuote quote;
   Price tick;
   std::vector<SubscriptionId> subscriptions;  // ascending
   Time at;
+  Money commission_min{};  // as the broker has reported it
 };
-BOOST_DESCRIBE_STRUCT(QuoteApplied, (), (product, quote, tick, subscriptions, at))
+BOOST_DESCRIBE_STRUCT(QuoteApplied, (), (product, quote, tick, subscriptions, at, commission_min))
 
 // An entry order is postponed for another attempt. If `signal` is empty, the order is an exit, which uses the same retry timer
 // but never expires.

@@ -25,6 +25,8 @@ struct PlanPart {
   GroupTiming timing{};
   bool same_open = false;
   bool is_held() const { return source.empty() || source == holding_source(); }
+  // A held part has no leverage, so it buys its currency unless its JSON has the field.
+  void set_defaults(const auto& has_field) { auto_convert = has_field("auto_convert") ? auto_convert : is_held(); }
   bool operator==(const PlanPart&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PlanPart, (), (source, products, weight, terms, slots, entry, auto_convert, timing, same_open))

@@ -124,7 +124,7 @@ struct InvestmentRow {
 BOOST_DESCRIBE_STRUCT(InvestmentRow, (), (investor, amount, reserved))
 
 struct InvestmentDue {
-  static constexpr About about{617, 2, Layer::intent, "strategy.batch", "number", 10, Speaker::shard, 10, {{{9, 10}}}};
+  static constexpr About about{617, 3, Layer::intent, "strategy.batch", "number", 10, Speaker::shard, 11, {{{9, 10}, {10, 13}}}};
   std::uint64_t number = 0;  // sequence number within the account
   IdempotencyKey key;        // key of the deposit, its reversal, the payout or the rebalance
   OperatorId by;             // set only for a rebalance
@@ -138,9 +138,10 @@ struct InvestmentDue {
   std::vector<LotTerms> lots{};            // ascending by product
   std::vector<SourceDirection> sources{};  // ascending by source and product
   bool allows_credit = true;
+  std::vector<FixedCosts> costs{};  // ascending by product, without those that have none
 };
 BOOST_DESCRIBE_STRUCT(InvestmentDue, (),
-                      (number, key, by, step, plan, marks, rows, minimum_unit, digest, at, lots, sources, allows_credit))
+                      (number, key, by, step, plan, marks, rows, minimum_unit, digest, at, lots, sources, allows_credit, costs))
 
 // ---- resizing a position ----
 enum class ResizeKind : std::uint8_t {
@@ -175,7 +176,8 @@ BOOST_DESCRIBE_STRUCT(KeptPosition, (), (subscription, size))
 
 // Requests subscriptions to resize their positions, replacing any earlier request to them.
 struct ResizeRequested {
-  static constexpr About about{618, 2, Layer::intent, "strategy.intent", "investor number", 8, Speaker::shard, 10, {{{9, 8}}}};
+  static constexpr About about{
+      618, 3, Layer::intent, "strategy.intent", "investor number", 8, Speaker::shard, 11, {{{9, 8}, {10, 11}}}};
   std::uint64_t number = 0;  // number, key, by and step are copied from InvestmentDue
   IdempotencyKey key;
   OperatorId by;
@@ -187,9 +189,10 @@ struct ResizeRequested {
   std::vector<KeptPosition> kept{};  // for the rows whose position does not follow from their capital
   Money settled_distance{};          // a rebalance's distance from the plan once it has traded (actors/investor/allocation.hpp)
   bool keeps_lots = false;           // the rebalance has found no trade that would help
+  std::vector<FixedCosts> costs{};   // as in InvestmentDue, for the products of the rows
 };
 BOOST_DESCRIBE_STRUCT(ResizeRequested, (),
-                      (number, key, by, step, investor, rows, minimum_unit, at, kept, settled_distance, keeps_lots))
+                      (number, key, by, step, investor, rows, minimum_unit, at, kept, settled_distance, keeps_lots, costs))
 
 // A resize is postponed until the product's retry timer fires (messages/pending_entries.hpp).
 struct ResizeDeferred {

@@ -137,18 +137,21 @@ BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price, rate))
 
 // The treasury permits the payout. The clearance is valid only within the chain of events caused by the same input.
 struct PayoutCleared {
-  static constexpr About about{179, 3, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 10, {{{6, 4}, {8, 5}}}};
+  static constexpr About about{
+      179, 4, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 11, {{{6, 4}, {8, 5}, {10, 9}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money held_back;                 // the part of the investor's equity that must stay in the account
   std::vector<ProductMark> marks;  // prices of the products that the investor holds
   bool sales_only = false;         // positions may be sold, but the payment must wait for a cash reconciliation
   std::vector<LotTerms> lots{};    // of an immediate withdrawal; ascending by product
-  Boxed<InvestmentPlan> plan{};    // this and the following fields are set only if its investor follows a plan
+  Boxed<InvestmentPlan> plan{};    // this and the next two fields are set only if its investor follows a plan
   std::vector<SourceDirection> sources{};
-  Money pending_deposits{};  // free cash that has not reached the broker
+  Money pending_deposits{};         // free cash that has not reached the broker
+  std::vector<FixedCosts> costs{};  // of the products in `lots` that have any
 };
-BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks, sales_only, lots, plan, sources, pending_deposits))
+BOOST_DESCRIBE_STRUCT(PayoutCleared, (),
+                      (key, investor, held_back, marks, sales_only, lots, plan, sources, pending_deposits, costs))
 
 enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
 BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)

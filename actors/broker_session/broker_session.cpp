@@ -199,7 +199,7 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
             worded(state.rules, legacy::reported_as_not_sent, "the order was reported as not sent, but its status is {}",
                    boost::describe::enum_to_string(status, "?")));
       out(OrderRejected{report.order, order->batch, order->leaves(), rule::send_refused, report.text,
- stated_cause(order_obstacle::cause_of_unsent(report.text), state.rules)});
+                        cause_of_refusal(report.text, state.rules)});
       return;
   }
 }

@@ -3,6 +3,7 @@
 
 #include "actors/broker_session/draft.hpp"
 #include "actors/rules/rule_changes.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 
@@ -43,6 +44,12 @@ bool withdraws_doubtful(const Order& order, std::uint16_t rules);
 
 constexpr OrderCause stated_cause(OrderCause cause, std::uint16_t rules) {
   return records_order_causes(rules) ? cause : OrderCause::unstated;
+}
+
+// The cause of an order that the broker process has not sent.
+constexpr OrderCause cause_of_refusal(std::string_view report, std::uint16_t rules) {
+  const OrderCause cause = order_obstacle::cause_of_unsent(report);
+  return stated_cause(cause == OrderCause::other && completes_plan_trades(rules) ? OrderCause::dry_run : cause, rules);
 }
 
 }  // namespace tally

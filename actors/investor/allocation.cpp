@@ -224,10 +224,11 @@ class LotAllocator {
   // rebalance would sell are kept first.
   static void buy(AllocationPart& part, std::int64_t wanted, Money extra) {
     const Money beyond_held = part.capital + extra - part.capital_of(part.held);
+    const Money after_order = beyond_held - part.order_cost;
     const std::int64_t affordable =
         beyond_held >= Money{}
-            ? part.held + lots_paid_by(beyond_held, part.lot_capital + part.purchase_cost)
-            : part.held - std::max(lots_covering(-beyond_held, part.lot_capital - part.sale_cost), part.lots_min);
+            ? part.held + lots_paid_by(after_order, part.lot_capital + part.purchase_cost)
+            : part.held - std::max(lots_covering(-after_order, part.lot_capital - part.sale_cost), part.lots_min);
     std::int64_t lots = part.lots + wanted;
     if (lots > part.held - part.lots_min) lots = lots <= part.held ? part.held : std::max(lots, part.held + part.lots_min);
     lots = std::min(lots, affordable);
@@ -287,7 +288,8 @@ class LotAllocator {
     return std::any_of(order.rbegin(), order.rend(), [&](std::size_t i) {
       AllocationPart& part = parts_[i];
       if (request_.flow == Flow::payout && part.capital - part.locked < request_.unit) return false;
-      const Money unfunded = request_.flow == Flow::payout ? std::max(part.needed() - part.capital, Money{}) : Money{};
+      const Money needed = part.needed() + (part.lots == part.held ? part.order_cost : Money{});
+      const Money unfunded = request_.flow == Flow::payout ? std::max(needed - part.capital, Money{}) : Money{};
       const std::int64_t count = lots_covering(amount + unfunded, part.lot_capital - part.sale_cost);
       // Several parts may each be a fraction of a lot above their target.
       return sell_more(part, shortfall(i) < Money{} ? std::min(count, lots_covering(-shortfall(i), part.lot_capital)) : count);

@@ -45,6 +45,7 @@ struct AllocationPart {
   Money sale_cost{};
   std::int64_t held = 0;  // in lots, unsigned
   std::int64_t lots_min = 1;
+  Money order_cost{};  // of a purchase or a sale of any size
 
   Money capital{};  // the results. The capital still includes the costs of the part's trade
   std::int64_t lots = 0;
@@ -52,9 +53,10 @@ struct AllocationPart {
   bool is_counted() const { return lot_capital > Money{}; }
   Money capital_of(std::int64_t count) const { return Money::from_units(lot_capital.units() * count); }
   Money trade_cost() const {
-    return Money::from_units(lots > held ? purchase_cost.units() * (lots - held) : sale_cost.units() * (held - lots));
+    if (lots == held) return {};
+    return order_cost + Money::from_units((lots > held ? purchase_cost : sale_cost).units() * std::abs(lots - held));
   }
-  Money smallest_order() const { return Money::from_units((lot_capital + purchase_cost).units() * lots_min); }
+  Money smallest_order() const { return order_cost + Money::from_units((lot_capital + purchase_cost).units() * lots_min); }
   Money needed() const { return capital_of(lots) + trade_cost(); }
 };
 

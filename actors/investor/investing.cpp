@@ -8,6 +8,7 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/plan_step.hpp"
+#include "actors/rules/lot_terms.hpp"
 #include "actors/rules/rule_changes.hpp"
 
 namespace tally {
@@ -53,6 +54,7 @@ void PlanStep::run() {
     case InvestmentStep::cancel:
       break;
   }
+  request_.costs = fixed_costs_for(due_.costs, request_.rows);
   if (!request_.rows.empty()) out_(std::move(request_));
 }
 
@@ -61,7 +63,9 @@ PlanAllocation PlanStep::allocation_for(Flow flow, Money cash) const {
   std::vector<SourceDirection> held;  // they get no signal to wait for
   for (const SourceDirection& open : due_.sources)
     if (waits && open.source == holding_source()) held.push_back(open);
-  return {state_, portfolio_, {flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit}};
+  return {state_,
+          portfolio_,
+          {flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit, due_.costs}};
 }
 
 // ---- a deposit

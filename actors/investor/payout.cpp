@@ -242,6 +242,7 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   if (sizes_sales_with_costs(moment.rules))
     for (const WithdrawalRow& row : request.rows)
       request.lots.push_back(lot_terms_of(cleared.lots, state.holdings.at(row.subscription).product));
+  request.costs = fixed_costs_for(cleared.costs, request.lots);
   out(first || pending.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }
 

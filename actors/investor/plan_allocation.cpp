@@ -192,13 +192,16 @@ class AllocationBuilder {
     const Money cost =
         is_capped ? std::max(scaled(lot.value, Ratio::whole(1) + lot.cash_cap_rate, Ratio::whole(1), Rounding::up), capital)
                   : capital;
+    const FixedCosts fixed = fixed_costs_of(inputs_.costs, member.product);
     // It could have entered with its own capital, so it is flat by choice, or its entry is waiting.
-    if (held == 0 && share.equity.units() / lot.lots_min >= cost.units()) return;
+    if (held == 0 && (share.equity - fixed.per_trade()).units() / lot.lots_min >= cost.units()) return;
     share.lot_capital = capital;
     share.purchase_cost = cost - capital;
-    share.sale_cost = sale_cost_of_lot(lot.value, lot.cost_rate, capital);
+    share.sale_cost = sale_cost_of_lot(lot.value, lot.cost_rate, capital, fixed.per_lot);
+    share.order_cost = fixed.per_trade();
     share.held = held;
-    share.lots_min = lot.lots_min;
+    // No order is worth less than it costs.
+    share.lots_min = std::max(lot.lots_min, static_cast<std::int64_t>(share.order_cost.units() / lot.value.units()) + 1);
   }
 
   const Investor::State& state_;

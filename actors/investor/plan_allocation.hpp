@@ -18,6 +18,7 @@ struct AllocationInputs {
   std::span<const LotTerms> lots;
   std::span<const SourceDirection> sources;
   bool allows_credit = true;
+  std::span<const FixedCosts> costs{};
 };
 
 // Its pointers are valid as long as the portfolio is.

@@ -41,7 +41,8 @@ std::optional<std::vector<WithdrawalRow>> divide_payout(const Investor::State& s
   const PlanPortfolio portfolio = portfolio_of(state, *cleared.plan);
   const Money unpooled = whole_units(cash - pooled_cash(state), unit).whole;
   amount -= std::min(unpooled, Money{});
-  PlanAllocation allocation(state, portfolio, {Flow::payout, std::max(unpooled, Money{}), unit, cleared.lots, cleared.sources});
+  PlanAllocation allocation(
+      state, portfolio, {Flow::payout, std::max(unpooled, Money{}), unit, cleared.lots, cleared.sources, true, cleared.costs});
   if (!raises_in_full(allocation.parts, amount, unit)) return std::nullopt;
   if (AllocationParts from_cash = without_sales(state, allocation); raises_in_full(from_cash, amount, unit))
     allocation.parts = from_cash;

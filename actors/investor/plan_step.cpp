@@ -70,6 +70,14 @@ void PlanStep::apply_terms(const Part& part, Member& member) {
   out_(investor_checks::next_version(key_, member.subscription, new_settings, terms, ceiling, moment_));
 }
 
+// Other edits of a plan wait for a rebalance. But new money must not be invested on a loan that the plan does not ask for.
+void PlanStep::apply_conversion(const Part& part, const Member& member) {
+  if (!member.holding->stake.foreign || member.holding->auto_convert || !part.planned->auto_convert) return;
+  Investor::Holding converting = *member.holding;
+  converting.auto_convert = true;
+  out_(investor_checks::next_version(key_, member.subscription, converting, converting.terms, converting.ceiling, moment_));
+}
+
 std::string PlanStep::part_name(const Part& part) const {
   const bool is_held = part.planned->is_held() && holds_products(moment_.rules);
   return std::string(row_.investor.text()) + '-' + std::string(is_held ? "hold" : part.planned->source.text());
@@ -180,7 +188,10 @@ void PlanStep::create_members(Part& part, Money pool_change) {
     change_pool(*part.group, is_new || due_.step == InvestmentStep::purchase ? part.planned : nullptr, pool_change);
   }
   for (Member& member : part.members)
-    if (member.is_active() && (!member.holding || member.is_retired())) apply_terms(part, member);
+    if (member.is_active() && (!member.holding || member.is_retired()))
+      apply_terms(part, member);
+    else if (member.holding && part.planned->is_held() && completes_plan_trades(moment_.rules))
+      apply_conversion(part, member);
 }
 
 }  // namespace tally

@@ -73,6 +73,7 @@ class PlanStep {
   void request_increase(const Member& member);
   void allot(const Member& member, Money amount);
   void apply_terms(const Part& part, Member& member);
+  void apply_conversion(const Part& part, const Member& member);
   void create_members(Part& part, Money pool_change);
   void deactivate_and_close(const Member& member);
   void change_pool(GroupId name, const PlanPart* settings, Money change);

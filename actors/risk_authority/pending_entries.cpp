@@ -63,7 +63,7 @@ void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& 
 }
 
 bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason, OrderCause cause) {
-  if (rule == Code::DAILY_LOSS_PAUSE) return true;
+  if (rule == Code::DAILY_LOSS_PAUSE || cause == OrderCause::dry_run) return true;
   const auto retried = state.retried.find(product);
   return retried != state.retried.end() && state.seen_at <= retried->second.until && temporary_obstacle(rule, reason, cause);
 }
@@ -100,6 +100,16 @@ void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
 
 void RiskAuthority::evolve(State& state, const ResizeDue& due) {
   note_retries(state, due.product, due.signal->received_at + ns_per_day);
+}
+
+void RiskAuthority::evolve(State& state, const ResizeDeferred& deferred) {
+  if (deferred.obstacle == Code::DRY_RUN) note_retries(state, deferred.product, deferred.at).awaits_approval = true;
+}
+
+// A dry run ends only with a new broker process. The reconciliation after the login shows that this process is ready.
+void RiskAuthority::evolve(State& state, const BrokerTermsReported&) {
+  for (auto& [product, retried] : state.retried)
+    if (std::exchange(retried.awaits_approval, false)) retried.awaits_reconciliation = true;
 }
 
 void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {

@@ -15,6 +15,7 @@ void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Ev
 void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& out);
 
 // Whether this denial or rejection is a temporary obstacle in a product whose entries are being retried.
+// A pause and a dry run count in every product, because they are expected to refuse orders.
 bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason = {},
                 OrderCause cause = {});
 

@@ -44,7 +44,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 16;
+  static constexpr int reducer_version = 17;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, ResizeDue, PayoutRequested, PayoutCleared, PayoutHeld,
@@ -54,7 +54,7 @@ struct RiskAuthority {
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded,
-                        ClockChecked, RestoreBegan, RestoreEnded>;
+                        ClockChecked, RestoreBegan, RestoreEnded, ResizeDeferred, BrokerTermsReported>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
                         EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack, ClosedMarketsNoted>;
@@ -146,6 +146,8 @@ struct RiskAuthority {
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const EntryDeferred&);
   static void evolve(State&, const ResizeDue&);
+  static void evolve(State&, const ResizeDeferred&);
+  static void evolve(State&, const BrokerTermsReported&);
   static void evolve(State&, const ClosedMarketsNoted&) {}
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const EntriesUnblocked&);

@@ -110,8 +110,9 @@ struct RetriedProduct {
   bool awaits_reconciliation = false;
   bool awaits_price = false;
   bool awaits_pause_end = false;
+  bool awaits_approval = false;  // a dry run has refused a resize
 };
-BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price, awaits_pause_end))
+BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price, awaits_pause_end, awaits_approval))
 
 // A position at the start of the current day, and the price at which that day's first equity counts it.
 struct OvernightPosition {

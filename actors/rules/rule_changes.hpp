@@ -387,5 +387,9 @@ constexpr bool keeps_currency_for_retries(std::uint16_t rules) { return rules >=
 constexpr bool replaces_old_marks(std::uint16_t rules) { return rules >= 10; }
 
 // ---- rules 11 ----
+// Sales and a plan's purchases are sized with all of the venue's known costs, including a minimum commission.
+constexpr bool counts_order_costs(std::uint16_t rules) { return rules >= 11; }
+// A plan's trade needs no further command. A held part buys its currency, and a trade that a dry run refused awaits the approval.
+constexpr bool completes_plan_trades(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally

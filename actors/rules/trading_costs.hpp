@@ -17,9 +17,11 @@ inline constexpr Ratio assumed_fee_max = per_mille(50);
 inline constexpr Ratio cash_account_share = per_mille(990);
 
 // The assumed cost of selling a lot that ties up `capital`. With high leverage, the reserve alone would exceed that capital and
-// multiply the sale, so the cost is limited to a twentieth of it.
-inline Money sale_cost_of_lot(Money value, Ratio cost_rate, Money capital) {
-  return std::min(scaled(value, cost_rate, Ratio::whole(1), Rounding::up), Money::from_units(capital.units() / 20));
+// multiply the sale, so the proportional cost is limited to a twentieth of it.
+inline Money sale_cost_of_lot(Money value, Ratio cost_rate, Money capital, Money fixed_cost = {}) {
+  const Money proportional =
+      std::min(scaled(value, cost_rate, Ratio::whole(1), Rounding::up), Money::from_units(capital.units() / 20));
+  return std::min(proportional + fixed_cost, Money::from_units(capital.units() / 2));
 }
 
 }  // namespace tally

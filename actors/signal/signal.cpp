@@ -71,7 +71,7 @@ void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& 
   // One wrong tick must not cost most of an entry. If the price persists while the entry waits, it caps the entry after all.
   const bool jumped = state.mark > Price{} && (quote.price - state.mark).units() > state.mark.units() / 2;
   if (jumped && quote.status == QuoteStatus::current) quote.status = QuoteStatus::missing;
-  out(QuoteApplied{ProductId(moment.self), quote, state.tick, subscriptions, moment.now});
+  out(QuoteApplied{ProductId(moment.self), quote, state.tick, subscriptions, moment.now, state.commission_min});
 }
 
 void repeat_for_resizes(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
@@ -196,6 +196,10 @@ void Signal::evolve(State& state, const MarkCaptured& mark) {
   state.mark_source = mark.source;
   state.mark_at = mark.at;
   state.rate = mark.rate;
+}
+
+void Signal::evolve(State& state, const CommissionsReported& reported, Row row) {
+  state.commission_min = reported.rows.at(row.index).minimum.value_or(Money{});
 }
 
 void Signal::evolve(State& state, const PositionsConverted& converted) {

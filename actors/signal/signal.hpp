@@ -22,11 +22,11 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
                         DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced,
-                        ResizeRequested, ResizeDeferred, LotMoveAccepted, DriftResolved, LostExitCompleted>;
+                        ResizeRequested, ResizeDeferred, LotMoveAccepted, DriftResolved, LostExitCompleted, CommissionsReported>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
                         LateEntryGranted, QuoteApplied, StopLevelSet, ResizeDue, LotMoveProposed, LostEntryMatched>;
 
@@ -90,6 +90,7 @@ struct Signal {
     Retries retries{};
     Price tick{};
     std::optional<BrokerQuote> quote{};  // captured, and not yet passed on
+    Money commission_min{};
     boost::container::flat_map<SignalSourceId, Openings> openings{};  // of the sources in `directions`
     std::vector<StopInstruction> stops{};
     std::vector<StopInstruction> previous_stops{};
@@ -128,6 +129,7 @@ struct Signal {
   static void evolve(State& state, const ProductTermsApplied& applied) { state.terms_applied = applied.number; }
   static void evolve(State& state, const QuoteCaptured& captured) { state.quote = captured.quote; }
   static void evolve(State& state, const QuoteApplied&) { state.quote.reset(); }
+  static void evolve(State&, const CommissionsReported&, Row);
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LateEntryGranted&) {}
   static void evolve(State& state, const EntryDeferred& deferred);
@@ -157,7 +159,7 @@ BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
                        terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels,
-                       priced, conversions, is_held, holding_name_taken))
+                       priced, conversions, is_held, holding_name_taken, commission_min))
 
 // None if the source is flat.
 std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source, std::uint16_t rules);

@@ -42,6 +42,26 @@ bool withdrawal_can_convert(const State& state) {
          state.withdrawal->conversions < Subscription::withdrawal_conversions_max;
 }
 
+// The equity that the position must still free for the withdrawal.
+Money equity_to_free(const State& state, const Moment& moment) {
+  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
+  return left_to_release(state) + required - (equity(state, state.price) - receivables(state));
+}
+
+// If each conversion costs a minimum commission, foreign cash waits for the proceeds of the sale.
+bool converts_after_sale(const State& state, const Moment& moment) {
+  if (state.costs.per_conversion == Money{} || state.withdrawal->rounds > 0 || held(state) == Quantity{}) return false;
+  const Money short_by = equity_to_free(state, moment);
+  return short_by > Money{} && sale_for_withdrawal(state, short_by) != Quantity{};
+}
+
+// Only whole lots of the pair are converted, so a sale must bring this much more than `missing`.
+Money conversion_remainder(const State& state, Money missing, const Moment& moment) {
+  if (!counts_order_costs(moment.rules) || !state.auto_convert || !withdrawal_can_convert(state)) return {};
+  const Money needed = in_product_currency(state, missing + state.costs.per_conversion);
+  return converted(state, pair_amount(conversion_quantity(state, needed, Rounding::up)) - needed);
+}
+
 }  // namespace
 
 bool is_withdrawal_covered(const State& state, const Moment& moment) { return releasable(state, moment) == left_to_release(state); }
@@ -78,7 +98,8 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   const bool backs_position = covers_costs && state.foreign && held(state) != Quantity{};  // foreign cash may be its margin
   const Money missing =
       left - (backs_position ? std::min(free, cash_without_conversion(state, leverage_after_withdrawal(state))) : free);
-  if (const Quantity sale = currency_to_sell(state, missing); sale > Quantity{} && withdrawal_can_convert(state)) {
+  if (const Quantity sale = currency_to_sell(state, missing);
+      sale > Quantity{} && withdrawal_can_convert(state) && !converts_after_sale(state, moment)) {
     sell_currency(state, sale, ask.key, moment, out);
     return {};
   }
@@ -89,10 +110,10 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   // Closing would free nothing, unless the position is a delivery, which ties up the investor's free cash.
   if (liquid <= Money{} && state.source != delivery_source()) return finish_withdrawal(state, moment, out);
 
-  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
-  const Money short_by = std::max(left + required - liquid, Money::from_units(1));
+  const Money tied = equity_to_free(state, moment);
+  const Money short_by = std::max(tied + conversion_remainder(state, missing, moment), Money::from_units(1));
   const Quantity reduction = covers_costs ? sale_for_withdrawal(state, short_by) : legacy_sale_for_withdrawal(state, short_by);
-  const bool lacks_only_conversion = state.foreign && left + required <= liquid && !withdrawal_can_convert(state);
+  const bool lacks_only_conversion = state.foreign && tied <= Money{} && !withdrawal_can_convert(state);
   if (covers_costs && (reduction == Quantity{} || lacks_only_conversion)) return finish_withdrawal(state, moment, out);
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);

@@ -1,4 +1,5 @@
 // The cap on an unleveraged entry at a broker: quantity x quote x (1 + fee rate + reserve) is at most the subscription's cash.
+// The same holds with the minimum commission in place of the fee.
 //
 // The cap ignores any credit that the broker offers, because in a pooled account an overdraft would first spend the other
 // investors' cash. The quote can only reduce an entry, so an entry below the cap has the same size as in a backtest.
@@ -25,6 +26,12 @@ Ratio entry_fee_rate(const State& state) {
   if (state.traded_notional <= Money{} || state.traded_fees <= Money{}) return assumed_fee_min;
   const Int128 paid = (state.traded_fees.units() * 1'000 - 1) / state.traded_notional.units() + 1;
   return std::clamp(per_mille(static_cast<std::int64_t>(std::min<Int128>(paid, 1'000))), assumed_fee_min, assumed_fee_max);
+}
+
+// The treasury also knows a minimum that only the account's orders have shown.
+Money minimum_commission(const State& state) {
+  const Money known = state.costs.per_order;
+  return known == Money{} ? state.commission_min : std::max(state.commission_min, in_product_currency(state, known));
 }
 
 bool has_price_limit(const State& state) {
@@ -59,8 +66,11 @@ Quantity affordable_entry_size(const State& state, const IntentCreated& intent, 
   if (state.foreign && !state.allows_credit && !will_convert)
     cash = std::min(cash, state.foreign->cash - state.foreign->payable + value_of(state.position));
   cash -= abs(value_of(state.position + intent.close));
-  cash -= scaled(abs(value_of(intent.close)), entry_fee_rate(state), whole, Rounding::up);
-  const Money budget = scaled(std::max(cash, Money{}), whole, whole + costs, Rounding::down);
+  if (intent.close != Quantity{})
+    cash -= std::max(scaled(abs(value_of(intent.close)), entry_fee_rate(state), whole, Rounding::up), minimum_commission(state));
+  const Money minimum = minimum_commission(state);
+  const Money budget = std::min(scaled(std::max(cash, Money{}), whole, whole + costs, Rounding::down),
+                                scaled(std::max(cash - minimum, Money{}), whole, whole + reserve, Rounding::down));
   return Quantity::from_units(budget.units() / std::max<Int128>(value_of(state.lot).units(), 1) * state.lot.units());
 }
 
@@ -90,9 +100,14 @@ bool is_bound_by_cash(const State& state, const IntentCreated& intent) {
 }
 
 Money cost_with_reserve(const State& state, Quantity entry) {
-  if (!is_capped(state, state.price)) return {};
-  return scaled(notional(expected_entry_price(state, state.price), entry, state.multiplier),
-                Ratio::whole(1) + entry_fee_rate(state) + price_reserve(state), Ratio::whole(1), Rounding::up);
+  const Money minimum = minimum_commission(state);
+  if (!is_capped(state, state.price))
+    return minimum == Money{} ? Money{} : notional(state.price, entry, state.multiplier) + minimum;
+  const auto value_with = [&](Ratio costs) {
+    return scaled(notional(expected_entry_price(state, state.price), entry, state.multiplier), Ratio::whole(1) + costs,
+                  Ratio::whole(1), Rounding::up);
+  };
+  return std::max(value_with(entry_fee_rate(state) + price_reserve(state)), value_with(price_reserve(state)) + minimum);
 }
 
 // Decides whether an entry that needs nearly all of the cash must wait for a current quote or for the market to open.
@@ -124,6 +139,7 @@ void Subscription::evolve(State& state, const QuoteApplied& applied) {
   state.quote = applied.quote;
   state.quoted_at = applied.at;
   state.tick = applied.tick;
+  state.commission_min = applied.commission_min;
   if (applied.quote.status != QuoteStatus::missing) state.failures.erase(Code::QUOTE_MISSING);
 }
 

@@ -51,6 +51,7 @@ Quantity conversion_quantity(const State& state, Money amount, Rounding rounding
 
 Quantity currency_to_sell(const State& state, Money short_by) {
   if (!state.pair || !state.foreign || state.foreign->rate == Price{} || short_by <= Money{}) return {};
+  short_by += state.costs.per_conversion;
   const Money needed =
       scaled(in_foreign_currency(short_by, state.foreign->rate), Ratio::whole(101), Ratio::whole(100), Rounding::up);
   return std::min(conversion_quantity(state, needed, Rounding::up),
@@ -94,6 +95,8 @@ void convert(const State& state, Quantity quantity, const IdempotencyKey& cause,
 // A failed conversion is retried only as a step of a pending entry, a withdrawal or a resize. Otherwise it raises an alert.
 void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out) {
   const bool failed = unfilled != Quantity{};
+  const bool awaits_approval =
+      failed && !state.withdrawal && is_resizing(state) && state.resize->converted && state.resize->obstacle == Code::DRY_RUN;
   bool waits = false;
   if (failed) {
     out(IntentReleased{intent_id(moment, state.conversion->number), returned.batch.product, unfilled, returned.rule,
@@ -103,7 +106,7 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
     waits = defer_withdrawal(state, returned.rule, returned.reason, returned.cause, moment, out) ||
             (!state.withdrawal && is_resizing(state) && state.resize->converted && temporary_obstacle(state.resize->obstacle));
   }
-  if (failed && !waits) {
+  if (failed && !waits && !awaits_approval) {
     out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),
                        "a conversion of " + abs(unfilled).text() + ' ' + state.currency + " was not filled: " + returned.reason,
                        moment.now});
@@ -115,7 +118,10 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
   if (state.withdrawal && !failed) continue_withdrawal(state, moment, out);
   if (failed && state.stage == Subscription::Stage::converted)
     emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key),
-               {{}, rules::conversion_failed, "the currency for the entry could not be bought"}, moment, out);
+               {{},
+                awaits_approval ? RuleId(Code::DRY_RUN) : RuleId(rules::conversion_failed),
+                "the currency for the entry could not be bought"},
+               moment, out);
 }
 
 }  // namespace wishes

@@ -119,6 +119,8 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   if (const Sized refusal = entry_refusal(state, price, late, moment); !refusal.rule.empty()) return refusal;
   if (capital <= Money{}) return refused_entry(rules::vc_exhausted, "no virtual capital is left");
   if (state.investor_insolvent) return refused_entry(rules::vc_exhausted, "the investor's total equity is negative");
+  if (is_growing(state))  // new money also pays for its orders
+    capital = std::max(capital - (will_convert ? state.costs.per_trade() : state.costs.per_order), Money::from_units(1));
   try {
     const Opening sizing = sizing_inputs_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
     if (sizing.margin_per_lot > sizing.virtual_capital)

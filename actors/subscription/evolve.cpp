@@ -1,6 +1,7 @@
 // How a subscription records what happened. Nothing here judges.
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/lost_trades.hpp"
@@ -280,6 +281,7 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
   state.withdrawal->fees_before = state.fees;
+  state.costs = fixed_costs_of(request.costs, state.product);
   state.entry_size = {};
   see_price(state, mine.mark, "withdrawal", request.at);
   if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);

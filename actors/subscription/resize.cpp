@@ -81,9 +81,12 @@ bool advance_purchase(const State& state, const Moment& moment, Outlet& out) {
 Quantity size_to_keep(const State& state) {
   const Subscription::Resize& resize = *state.resize;
   if (resize.size) return *resize.size;
-  if (resize.kind == ResizeKind::trim || !state.stop_loss_ratio)
-    return abs(affordable_part(state, state.position, {}, resize.capital));
-  return size_with_capital(state, resize.capital, *state.stop_loss_ratio);
+  if (resize.kind != ResizeKind::trim && state.stop_loss_ratio)
+    return size_with_capital(state, resize.capital, *state.stop_loss_ratio);
+  const Quantity size = abs(affordable_part(state, state.position, {}, resize.capital));
+  if (resize.kind != ResizeKind::trim || size == abs(state.position)) return size;
+  // Unlike the allocation rule, a trim has not deducted the order's cost from the capital.
+  return abs(affordable_part(state, state.position, {}, resize.capital - state.costs.per_trade()));
 }
 
 // Returns an unsigned quantity in whole lots.
@@ -163,13 +166,14 @@ bool is_busy(const State& state) {
 }
 
 bool is_halt(const RuleId& rule) {
-  return is_among(rule, {Code::TRADING_HALTED, Code::SOURCE_HALTED, Code::INVESTOR_HALTED, Code::SUBSCRIPTION_HALTED,
-                         Code::STRATEGY_OFF, Code::DRAWDOWN_EXCEEDED, Code::DAILY_LOSS_EXCEEDED, Code::INPUT_QUARANTINED});
+  return is_among(
+      rule, {Code::TRADING_HALTED, Code::SOURCE_HALTED, Code::INVESTOR_HALTED, Code::SUBSCRIPTION_HALTED, Code::STRATEGY_OFF,
+             Code::DRAWDOWN_EXCEEDED, Code::DAILY_LOSS_EXCEEDED, Code::INPUT_QUARANTINED, Code::DRY_RUN});
 }
 
 Quantity additional_quantity_allowed(const State& state, const SignalReceived& signal) {
   const Ratio stop_ratio = state.stop_loss_ratio.value_or(signal.stop_loss_ratio.value_or(Ratio::whole(1)));
-  const Quantity size = size_with_capital(state, virtual_capital(state, state.price), stop_ratio);
+  const Quantity size = size_with_capital(state, virtual_capital(state, state.price) - state.costs.per_trade(), stop_ratio);
   return in_whole_lots(state, std::max(size - abs(state.position), Quantity{}));
 }
 

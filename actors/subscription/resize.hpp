@@ -5,7 +5,7 @@
 //                          '--------ResizeDeferred--------'
 //
 // A purchase is handled like a late entry on the source's last signal, with the same sizing, limits and retries. Unlike a
-// signal's entry, it survives a halt. A sale starts in the phase `due`, and is superseded by an exit.
+// signal's entry, it survives a halt and a dry run. A sale starts in the phase `due`, and is superseded by an exit.
 #pragma once
 
 #include "actors/subscription/wishes.hpp"
@@ -23,6 +23,7 @@ inline bool is_rebalance(const Subscription::Intent& intent) { return intent.rea
 
 // Whether the resize has to wait for another trade.
 bool is_busy(const State& state);
+// Whether trading stays stopped until somebody ends that, as in a halt or a dry run.
 bool is_halt(const RuleId& rule);
 
 // The whole lots by which the position is below the size of a late entry on this signal, unsigned.

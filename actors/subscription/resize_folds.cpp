@@ -7,6 +7,7 @@
 
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
+#include "actors/rules/lot_terms.hpp"
 #include "actors/subscription/resize.hpp"
 
 namespace tally {
@@ -110,6 +111,7 @@ void note_unfilled_in_resize(State& state, const IntentId& intent, const RuleId&
   if (resize.phase != ResizePhase::attempted || !resize.obstacle.empty() || !belongs_to_resize) return;
   const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
   resize.obstacle = obstacle ? obstacle->code : rule;
+  if (cause == OrderCause::dry_run) resize.obstacle = Code::DRY_RUN;
 }
 
 // Updates the resize after a trade. A pending purchase is dropped if a later entry has already invested the new money.
@@ -132,6 +134,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   const ResizeRow& own_row = request.rows.at(row.index);
   if (own_row.kind == ResizeKind::spare) return;
   if (own_row.kind == ResizeKind::readmit) return allow_rejoining(state);
+  state.costs = fixed_costs_of(request.costs, state.product);
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
   Resize& resize = state.resize.emplace({own_row.kind,
                                          ResizePhase::waiting,

@@ -26,13 +26,17 @@ Quantity sale_for_withdrawal(const State& state, Money short_by) {
   if (required == Money{}) return {};
 
   Ratio cost_rate = withdrawal.cost_rate;
+  Money order_cost = state.costs.per_trade();
   if (withdrawal.rounds > 0) {  // the costs were higher than assumed, and a minimum commission is due again
     cost_rate = std::max(cost_rate, slippage_reserve);
     const Money paid = converted(state, std::max(state.fees - withdrawal.fees_before, Money{}));
-    short_by += Money::from_units(paid.units() / withdrawal.rounds);
+    order_cost = std::max(order_cost, Money::from_units(paid.units() / withdrawal.rounds));
   }
+  short_by += order_cost;
   const Money value = converted(state, abs(notional(state.price, state.lot, state.multiplier)));
-  const Int128 freed = (required - sale_cost_of_lot(value, cost_rate, required)).units();
+  const Int128 freed = (required - sale_cost_of_lot(value, cost_rate, required, state.costs.per_lot)).units();
+  if (all.units() / state.lot.units() < state.costs.per_order.units() / freed)
+    return {};  // the sale would cost more than it frees
   const Int128 lots = std::max<Int128>((short_by.units() + freed - 1) / freed, withdrawal.lots_min);
   // A refusal would make the position dust, which also takes it out of the shared stop and exit. `lots_min` includes a reserve.
   const bool is_first = withdrawal.rounds == 0 && state.flat_retries == 0;

@@ -9,7 +9,7 @@ namespace tally::wishes {
 Ratio leverage_after_withdrawal(const State& state);
 
 // The unsigned quantity whose sale frees `short_by` after its costs. It is at least the broker's minimum. It is zero if the
-// position cannot be valued, or is below that minimum.
+// position cannot be valued, is below that minimum, or is worth less than the minimum commission.
 Quantity sale_for_withdrawal(const State& state, Money short_by);
 
 // The same before rules version 10. It ignores the costs, and its last round closes the position.

@@ -56,7 +56,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 15;
+  static constexpr int reducer_version = 16;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -225,13 +225,15 @@ struct Subscription {
     Boxed<Resize> resize{};
   };
 
-  // The part of the state that cash_cap.cpp reads.
+  // The part of the state that cash_cap.cpp and the sizing of trades read.
   struct EntryCosts {
     std::optional<BrokerQuote> quote{};  // none: entries are not capped
     Time quoted_at{};
     Price tick{};
     Money traded_notional{};  // these two of its entries at a broker
     Money traded_fees{};
+    Money commission_min{};  // as the broker has reported it, in the product's currency
+    FixedCosts costs{};      // as the treasury knew them at the last withdrawal or resize
   };
 
   // The last trigger of a protective stop.
@@ -440,7 +442,7 @@ BOOST_DESCRIBE_ENUM(Subscription::ResizePhase, waiting, due, attempted, ended)
 BOOST_DESCRIBE_STRUCT(Subscription::Resize, (),
                       (kind, phase, number, key, by, at, intents_before, capital, surplus, minimum_unit, size, obstacle, waits,
                        refusals, converted, buys_afterwards))
-BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
+BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees, commission_min, costs))
 BOOST_DESCRIBE_STRUCT(Subscription::Stopped, (), (key, direction, level, at, by))
 BOOST_DESCRIBE_STRUCT(Subscription::Stop, (), (offered, terms, unreported, reports, signalled_at, rolled_from, stopped, reopen_until))
 BOOST_DESCRIBE_STRUCT(Subscription::Protection, (), (stop))

@@ -117,7 +117,7 @@ struct QuoteWait {
 Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert = false);
 std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment);
 bool is_bound_by_cash(const State& state, const IntentCreated& intent);
-// The cash that the cap requires for a purchase, in the product's currency; zero if there is no cap.
+// The cash that a purchase requires, in the product's currency. It is zero if there is neither a cap nor a minimum commission.
 Money cost_with_reserve(const State& state, Quantity entry);
 
 // ---- pending entries (pending_entry.cpp) ----

@@ -12,6 +12,8 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/protection/close_out.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
+#include "actors/treasury/paid_orders.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/rules/drift_facts.hpp"
@@ -182,12 +184,14 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
   HeldMarket& market = state.markets[product.product];
   market.multiplier = multiplier_of(product);
   market.terms = product;
+  convert_in_older_plans(state);
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
   if (!breaks_ties_by_date(state.rules))
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
+  convert_in_older_plans(state);
   state.instructions.live_clock = started.live_clock;
   state.plans.timer_set = false;  // a wrong clock may have set it far ahead
   for (auto& [product, doubt] : state.instructions.doubts) doubt.at = std::min(doubt.at, started.at);
@@ -232,6 +236,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
+  record_conversion_choice(state, book, updated.auto_convert);
   update_plan_register(state, updated);
 }
 
@@ -290,6 +295,7 @@ void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
 
 void Treasury::evolve(State& state, const FillSplit& fill) {
   book_trade(state, fill, fill.price, fill.at, fill.at);
+  record_paid_order(state.costs, fill);
   if (fill.batch.kind == BatchKind::withdrawal) update_plan_register(state, fill);
   invalidate_shares_after_late_trade(state, fill.batch.product, fill.at);
 }

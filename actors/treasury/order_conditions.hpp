@@ -10,4 +10,7 @@ LotTerms current_lot_terms(const TreasuryState& state, ProductId product);
 // The terms of the products in which the investor has a subscription, ascending.
 std::vector<LotTerms> subscribed_lot_terms(const TreasuryState& state, InvestorId investor);
 
+// Appends the product's costs, unless it has none.
+void add_fixed_costs(const TreasuryState& state, ProductId product, std::vector<FixedCosts>& costs);
+
 }  // namespace tally

@@ -15,6 +15,7 @@
 #include "actors/treasury/plans/plan_register.hpp"
 #include "actors/treasury/periods/waiting_days.hpp"
 #include "messages/orders.hpp"
+#include "messages/pending_entries.hpp"
 #include "messages/restores.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
@@ -52,10 +53,12 @@ struct SubscriptionBook {
   Money payable{};
   ForeignCash foreign{};        // its rate is not used
   std::uint64_t rebalance = 0;  // the number of the rebalance that awaits this subscription's sale, or 0
+  bool auto_convert = false;
+  bool chose_loan = false;  // somebody has switched that off on purpose (plans/held_currencies.hpp)
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionBook, (),
                       (subscription, investor, source, product, leverage_max, in_group, is_receiver, cash, receivable, payable,
-                       foreign, rebalance))
+                       foreign, rebalance, auto_convert, chose_loan))
 
 // A subscription that holds a product, or once did.
 struct ProductHolder {
@@ -84,8 +87,28 @@ struct OrderConditions {
   std::optional<Ratio> fee_rate{};  // reported or assumed; none: entries have had no cash cap
   bool has_gaps = false;            // the broker has no quotes, and its market closes
   bool trades = true;               // the broker takes orders now
+  bool is_listed = false;           // the broker has reported the product
+  Commission commission{};
 };
-BOOST_DESCRIBE_STRUCT(OrderConditions, (), (quantity_min, notional_min, fee_rate, has_gaps, trades))
+BOOST_DESCRIBE_STRUCT(OrderConditions, (), (quantity_min, notional_min, fee_rate, has_gaps, trades, is_listed, commission))
+
+// The fills of one order, unsigned and in the product's currency.
+struct PaidOrder {
+  ClientOrderId order;
+  ProductId product;
+  Quantity quantity{};
+  Money value{};
+  Money fee{};
+};
+BOOST_DESCRIBE_STRUCT(PaidOrder, (), (order, product, quantity, value, fee))
+
+// The sources of trading costs besides the broker's reports.
+struct VenueCosts {
+  std::optional<VenueConfigured> simulated{};
+  std::optional<VenueId> remote{};  // the venue, if it runs outside the node
+  std::vector<PaidOrder> orders{};  // the newest there, oldest first
+};
+BOOST_DESCRIBE_STRUCT(VenueCosts, (), (simulated, remote, orders))
 
 struct HeldMarket {
   std::optional<Price> price;  // the newest mark or fill
@@ -219,7 +242,7 @@ struct TreasuryState {
   std::map<InvestorId, bool> leavers{};  // investors who are closed or being closed; true once the payout has ended
   SupplementRegister supplements{};
   PlanRegister plans{};
-  std::optional<VenueConfigured> simulated_venue{};  // for its trading costs
+  VenueCosts costs{};
   RestoreHold restore{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
@@ -232,6 +255,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
                        sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
-                       shortfalls, leavers, supplements, plans, simulated_venue, restore))
+                       shortfalls, leavers, supplements, plans, costs, restore))
 
 }  // namespace tally

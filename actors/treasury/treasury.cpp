@@ -120,6 +120,7 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
   if (request.immediate && sizes_sales_with_costs(state.rules)) cleared.lots = subscribed_lot_terms(state, request.investor);
+  for (const LotTerms& lot : cleared.lots) add_fixed_costs(state, lot.product, cleared.costs);
   if (const InvestmentPlan* plan = plan_of(state, request.investor); plan && request.immediate && allocates_lots(state.rules)) {
     cleared.plan = *plan;
     cleared.sources = open_sources(state, *plan);

@@ -25,7 +25,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
 
   using Inputs =
       inputs<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, ResizeRequested, ResizeEnded, ImportBalances, AmendBooks,
@@ -37,7 +37,7 @@ struct Treasury {
              SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved, MarketHoursReported,
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
-             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions>;
+             LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, CommissionsReported>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -139,7 +139,8 @@ struct Treasury {
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const QuoteCaptured&);
-  static void evolve(State& state, const VenueConfigured& venue) { state.simulated_venue = venue; }
+  static void evolve(State& state, const VenueConfigured& venue) { state.costs.simulated = venue; }
+  static void evolve(State&, const CommissionsReported&);
   static void evolve(State&, const ClosingMarksAwaited&);
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State&, const InvestorClosed&);

@@ -249,6 +249,9 @@ void Treasury::evolve(State& state, const ReserveReleased& released) {
   state.confirmed.add(fingerprint_of(released.key.text()), release_digest(released.investor));
 }
 
-void Treasury::evolve(State& state, const VenueConnected& venue) { state.reserves.real_broker = !venue.simulated; }
+void Treasury::evolve(State& state, const VenueConnected& venue) {
+  state.reserves.real_broker = !venue.simulated;
+  state.costs.remote = venue.address.empty() ? std::nullopt : std::optional(venue.venue);
+}
 
 }  // namespace tally

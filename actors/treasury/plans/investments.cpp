@@ -83,11 +83,13 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
     if (market.price && (market.open > 0 || !currency.empty()))
       due.marks.push_back({product, *market.price, currency.empty() ? Price{} : rate_of(state, currency)});
   }
+  std::set<ProductId> traded = products_of_plan(due.plan);
+  for (const ProductMark& mark : due.marks) traded.insert(mark.product);
+  for (const ProductId product : traded) add_fixed_costs(state, product, due.costs);
   if (!plan || !allocates_lots(state.rules)) return due;
-  std::set<ProductId> products = products_of_plan(*plan);
-  if (step == InvestmentStep::restore)  // it may sell a part that the plan has dropped
-    for (const ProductMark& mark : due.marks) products.insert(mark.product);
-  for (const ProductId product : products) due.lots.push_back(current_lot_terms(state, product));
+  // A restoring step may sell a part that the plan has dropped.
+  for (const ProductId product : step == InvestmentStep::restore ? traded : products_of_plan(*plan))
+    due.lots.push_back(current_lot_terms(state, product));
   due.sources = open_sources(state, *plan);
   due.allows_credit = state.allows_credit;
   return due;

@@ -270,7 +270,9 @@ void Treasury::evolve(State& state, const SignalReceived& signal) {
 void Treasury::evolve(State& state, const PlanSet& set) {
   PlanRegister& plans = state.plans;
   record_plan_command_key(state, set.key, set.digest);
+  plans.older.erase(set.plan.name);
   if (set.action == PlanAction::remove) return void(plans.offered.erase(set.plan.name));
+  if (!completes_plan_trades(state.rules)) plans.older.insert(set.plan.name);
   if (plans.offered.empty()) record_deposits_in_transit(state);
   if (std::exchange(plans.offered[set.plan.name], set.plan).parts == set.plan.parts) return;
   for (auto& [investor, follower] : plans.followers) {

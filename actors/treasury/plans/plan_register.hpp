@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "messages/plans.hpp"
 
@@ -69,9 +70,10 @@ struct PlanRegister {
   std::map<std::pair<SignalSourceId, ProductId>, SourceDirection> ended_longs{}, ended_shorts{};
   // The declared dates of deposits that FollowPlan may book.
   std::map<std::pair<InvestorId, IdempotencyKey>, std::string> first_deposits{};
+  std::set<PlanId> older{};  // last set before held parts bought their currency (held_currencies.hpp)
 };
 BOOST_DESCRIBE_STRUCT(PlanRegister, (),
                       (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources, ended_longs,
-                       ended_shorts, first_deposits))
+                       ended_shorts, first_deposits, older))
 
 }  // namespace tally

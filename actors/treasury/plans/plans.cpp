@@ -13,6 +13,7 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/display_text.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 #include "actors/rules/wording.hpp"
 #include "messages/stored.hpp"
@@ -66,6 +67,10 @@ std::string part_error(const TreasuryState& state, const PlanPart& part) {
       return "the account has no product '" + name + "'. Check the name, or add it to the profile";
     if (!market->second.terms.base_currency.empty()) return name + " only converts cash, and takes no signals";
     if (part.slots > 0 && name.size() > member_product_length_max) return "the name " + name + " is too long for a group";
+    if (!part.is_held() || !part.auto_convert || !completes_plan_trades(state.rules)) continue;
+    if (std::string obstacle = conversion_obstacle(state, market->second.terms); !obstacle.empty())
+      return obstacle.insert(0, name + " is held in a foreign currency, but ")
+          .append(state.allows_credit ? ". To borrow the currency instead, write `autoConvert: false` in a plan file" : "");
   }
   return "";
 }
@@ -269,7 +274,9 @@ std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, Treasury
   return held.plan ? apply(*held.plan) : apply(*held.following);
 }
 
-void Treasury::decide(const State& state, const SetPlan& command, const Moment& moment, Out<Events>& out) {
+void Treasury::decide(const State& state, const SetPlan& written, const Moment& moment, Out<Events>& out) {
+  SetPlan command = written;
+  if (completes_plan_trades(moment.rules)) command.plan = without_needless_conversions(state, written.plan);
   TreasuryDraft draft(state, moment, out);
   if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
   if (const auto refused = check_plan_command(state, command, moment.now))

@@ -21,6 +21,8 @@ class MultiProductAccount {
   std::set<std::string> rejected;    // products whose orders the broker rejects
   std::optional<Money> balance;      // the cash balance that the broker reports
   bool trades_move_balance = false;  // then `balance` is only the sum of the payments
+  Money commission{};                // for each fill
+  bool is_dry_run = false;
 
   explicit MultiProductAccount(std::int64_t deposit) {
     rig.venue = scenario::HandVenue(0);
@@ -118,7 +120,9 @@ class MultiProductAccount {
 
   void fill(const ClientOrderId& order, Quantity quantity) {
     const ProductId product = rig.venue.orders().at(order).command.batch.product;
-    rig.submit(rig.venue.fill(order, quantity, rig.market[product].mark, 1, rig.now));
+    ExecutionReported trade = rig.venue.fill(order, quantity, rig.market[product].mark, 1, rig.now);
+    trade.fee += commission;
+    rig.submit(trade);
   }
 
   // Lets the broker, deadlines and price watches act until nothing more happens.
@@ -139,6 +143,7 @@ class MultiProductAccount {
  private:
   void perform(const Message& effect) {
     if (const auto* order = std::get_if<OrderCommanded>(&effect)) {
+      if (is_dry_run) return void(rig.submit(OrderSendReported{order->order, SendOutcome::refused_locally, "DRY_RUN: not sent"}));
       rig.venue.take(*order);
       rig.submit(OrderSendReported{order->order, SendOutcome::sent, ""});
       const bool rejects = rejected.contains(std::string(order->batch.product.text()));

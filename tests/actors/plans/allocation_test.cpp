@@ -126,6 +126,24 @@ TEST_CASE("A payout buys nothing, and sells less than one order more than it pay
   }
 }
 
+TEST_CASE("Every flow leaves each part the cost of its order") {
+  for (int seed = 1; seed <= allocation_seeds; ++seed) {
+    CAPTURE(seed);
+    RandomPortfolio one(seed, seed % 2 == 0, 30);
+    const Flow flow = std::array{Flow::deposit, Flow::payout, Flow::rebalance}[static_cast<std::size_t>(seed % 3)];
+    const Money amount =
+        flow == Flow::rebalance ? Money{} : cents(one.below(static_cast<std::int64_t>(one.total.units() / cent.units() / 2)));
+    for (AllocationPart& part : one.parts) {
+      if (part.is_counted()) part.order_cost = cents(1 + one.below(2'000));
+      if (flow == Flow::deposit) part.locked = part.equity;
+    }
+    allocate_by_weight(one.parts, {flow, cent, amount});
+    one.total += flow == Flow::payout ? -amount : amount;
+    one.check_sums();
+    for (const AllocationPart& part : one.parts) REQUIRE(part.needed() <= part.capital);
+  }
+}
+
 TEST_CASE("The sales after a payout never end further from the weights") {
   for (int seed = 1; seed <= allocation_seeds; ++seed) {
     CAPTURE(seed);

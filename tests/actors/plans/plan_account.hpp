@@ -52,7 +52,7 @@ struct PlanAccount : MultiProductAccount {
   void set_market(const char* product, bool open, std::int64_t notional_min = 0) {
     submit(InstrumentReported{ProductId(product),
                               AccountId(rig.shard()),
-                              Quantity::whole(1),
+                              treasury().markets.at(ProductId(product)).terms.lot,
                               Price::parse("0.01"),
                               {},
                               {},

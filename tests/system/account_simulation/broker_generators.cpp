@@ -92,6 +92,13 @@ void report_instrument(World& world, Random& random) {
   world.report(report);
 }
 
+void report_commission(World& world, Random& random) {
+  Commission commission{some_product(world, random)};
+  if (random.chance(60)) commission.rate = Ratio::parse("0.001");
+  if (random.chance(60)) commission.minimum = Money::whole(random.below(3));
+  world.report(CommissionsReported{{commission}, world.now()});
+}
+
 void report_permissions(World& world, Random& random) {
   const bool margin = !world.scenario().spot;
   const bool shorts = margin && random.chance(75);
@@ -194,6 +201,7 @@ std::vector<Generator> broker_generators() {
       {"lose a report", 2, Usage::sometimes, {}, lose_report},
       {"respond to a query", 6, Usage::always, {"VenueStateReported"}, respond_to_query},
       {"report an instrument", 2, Usage::sometimes, {"InstrumentReported"}, report_instrument},
+      {"report a commission", 0, Usage::sometimes, {}, report_commission},
       {"report permissions", 1, Usage::sometimes, {"VenuePermissionsReported"}, report_permissions},
       {"liquidate", 3, Usage::off_book, {"VenueFactReported"}, liquidate_position},
       {"dividend, funding or fee", 4, Usage::off_book, {"VenueFactReported"}, book_cash_fact},

@@ -127,7 +127,8 @@ class StateReader {
     const bool covered =
         sets_only<
             "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
-            "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed entry_size">(state) &&
+            "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed entry_size "
+            "costs">(state) &&
         covers_terms(state.terms) && !state.investor.empty() && traded && traded->subscription.empty() &&
         outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1) &&
         (state.position != Quantity{} || state.cash + state.buffer >= Money{});
@@ -206,7 +207,7 @@ class StateReader {
                "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
                "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified "
                "balance_reported "
-               "confirmed rules proof bookings plans simulated_venue">(state) &&
+               "confirmed rules proof bookings plans costs">(state) &&
            sets_only<"unposted sources ended_longs ended_shorts">(state.plans);
   }
 

@@ -1,0 +1,172 @@
+// Tests of how a plan's trades are sized with the venue's costs.
+#include "actors/treasury/order_conditions.hpp"
+#include "tests/actors/plans/held_account.hpp"
+
+using namespace tally;
+using account::HeldAccount;
+
+namespace {
+
+enum class CostSource : std::uint8_t { simulated_exchange, broker_report, own_orders };
+const std::vector cost_sources{CostSource::simulated_exchange, CostSource::broker_report, CostSource::own_orders};
+
+// Each order costs 5.
+struct ChargedAccount : HeldAccount {
+  explicit ChargedAccount(CostSource known_by) {
+    commission = Money::whole(5);
+    VenueConfigured settings{venue};
+    settings.half_spread_ticks = 0;
+    settings.per_order_min = commission;
+    if (known_by == CostSource::simulated_exchange) submit(settings);
+    if (known_by != CostSource::simulated_exchange) connect(true);
+    if (known_by != CostSource::broker_report) return;
+    for (const char* product : {"F", "G", "H", "US", "USDEUR"})
+      submit(CommissionsReported{{{ProductId(product), Ratio{}, commission}}, rig.now});
+  }
+
+  Money lowest_cash() { return std::min({part_in("F").cash, part_in("G").cash, part_in("H").cash}); }
+};
+
+Money minimum_known(HeldAccount& account, const char* product) {
+  std::vector<FixedCosts> costs;
+  add_fixed_costs(account.treasury(), ProductId(product), costs);
+  return costs.empty() ? Money{} : costs.front().per_order;
+}
+
+}  // namespace
+
+TEST_CASE("A withdrawal sells each fund once, and little more than its amount and the minimum commissions") {
+  ChargedAccount account(GENERATE(from_range(cost_sources)));
+  account.add("bob", 30'000);
+  const auto held = [&] { return account.part_in("F").position + account.part_in("G").position + account.part_in("H").position; };
+  account.take_out("600");
+  const Quantity before = held();
+  account.take_out("600");
+  CHECK(account.paid() == "600");
+  for (const char* product : {"F", "G", "H"}) CHECK(account.sales_of(product) == 2);
+  CHECK(before - held() < Quantity::parse("6.22"));  // 600, three commissions and a reserve of up to 1 %
+  account.check_settled();
+}
+
+TEST_CASE("A withdrawal without a plan sells once with a minimum commission") {
+  ChargedAccount account(GENERATE(from_range(cost_sources)));
+  account.add("bob", 30'000);
+  account.run(FollowPlan{account.key(), account.ada, account.bob});
+  account.take_out("90");
+  CHECK(account.paid() == "90");
+  for (const char* product : {"F", "G", "H"}) CHECK(account.sales_of(product) <= 1);
+}
+
+TEST_CASE("A deposit's purchases leave the cash for their minimum commissions") {
+  ChargedAccount account(GENERATE(from_range(cost_sources)));
+  account.add("bob", 30'000);
+  account.deposit(300);
+  CHECK(account.orders() == 6);
+  CHECK(account.lowest_cash() >= Money{});
+  account.deposit(4);
+  CHECK(account.orders() == 6);
+}
+
+TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
+  ChargedAccount account(GENERATE(from_range(cost_sources)));
+  account.add("bob", 3'000);
+  account.change({account.holding("F", "0.2"), account.holding("G", "0.4"), account.holding("H", "0.4")});
+  account.rebalance();
+  CHECK(account.orders() == 6);
+  CHECK(account.lowest_cash() >= Money{});
+  CHECK(account.books().unallotted >= Money{});
+  account.rebalance();
+  CHECK(account.orders() == 6);
+  account.check_settled();
+}
+
+TEST_CASE("A rebalance makes no trade that is worth less than its commission") {
+  ChargedAccount account(CostSource::simulated_exchange);
+  account.add("bob", 3'000);
+  account.deposit(4);
+  account.move("F", "101");
+  account.rebalance();
+  for (const FillSplit& fill : account.rig.all<FillSplit>()) CHECK(abs(notional(fill.price, fill.quantity)) > fill.fee);
+}
+
+TEST_CASE("A foreign fund's withdrawal pays for one sale and one conversion") {
+  ChargedAccount account(GENERATE(CostSource::simulated_exchange, CostSource::broker_report));
+  account.change({account.holding("US", "1")});
+  account.add("bob", 5'000);
+  CHECK(account.dollars() >= Money{});
+  CHECK(account.part_in("US").cash > -Money::whole(1));  // the conversion is rounded up to a dollar
+  account.take_out("100.30");
+  CHECK(account.paid() == "100.3");
+  CHECK(account.sales_of("US") == 1);
+  CHECK(account.sales_of("USDEUR") == 1);
+}
+
+TEST_CASE("The simulated exchange's commission per unit and its ticks are costs of each lot") {
+  HeldAccount account;
+  VenueConfigured settings{account.venue};
+  settings.half_spread_ticks = 2;
+  settings.slippage_ticks = 3;
+  settings.per_unit = Money::parse("0.5");
+  account.submit(settings);
+  std::vector<FixedCosts> costs;
+  add_fixed_costs(account.treasury(), ProductId("A"), costs);
+  REQUIRE(costs.size() == 1);
+  CHECK(costs[0].per_lot.text() == "0.55");
+
+  account.connect(false);
+  add_fixed_costs(account.treasury(), ProductId("B"), costs);
+  CHECK(costs.size() == 1);  // they say nothing about a real broker
+}
+
+TEST_CASE("Orders show a minimum commission only if their size or the reported rate cannot explain their fee") {
+  struct Case {
+    const char* name;
+    std::int64_t fee_millionths;
+    const char *commission, *rate, *minimum;
+    std::vector<std::int64_t> deposits;
+    const char* expected;
+  };
+  const Case cases[] = {
+      {"one order", 0, "5", nullptr, nullptr, {1'000}, "0"},
+      {"orders of two sizes", 0, "5", nullptr, nullptr, {1'000, 3'000}, "5"},
+      {"orders of one size", 0, "5", nullptr, nullptr, {1'000, 1'000}, "0"},
+      {"a fee by value", 2'000, "0", nullptr, nullptr, {1'000, 3'000}, "0"},
+      {"a rounded fee", 0, "0.01", nullptr, nullptr, {1'000, 3'000}, "0"},
+      {"more than the reported rate", 0, "5", "0.001", nullptr, {1'000}, "5"},
+      {"the reported rate", 2'000, "0", "0.002", nullptr, {1'000}, "0"},
+      {"a reported minimum", 0, "5", "0.001", "0", {1'000, 3'000}, "0"},
+  };
+  for (const Case& c : cases) {
+    CAPTURE(c.name);
+    HeldAccount account;
+    account.rig.venue = scenario::HandVenue(c.fee_millionths);
+    account.commission = Money::parse(c.commission);
+    account.connect(true);
+    Commission reported{ProductId("F")};
+    if (c.rate) reported.rate = Ratio::parse(c.rate);
+    if (c.minimum) reported.minimum = Money::parse(c.minimum);
+    account.submit(CommissionsReported{{reported}, account.rig.now});
+    account.change({account.holding("F", "1")});
+    for (const std::int64_t amount : c.deposits) account.orders() == 0 ? account.add("bob", amount) : account.deposit(amount);
+    CHECK(minimum_known(account, "F").text() == c.expected);
+  }
+}
+
+TEST_CASE("The cash cap counts the minimum commission that the broker reports") {
+  HeldAccount account;
+  const ProductId product("F");
+  account.submit(CommissionsReported{{{product, Ratio{}, Money::parse("99.5")}}, account.rig.now});
+  account.rig.market[product].quote = BrokerQuote{QuoteStatus::current, Price::whole(100), Ratio{}};
+  account.submit(account.subscription("F", 200));
+  account.signal("F", 1, "1");
+  CHECK(account.position("F") == "1");  // 100.50 with the reserve
+}
+
+TEST_CASE("Under rules 10, the treasury states no fixed costs") {
+  ChargedAccount account(CostSource::own_orders);
+  account.start_rules(10);
+  account.add("bob", 30'000);
+  account.take_out("600");
+  CHECK(account.rig.last<PayoutCleared>().costs.empty());
+  CHECK(account.sales_of("F") > 1);
+}
