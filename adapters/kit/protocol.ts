@@ -134,6 +134,8 @@ export interface Instrument {
   min_notional?: string;
   max_notional?: string;
   fee_rate?: string;
+  min_commission?: string;
+  queue_setting?: string;
   multiplier?: string;
   base?: string;
   currency?: string;

@@ -191,6 +191,7 @@ void Run::set_up_account() {
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
     submit(VenuePermissionsReported{config_.profile.account.account, venue.allow_short, venue.allow_credit}, "the profile");
   if (config_.broker_terms) report_order_sizes(*config_.broker_terms);
+  report_costs();
   submit(limits_command(config_.profile, IdempotencyKey("limits"), OperatorId("backtest")), "the risk limits");
   if (auto budgets = budgets_command(config_.profile, IdempotencyKey("budgets"), OperatorId("backtest")))
     if (!changes_nothing_at_first(*budgets)) submit(std::move(*budgets), "the budgets");
@@ -209,6 +210,18 @@ void Run::set_up_account() {
   if (config_.profile.fees.empty()) return;
   market_.expect_fees();
   submit(SetFeeTerms{IdempotencyKey("fees"), OperatorId("backtest"), config_.profile.fees}, "the fees");
+}
+
+// The account learns the costs as a live one would. The mock broker of a rehearsal reports only its commissions.
+void Run::report_costs() {
+  const VenueConfigured& venue = config_.profile.venue;
+  if (!config_.broker) submit(venue, "the profile");
+  if (!config_.broker && (!config_.broker_terms || venue.per_order_min == Money{})) return;
+  CommissionsReported reported{{}, *began_};
+  const std::optional<Ratio> rate = config_.broker ? std::optional(venue.taker_fee) : std::nullopt;
+  for (const ProductDefined& product : config_.profile.products)
+    reported.rows.push_back({product.product, rate, venue.per_order_min});
+  submit(std::move(reported), "the broker's terms");
 }
 
 // The maximums are left out. A live account sends the parts of a large order within seconds, but here each would take a bar.

@@ -56,6 +56,7 @@ class Run {
  private:
   void begin(const MarketChunk& first);
   void set_up_account();
+  void report_costs();
   void report_order_sizes(const BrokerSection& broker);
   void submit(Message message, const std::string& what);
   std::optional<CommandDenied> try_submit(Message message, Time now, const std::string& denied);

@@ -75,7 +75,6 @@ std::string record_offered_plan(const CommandLine& line, const AccountPlan& acco
   const OperatorId by = first_plan_author(line.by);
   book(SetPlan{fresh_key(), by, plan});
   book(FollowPlan{fresh_key(), by, account.investor, plan.name});
-  if (!account.survey.simulated) book(KeepCash{fresh_key(), by, account.investor});  // the dry run would reject the purchases
   std::vector<std::string> parts;
   parts.reserve(plan.parts.size());
   for (const PlanPart& part : plan.parts) {

@@ -65,14 +65,22 @@ struct TradingTerms {
 };
 BOOST_DESCRIBE_STRUCT(TradingTerms, (), (product, fee_rate, queues_orders))
 
+struct MinimumCommission {
+  ProductId product{};
+  Money amount{};  // per order, in the product's currency
+};
+BOOST_DESCRIBE_STRUCT(MinimumCommission, (), (product, amount))
+
 struct HoursReply {
   QueryStatus status = QueryStatus::unsupported;
   std::string error = "the venue does not report market hours";
   std::int64_t retry_after_ms = 0;
   std::vector<MarketSession> sessions{};
   std::optional<std::vector<TradingTerms>> terms{};  // older nodes would refuse new fields within `sessions`
+  std::optional<std::vector<MinimumCommission>> minimum_commissions{};
+  std::optional<std::string> queue_setting{};  // the adapter's setting that would let the broker hold orders for the open
 };
-BOOST_DESCRIBE_STRUCT(HoursReply, (), (status, error, retry_after_ms, sessions, terms))
+BOOST_DESCRIBE_STRUCT(HoursReply, (), (status, error, retry_after_ms, sessions, terms, minimum_commissions, queue_setting))
 
 // A product whose missing bars cannot be fetched. Time steps go on without it.
 struct StuckProduct {

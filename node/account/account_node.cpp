@@ -5,6 +5,7 @@
 #include "actors/host/backtest/same_close_guard.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/catalog.hpp"
 #include "messages/codes.hpp"
@@ -96,6 +97,8 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
     if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
       configured->reconcile_overlap_ms = 0;
+  // The treasury sizes sales with the simulated exchange's costs.
+  if (profile_.service.broker_file.empty() && counts_order_costs(rules_of_format(format()))) wanted.emplace_back(profile_.venue);
   for (Message& command : profile_commands(profile_, account_point, format())) {
     const auto* budgets = std::get_if<ChangeBudgets>(&command);
     if (!budgets || can_say(command) || !changes_nothing_at_first(*budgets)) wanted.push_back(std::move(command));

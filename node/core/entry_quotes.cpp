@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::int64_t entry_quote_valid_ns = 10 * ns_per_s;
 constexpr std::int64_t entry_quote_refresh_ns = ns_per_s / 2;  // a burst of signals needs one request
+constexpr Money commission_min_max = Money::whole(1'000'000);  // more is a mistake, and could overflow
 
 }  // namespace
 
@@ -16,7 +17,13 @@ void EntryQuotes::take(const HoursReply& reply) {
   if (reply.status != QueryStatus::try_again) supports_queries_ = reply.status == QueryStatus::ok;
   for (const MarketSession& session : reply.sessions) products_[session.product].has_sessions = session.next_change.has_value();
   if (!reply.terms) return;
-  for (const TradingTerms& terms : *reply.terms) products_[terms.product].terms = terms;
+  for (const TradingTerms& terms : *reply.terms) {
+    products_[terms.product].terms = terms;
+    products_[terms.product].commission_min.reset();
+  }
+  for (const auto& [product, amount] : reply.minimum_commissions.value_or(std::vector<MinimumCommission>()))
+    if (amount >= Money{} && amount <= commission_min_max) products_[product].commission_min = amount;
+  queue_setting_ = reply.queue_setting.value_or("");
 }
 
 void EntryQuotes::take(ProductId product, const QuoteReply& reply, Time now) {
@@ -42,11 +49,22 @@ bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure
   return now < replied_at || now - replied_at >= entry_quote_refresh_ns;
 }
 
+Commission EntryQuotes::commission(ProductId product) const {
+  const CachedProduct cached = cached_product(product);
+  Commission result{product, {}, cached.commission_min};
+  if (const auto rate = cached.terms.fee_rate; rate && *rate < Ratio::whole(1)) result.rate = std::max(*rate, Ratio{});
+  return result;
+}
+
+std::string EntryQuotes::queue_setting() const {
+  const std::lock_guard lock(mutex_);
+  return queue_setting_;
+}
+
 BrokerQuote EntryQuotes::quote(ProductId product, std::span<const MarketClosure> closures, Time now) const {
-  const auto [terms, has_sessions, reply, replied_at] = cached_product(product);
+  const auto [terms, has_sessions, reply, replied_at, commission_min] = cached_product(product);
   const MarketClosure closure = closures.empty() ? MarketClosure{} : closures.back();
-  BrokerQuote result{QuoteStatus::missing};
-  if (terms.fee_rate && *terms.fee_rate < Ratio::whole(1)) result.fee_rate = std::max(*terms.fee_rate, Ratio{});
+  BrokerQuote result{QuoteStatus::missing, {}, commission(product).rate};
   if (reply.status == QueryStatus::unsupported) {
     result.status = has_sessions ? QuoteStatus::none_with_gaps : QuoteStatus::none;
   } else if (is_closed(closure, now)) {

@@ -19,6 +19,8 @@ class EntryQuotes {
   // `closures` lists the product's market closures in ascending order.
   bool needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const;
   BrokerQuote quote(ProductId product, std::span<const MarketClosure> closures, Time now) const;
+  Commission commission(ProductId product) const;
+  std::string queue_setting() const;  // as in HoursReply, or empty
 
  private:
   struct CachedProduct {
@@ -26,11 +28,13 @@ class EntryQuotes {
     bool has_sessions = false;
     QuoteReply reply{QueryStatus::try_again};
     Time replied_at{};
+    std::optional<Money> commission_min{};
   };
   CachedProduct cached_product(ProductId product) const;
 
   mutable std::mutex mutex_;
   std::map<ProductId, CachedProduct> products_;
+  std::string queue_setting_;
   bool supports_queries_ = true;  // false: the broker has neither market hours nor quotes
 };
 

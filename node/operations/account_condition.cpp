@@ -154,6 +154,9 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.tasks = account_tasks(reading, account, mismatches, now);
   std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits, strategies), std::back_inserter(condition.tasks));
   condition.resizes = open_resizes(reading);
+  for (OpenResize& resize : condition.resizes)
+    resize.since = fold.facts().sessions.waiting_since(resize.subscription, resize.since);
+  condition.missed_trades = missed_trades(reading, account, fold.facts());
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, now, condition);

@@ -6,6 +6,7 @@
 #include "node/core/health.hpp"
 #include "node/core/market_view.hpp"
 #include "node/operations/idle_subscriptions.hpp"
+#include "node/operations/missed_sessions.hpp"
 #include "node/operations/plan_tasks.hpp"
 #include "node/operations/position_gaps.hpp"
 #include "node/operations/status_fold.hpp"
@@ -40,6 +41,7 @@ struct AccountCondition {
   std::map<ProductId, std::string> exits_needing_node{};
   std::vector<CrossedPosition> crossed{};
   std::vector<OpenResize> resizes{};
+  std::vector<MissedTrade> missed_trades{};
 };
 
 // Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.

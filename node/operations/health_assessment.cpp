@@ -145,6 +145,21 @@ void add_stuck_products(const HealthObservations& observed, HostedHealth& health
   }
 }
 
+// The resizes that have no problem of their own. A dry run or a closed market explains a wait better than the last attempt does.
+std::vector<OpenResize> waiting_resizes(const HealthObservations& observed) {
+  std::set<SubscriptionId> missed;
+  for (const MissedTrade& trade : observed.account.missed_trades) missed.insert(trade.subscription);
+  std::vector<OpenResize> resizes;
+  for (OpenResize resize : observed.account.resizes) {
+    const std::vector<MarketClosure> closures = expected_closures(observed, resize.product);
+    const bool is_queued = !resize.buys && resize.obstacle == Code::ORDER_OPEN;
+    if (is_queued && !closures.empty() && is_closed(closures.back(), observed.now)) resize.obstacle = Code::MARKET_CLOSED;
+    if (observed.broker.dry_run) resize.obstacle = Code::DRY_RUN;
+    if (observed.broker.dry_run || !missed.contains(resize.subscription)) resizes.push_back(resize);
+  }
+  return resizes;
+}
+
 void add_position_problems(const HealthObservations& observed, HostedHealth& health) {
   for (const std::string& name : observed.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   const auto open_ns = [&](ProductId product, Time since) {
@@ -159,7 +174,10 @@ void add_position_problems(const HealthObservations& observed, HostedHealth& hea
     });
     health.problems.push_back(std::move(problem));
   }
-  if (health.catch_up.step.empty()) add_delayed_resizes(observed.account.resizes, open_ns, health.tasks);
+  if (!observed.account.missed_trades.empty() && !observed.broker.dry_run)
+    health.problems.push_back(missed_session_problem(observed.account.missed_trades, observed.market, observed.now,
+                                                     observed.time_zone, observed.queue_setting));
+  if (health.catch_up.step.empty()) add_delayed_resizes(waiting_resizes(observed), open_ns, health.tasks);
 }
 
 void add_key_expiry_problem(const HealthObservations& observed, HostedHealth& health) {

@@ -33,6 +33,8 @@ struct HealthObservations {
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
   std::set<ProductId> hidden_sessions{};  // markets that open at an unknown time within each bar
   std::set<ProductId> unquoted{};         // products whose quotes fail although an exit depends on them
+  std::string time_zone{};                // the account's
+  std::string queue_setting{};            // as in HoursReply
 };
 
 // The problems in the result have no start times (`since`) yet.

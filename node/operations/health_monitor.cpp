@@ -105,6 +105,7 @@ HealthObservations HealthMonitor::initial_observations() const {
   observed.simulated = node_.venue_connected() ? node_.venue_is_simulated() : projection_.facts().simulated;
   observed.products = node_.profile().products;
   observed.rate_age_ms_max = node_.profile().account.rate_age_ms_max;
+  observed.time_zone = node_.profile().account.time_zone;
   observed.started_at = started_at_;
   observed.now = node_.time().now();
   return observed;
@@ -129,6 +130,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     observed.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), observed.strategies);
   }
   observed.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
+  if (observed.knows_hours) observed.queue_setting = node_.live_marks()->quotes().queue_setting();
   if (observed.knows_hours && observed.bars.interval.empty()) quote_products_without_bars();
   if (const std::vector<ProductId> rates = rates_to_quote(observed); observed.knows_hours && !rates.empty())
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/keys/plan_keys.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/plans/plan_register.hpp"
 
 namespace tally {
@@ -24,6 +25,12 @@ void fold_idle_payment(IdleDeposits::Owner& owner, const InvestorLedgerUpdated& 
   owner.deposits.push_back({moved.key, moved.amount, owner.has_subscribed});
 }
 
+// That command came before the first connection, and before any subscription or second investor.
+bool is_kept_by_init(const IdleDeposits& idle, const IdleDeposits::Owner& owner) {
+  return !completes_plan_trades(idle.rules) && !idle.is_real.has_value() && idle.investors.size() == 1 && !owner.has_subscribed &&
+         owner.deposits.size() == 1 && !owner.deposits.front().kept_by_init;
+}
+
 }  // namespace
 
 void IdleDeposits::fold(const Message& event) {
@@ -38,7 +45,14 @@ void IdleDeposits::fold(const Message& event) {
   } else if (const auto* group = std::get_if<GroupUpdated>(&event)) {
     use_idle_deposits(investors[group->investor].deposits, group->key, group->capital);
   } else if (const auto* kept = std::get_if<CashKept>(&event); kept && kept->deposit.empty()) {
-    investors[kept->investor].deposits.clear();
+    if (Owner& owner = investors[kept->investor]; is_kept_by_init(*this, owner))
+      owner.deposits.front().kept_by_init = true;
+    else
+      owner.deposits.clear();
+  } else if (const auto* started = std::get_if<ShardStarted>(&event)) {
+    rules = started->rules;
+  } else if (const auto* connected = std::get_if<VenueConnected>(&event)) {
+    is_real = !connected->simulated;
   } else if (const auto* due = std::get_if<InvestmentDue>(&event)) {
     for (const InvestmentRow& row : due->rows)
       for (IdleDeposit& deposit : investors[row.investor].deposits)

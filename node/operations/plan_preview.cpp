@@ -97,6 +97,28 @@ class PlanDryRun {
     return finish();
   }
 
+  PlanPreview run(const LiveModeSet&) {
+    std::map<ProductId, BrokerQuote> quotes;  // for the cash cap
+    reading_.for_each<Subscription>([&](Symbol name, const Subscription::State& waiting) {
+      if (!is_resizing(waiting)) return;
+      investors_.insert(waiting.investor);
+      resized_.emplace(name);
+      purchase_products_.insert(waiting.product);
+      if (waiting.quote) quotes[waiting.product] = *waiting.quote;
+    });
+    const PlanRegister& plans = initial_treasury_.plans;
+    for (const auto& [number, rebalance] : plans.rebalances)
+      investors_.insert(rebalance.investors.begin(), rebalance.investors.end());
+    for (const WaitingInvestment& waiting : plans.waiting) {
+      investors_.insert(waiting.investor);
+      if (plans.unposted.contains({waiting.investor, waiting.key}))
+        note("A deposit that the broker does not show yet is not included, and is invested when it arrives", waiting.investor);
+    }
+    for (const auto& [product, quote] : quotes) run_input(QuoteCaptured{product, quote});
+    expedite_sizing_timers();
+    return finish();
+  }
+
  private:
   // Returns the dry run's copy of an entity, which is made on first use.
   AnyCell& cell(const EntityRef& entity) {
@@ -325,6 +347,7 @@ class PlanDryRun {
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now) {
   PlanDryRun trial(reading, account, marks, now);
   if (auto* following = std::get_if<FollowPlan>(&command)) return trial.run(std::move(*following));
+  if (const auto* approval = std::get_if<LiveModeSet>(&command)) return trial.run(*approval);
   return trial.run(std::get<RebalanceInvestors>(command));
 }
 

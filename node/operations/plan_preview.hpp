@@ -64,7 +64,8 @@ struct PlanPreview {
 };
 BOOST_DESCRIBE_STRUCT(PlanPreview, (), (plan, trades, orders, estimated_cost, fees_paid, left_out, notes, moves, gains))
 
-// `command` is a FollowPlan or a RebalanceInvestors, whose key and operator are ignored. `marks` may be newer than the journal's.
+// `command` is a FollowPlan or a RebalanceInvestors, whose key and operator are ignored. With a LiveModeSet, the preview has the
+// trades that wait for the end of the dry run. `marks` may be newer than the journal's.
 // Throws Denied if the account would deny the command.
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now);
 

@@ -12,6 +12,7 @@
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "node/operations/small_savings.hpp"
@@ -82,7 +83,9 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
     const Investor::State& state = reading.state<Investor>(investor.symbol());
     Money amount, cash = investor_checks::allottable(state);
     for (const IdleDeposit& deposit : owner.deposits) {
-      if (awaited_deposits.contains({investor, deposit.key}) || is_kept_deposit(treasury.plans, investor, deposit.key))
+      if (deposit.kept_by_init && !idle.is_real.value_or(false)) continue;  // `tally init` did that only for real money
+      if (awaited_deposits.contains({investor, deposit.key}) ||
+          (!deposit.kept_by_init && is_kept_deposit(treasury.plans, investor, deposit.key)))
         cash -= deposit.amount;
       else if ((plan || deposit.is_top_up) && !is_spent_by_lost_node(treasury, investor, deposit.key))
         amount += deposit.amount;
@@ -188,6 +191,29 @@ void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury
                           parts.second.front()));
 }
 
+// A converting part owes a little if the price has risen between its conversion and its fill.
+bool has_currency_loan(const TreasuryState& treasury, const Subscription::State& state) {
+  if (state.source != holding_source() || !state.foreign || state.margin || wishes::is_busy(state)) return false;
+  const Money debt = -state.foreign->cash, value = abs(notional(state.price, state.position, state.multiplier));
+  return debt >= std::max(small_balance_limit(treasury.minimum_unit), state.pair ? pair_amount(state.pair->lot) : Money{}) &&
+         debt > scaled(value, state.auto_convert ? gap_reserve : per_mille(10), Ratio::whole(1), Rounding::up);
+}
+
+void add_currency_loan_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (!has_currency_loan(treasury, state) || borrows_by_choice(treasury, treasury.book_of(SubscriptionId(name)))) return;
+    const ProductDefined& product = treasury.markets.at(state.product).terms;
+    const std::string obstacle = conversion_obstacle(treasury, product);
+    tasks.add(
+        Code::CURRENCY_LOAN, name.text(),
+        fmt::format("{} holds {} on a loan of {} {}. It may cost interest, and it offsets the exchange rate's gains and losses.",
+                    name.text(), state.product.text(), money_text(-state.foreign->cash, product.minimum_unit), state.currency),
+        fmt::format("{} `tally subscription convert {}`.",
+                    obstacle.empty() ? "To repay it, run" : "It cannot be repaid yet, because " + obstacle + ". Then run",
+                    name.text()));
+  });
+}
+
 // A bust or a late split can leave a position in a subscription that a rebalance has emptied.
 void add_leftover_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, follower] : treasury.plans.followers)
@@ -282,13 +308,15 @@ HealthProblem refused_resize_task(std::string_view name, const Subscription::Sta
                       std::string(name), "The node keeps trying. `tally order list` shows the broker's responses.");
   const RuleId rule = resize_refusal(state);
   const bool buys = is_purchase(state.resize->kind);
+  const std::string cause =
+      !buys && rule == Code::STALE ? "its sale has waited for more than 12 days, and was dropped" : cause_of_rule(rule);
   const std::string retry =
       buys ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
            : fmt::format("When the cause is gone, run `tally investor rebalance {}`.", state.investor.text());
   return problem_of(
       Code::RESIZE_REFUSED, severity,
       fmt::format("{} could not {} {}, because {} ({}).", name, buys ? "invest its new money in" : "reduce its position in",
-                  state.product.text(), cause_of_rule(rule), rule.text()),
+                  state.product.text(), cause, rule.text()),
       std::string(name), fmt::format("{} To accept this, run `tally subscription accept {}`.", retry, name));
 }
 
@@ -312,6 +340,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_idle_deposit_tasks(reading, account, idle, tasks);
   add_blocked_part_tasks(reading, account, strategies, tasks);
   add_idle_holding_tasks(reading, treasury, tasks);
+  add_currency_loan_tasks(reading, treasury, tasks);
   add_unpaid_fee_tasks(treasury, tasks);
   add_leftover_tasks(reading, treasury, tasks);
   add_changed_plan_tasks(reading, treasury, tasks);
@@ -336,21 +365,26 @@ std::vector<OpenResize> open_resizes(ShardReading& reading) {
   return resizes;
 }
 
-// A delay caused by a halt is only info, because the halt has its own status row and may be deliberate.
+// A delay caused by a halt or a dry run is only info, because those have their own status rows and may be deliberate. A sale that
+// waits for the open is listed at once, because it may follow a command that has long returned.
 void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
                          std::vector<HealthProblem>& rows) {
   TaskList tasks;
-  for (const bool is_halted : {false, true})  // warnings first, so the row limit hides none
+  for (const Severity severity : {Severity::warning, Severity::info})  // warnings first, so the row limit hides none
     for (const auto& [subscription, product, buys, since, obstacle] : resizes) {
-      if (is_halted != (wishes::is_halt(obstacle) || obstacle == Code::DAILY_LOSS_PAUSE)) continue;
-      if (!is_halted && open_ns(product, since) < resize_tolerated_ns) continue;
-      tasks.add(problem_of(Code::INVESTMENT_DELAYED, is_halted ? Severity::info : Severity::warning,
+      const bool is_halted = wishes::is_halt(obstacle) || obstacle == Code::DAILY_LOSS_PAUSE;
+      const bool is_overdue = !is_halted && open_ns(product, since) >= resize_tolerated_ns;
+      const bool awaits_open = !buys && obstacle == Code::MARKET_CLOSED;
+      if (severity == Severity::warning ? !is_overdue : is_overdue || !(is_halted || awaits_open)) continue;
+      const char* remedy = is_overdue                  ? "The node keeps trying. `tally order list` shows the broker's responses."
+                           : obstacle == Code::DRY_RUN ? "It continues when live trading is approved."
+                           : is_halted                 ? "It continues when trading resumes."
+                                                       : "It continues by itself. Keep the node running when the market opens.";
+      tasks.add(problem_of(Code::INVESTMENT_DELAYED, severity,
                            fmt::format("{} still waits to {} {}, because {} ({}).", subscription.text(),
                                        buys ? "invest its new money in" : "reduce its position in", product.text(),
                                        cause_of_rule(obstacle), obstacle.text()),
-                           std::string(subscription.text()),
-                           is_halted ? "It continues when trading resumes."
-                                     : "The node keeps trying. `tally order list` shows the broker's responses."));
+                           std::string(subscription.text()), remedy));
     }
   tasks.append_to(rows);
 }

@@ -27,8 +27,8 @@ struct OpenResize {
 };
 std::vector<OpenResize> open_resizes(ShardReading& reading);
 
-// Adds a task for each resize that is halted or overdue. `open_ns` returns how long a product has been tradable since a given
-// time.
+// Adds a task for each resize that is halted or overdue, and for each sale that waits for the open. `open_ns` returns how long a
+// product has been tradable since a given time.
 void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::function<std::int64_t(ProductId, Time)>& open_ns,
                          std::vector<HealthProblem>& rows);
 

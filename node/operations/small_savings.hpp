@@ -10,7 +10,7 @@ namespace tally {
 
 inline bool is_below_smallest_order(const TreasuryState& treasury, const Subscription::State& state) {
   const LotTerms lot = current_lot_terms(treasury, state.product);
-  return equity(state, state.price).units() / lot.lots_min < lot.value.units();
+  return (equity(state, state.price) - state.costs.per_trade()).units() / lot.lots_min < lot.value.units();
 }
 
 inline bool is_saving_for_order(const TreasuryState& treasury, const Subscription::State& state, const RuleId& refusal) {

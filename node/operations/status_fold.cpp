@@ -23,7 +23,7 @@ void StatusProjection::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/6", restore, apply_entry, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/7", restore, apply_entry, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -31,6 +31,7 @@ void StatusProjection::advance(const Journal& journal, Symbol account) {
 }
 
 void StatusProjection::fold(const Entry& entry) {
+  facts_.sessions.fold(entry);
   for (const Event& event : entry.events) {
     fold_open_alerts(alerts_, event.body, entry.offset);
     facts_.attempts.fold(event.body, entry.at);

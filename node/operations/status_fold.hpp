@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/operations/idle_deposits.hpp"
+#include "node/operations/session_log.hpp"
 #include "node/operations/trade_attempts.hpp"
 #include "node/views/open_alerts.hpp"
 #include "persistence/journal.hpp"
@@ -24,10 +25,11 @@ struct StatusFacts {
   TradeAttempts attempts{};
   StopCrossings stop_crossings{};
   IdleDeposits idle_deposits{};
+  SessionLog sessions{};
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits))
+                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits, sessions))
 
 class StatusProjection {
  public:

@@ -11,6 +11,7 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "node/views/plan_notes.hpp"
 
@@ -84,9 +85,11 @@ bool has_correctable_weight(const TreasuryState& treasury, const Investor::State
         lot.value = proportion_of(lot.value, mark.units(), treasury.markets.at(member.product).price->units());
     }
   std::ranges::sort(lots, {}, &LotTerms::product);
+  std::vector<FixedCosts> costs;
+  for (const LotTerms& lot : lots) add_fixed_costs(treasury, lot.product, costs);
   const std::vector<SourceDirection> sources = open_sources(treasury, plan);
   PlanAllocation allocation(state, portfolio,
-                            {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit});
+                            {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit, costs});
   allocate_by_weight(allocation.parts, {Flow::rebalance, treasury.minimum_unit, {}, tolerated_overdraft(state, {})});
 
   Money total;
@@ -169,8 +172,11 @@ std::vector<PlanPart> plan_parts_from_portfolio(ShardReading& reading, Symbol ac
   for (const auto& [name, holding] : state.holdings) {
     if (!holding.terms.active || holding.source == delivery_source()) continue;
     PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
-    if (first.is_held())  // the investor may have lower terms, which a held part cannot specify
+    if (first.is_held()) {  // the investor may have lower terms, which a held part cannot specify
       first.terms = {Ratio::whole(1), Ratio::whole(1), holding.terms.loss_max, holding.terms.notional_max, false};
+      const TreasuryState& treasury = reading.state<Treasury>(account);
+      first.auto_convert = holding.auto_convert || !borrows_by_choice(treasury, treasury.book_of(name));
+    }
     auto& [part, sum] =
         found.try_emplace({holding.source, holding.group ? ProductId{} : holding.product}, first, Money{}).first->second;
     if (std::ranges::count(part.products, holding.product) == 0) part.products.push_back(holding.product);

@@ -48,12 +48,13 @@ async function instruments(client: Client, sender: OrderSender, symbols: string[
     : client.query((trading) => trading.assets.getV2Assets({ status: "active", assetClass: "us_equity" })));
   const listed = assets.flatMap((asset) => (asset && symbols.includes(asset.symbol) ? [asset] : []));
   const fractional = await fractionalSymbols(client, listed);
+  const queueing = client.options.queueWhileClosed ? {} : { queue_setting: "queueWhileClosed" };
   return listed.map((asset) => {
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
     const terms = { ...stockTerms, ...(fractional.has(asset.symbol) && fractionalTerms), ...stopTerms(sender.takesStops(asset)) };
-    return { symbol: asset.symbol, ...terms, tradable: !status, status, ...hours, shortable };
+    return { symbol: asset.symbol, ...terms, tradable: !status, status, ...hours, ...queueing, shortable };
   });
 }
 

@@ -7,6 +7,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/protection/instructions.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/backtest/config/config_limits.hpp"
 #include "app/backtest/inputs/inputs.hpp"
@@ -106,6 +107,9 @@ void copy_broker_terms(const DataDirectory& data, ShardReading& reading, Config&
   std::optional<Ratio> fee;
   for (const ProductAtBroker& terms : broker.products) fee = std::max(fee, terms.fee_rate);
   if (fee) profile.venue.taker_fee = profile.venue.maker_fee = *fee;
+  for (const auto& [product, market] : treasury.markets)
+    if (const auto minimum = market.orders.commission.minimum; minimum && market.terms.currency.empty())
+      profile.venue.per_order_min = std::max(profile.venue.per_order_min, *minimum);
   if (broker.products.empty() && !profile.service.simulated_broker)
     config.notes.emplace_back("The broker's order sizes are unknown, because the account has not connected to it yet.");
 }
@@ -240,7 +244,8 @@ void copy_account(const Where& where, Config& config) {
   copy_broker_terms(data, reading, config);
   copy_investors(reading, config);
   copy_fees(reading.state<Treasury>(opened.account).fees, config);
-  const PlanRegister plans = reading.state<Treasury>(opened.account).plans;
+  PlanRegister plans = reading.state<Treasury>(opened.account).plans;
+  for (auto& [name, plan] : plans.offered) plan = plan_as_written(reading.state<Treasury>(opened.account), plan);
   copy_plans(reading, plans, config);
   config.account = {data.path, hash_of_copy(config, plans), plans.offered};
 }

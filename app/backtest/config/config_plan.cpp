@@ -39,6 +39,10 @@ std::string missing_input_of(const Config& config, const PlanPart& part, Product
   const BarSource* bars = config.bars_of(product);
   if (!bars) return "needs the prices of " + name + ". Add --bars " + name + "=FILE, or list it under 'bars'";
   if (bars->of != BarsOf::product) return "cannot roll the contracts of " + name + ". Test them with a subscription";
+  if (const ProductId pair = config.product(product)->conversion_pair;
+      part.auto_convert && !pair.empty() && !config.bars_of(pair))
+    return "needs the prices of " + std::string(pair.text()) + " to buy the currency of " + name +
+           ". List it under 'bars', or write `autoConvert: false` in the plan to borrow the currency";
   if (part.is_held() || config.has_signals(part.source, product)) return "";
   return "no strategy or signal file named '" + source + "' trades " + name +
          ". Add one, or remove the source to hold the product";

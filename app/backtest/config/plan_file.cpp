@@ -48,6 +48,7 @@ PlanPart read_plan_part(YamlSection& section) {
   section.optional("leverage", part.terms.leverage_max);
   part.terms.stop_required = part.terms.risk_fraction < Ratio::whole(1);
   section.fill_optional(part.terms, {"risk_fraction", "leverage_max", "active"});
+  part.auto_convert = part.is_held();
   section.optional("autoConvert", part.auto_convert);
   section.optional("sameOpen", part.same_open);
   section.fill_optional(part.timing);
@@ -79,7 +80,7 @@ void write_plan_part(const PlanPart& part, std::ostream& out) {
   if (part.terms.loss_max) line("lossMax", part.terms.loss_max->text());
   if (part.terms.notional_max) line("notionalMax", part.terms.notional_max->text());
   if (part.entry && part.entry->type != OrderType::market) line("entry", backtest::entry_terms_text(*part.entry));
-  if (part.auto_convert) line("autoConvert", true);
+  if (part.auto_convert != part.is_held()) line("autoConvert", part.auto_convert);
   if (part.same_open) line("sameOpen", true);
   if (part.timing == GroupTiming{}) return;
   line("windowMs", part.timing.window_ms);

@@ -11,6 +11,7 @@
 #include "actors/host/live/process_clock.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
+#include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/parser/parsed.hpp"
 #include "app/service/broker_setup.hpp"
 #include "app/stop_signal.hpp"
@@ -26,6 +27,7 @@ namespace {
 
 struct BrokerServiceOptions {
   std::string by, reason, approved_venue;
+  bool yes = false;
 };
 
 void serve_broker(const CommandLine& line, const BrokerServiceOptions& arguments) {
@@ -66,17 +68,27 @@ void await_broker_connection(const CommandLine& line) {
   std::cerr << "tally: the broker is not connected yet. Run `tally status` for the reason.\n";
 }
 
+bool is_in_connected_dry_run(const CommandLine& line) {
+  const boost::json::value status = ask_broker_service(line, {{"op", "broker_status"}}).at("status");
+  return status.at("connected").as_bool() && !status.at("live").as_bool();
+}
+
 void add_authorization_command(Command command, CommandLine& line, boost::json::object request, const char* changed_text,
                                const char* unchanged_text) {
   const auto arguments = std::make_shared<BrokerServiceOptions>();
   command.add_option("--by", arguments->by, "Name to record as the author of the change").required();
   command.add_option("--reason", arguments->reason, "Reason to record with the change").required();
-  command.callback([arguments, &line, request = std::move(request), changed_text, unchanged_text]() mutable {
+  const bool approves = request.contains("live") && request.at("live").as_bool();
+  if (approves) command.add_flag("--yes", arguments->yes, "Do not ask a person at a terminal to confirm the waiting trades");
+  command.callback([arguments, &line, request = std::move(request), approves, changed_text, unchanged_text]() mutable {
     request["by"] = parsed<OperatorId>(arguments->by, "--by").text();
     request["reason"] = arguments->reason;
+    boost::json::object result{{"changed", false}};
+    if (approves && is_in_connected_dry_run(line)) result["preview"] = confirm_waiting_trades(line, arguments->yes);
     const bool changed = ask_broker_service(line, request).at("changed").as_bool();
+    result["changed"] = changed;
     if (line.json)
-      print_json(boost::json::object{{"changed", changed}});
+      print_json(result);
     else
       std::cout << (changed ? changed_text : unchanged_text) << '\n' << std::flush;
     if (changed) await_broker_connection(line);
@@ -92,10 +104,12 @@ boost::json::object ask_broker_service(const CommandLine& line, const boost::jso
 }
 
 void add_broker_service_commands(Command broker_group, CommandLine& line) {
-  Command approve = add_account_command(broker_group, "approve",
-                                        "End the dry run, and let tallyd send orders to a real account. The approval is recorded "
-                                        "in the journal, so it holds on every node. A paper account needs none.",
-                                        line);
+  Command approve =
+      add_account_command(broker_group, "approve",
+                          "End the dry run, and let tallyd send orders to a real account. It first shows the trades "
+                          "that deposits and rebalances have waiting, which are then made. The approval is recorded "
+                          "in the journal, so it holds on every node. A paper account needs none.",
+                          line);
   approve.example("tally broker approve --by ada --reason 'the dry run looks right'");
   add_authorization_command(approve, line, {{"op", "broker_mode"}, {"live", true}},
                             "Approved. LIVE: orders are sent to the broker.", "Live trading is already approved.");

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "actors/investor/investor.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/broker/live_files.hpp"
 #include "files/yaml_document.hpp"
@@ -33,6 +34,7 @@ struct GoLivePlan {
   std::map<std::filesystem::path, std::filesystem::path> files{};
   SubscriptionCopies copies{};
   std::vector<InvestmentPlan> holding_plans{};  // no signal would invest the copies of their held parts
+  std::map<InvestorId, PlanFollower> followers{};
 };
 
 // Validates all inputs before anything is written.
@@ -50,8 +52,11 @@ GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
     if (options.no_subscriptions) return plan;
     const std::vector<ProductDefined>& products = live.products;
     ShardReading reading(*paper.journal, paper.account);
-    for (const auto& [name, offered] : reading.state<Treasury>(paper.account).plans.offered)
-      if (std::ranges::any_of(offered.parts, &PlanPart::is_held)) plan.holding_plans.push_back(offered);
+    const TreasuryState& treasury = reading.state<Treasury>(paper.account);
+    for (const auto& [name, offered] : treasury.plans.offered)
+      if (std::ranges::any_of(offered.parts, &PlanPart::is_held))
+        plan.holding_plans.push_back(plan_as_written(treasury, offered));
+    plan.followers = treasury.plans.followers;
     reading.for_each<Investor>([&](Symbol investor, const Investor::State& state) {
       for (const auto& [name, held] : state.holdings)
         if (held.source != delivery_source() &&
@@ -89,13 +94,12 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
             << "  6. tallyd" << data << "\n";
 }
 
-// The account is complete without its plans, so a refusal is only reported. Returns whether the plan was copied.
-bool copy_holding_plan(const CommandLine& line, NodeAccess& node, const InvestmentPlan& plan) try {
-  const SetPlan command{fresh_key(), OperatorId("go-live"), plan};
+// The account is complete without its plans, so a refusal is only reported. Returns whether the command was booked.
+bool copy_plan_setting(const CommandLine& line, NodeAccess& node, const Message& command, const std::string& name) try {
   require_booked(node.submit(command, line.producer()), command);
   return true;
 } catch (const std::runtime_error& error) {
-  std::cerr << "The plan " << plan.name.text() << " was not copied: " << error.what() << '\n';
+  std::cerr << "The plan " << name << " was not copied: " << error.what() << '\n';
   return false;
 }
 
@@ -125,13 +129,21 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   for (const ChangeSubscription& change : plan.copies.member_changes)
     require_booked(node->submit(change, line.producer()), change);
   boost::json::array plans;
-  for (const InvestmentPlan& offered : plan.holding_plans)
-    if (copy_holding_plan(line, *node, offered)) plans.emplace_back(offered.name.text());
+  const OperatorId by("go-live");
+  for (const InvestmentPlan& offered : plan.holding_plans) {
+    const std::string name(offered.name.text());
+    if (!copy_plan_setting(line, *node, SetPlan{fresh_key(), by, offered}, name)) continue;
+    plans.emplace_back(name);
+    for (const auto& [investor, follower] : plan.followers)
+      if (follower.plan == offered.name)
+        copy_plan_setting(line, *node, FollowPlan{fresh_key(), by, investor, offered.name}, "of " + std::string(investor.text()));
+  }
   if (!line.json) {
     print_go_live_steps(plan, options);
     if (!plans.empty())
-      std::cout << "The plans with held parts were copied too. Those parts get no signal, so skip step 3 for their investors.\n"
-                << "After step 6, run `tally investor plan NAME PLAN` and `tally investor rebalance NAME`.\n";
+      std::cout
+          << "The plans with held parts were copied too, and their investors follow them. Skip step 3 for those investors.\n"
+          << "Their deposits are invested when the dry run ends.\n";
     return;
   }
   print_json(boost::json::object{{"account", plan.broker.account.text()},

@@ -164,6 +164,23 @@ void run_keep_cash(const CommandLine& line, const InvestingOptions& options) {
 
 }  // namespace
 
+// A failed preview must not prevent the approval, because a dry run also holds exits.
+boost::json::value confirm_waiting_trades(const CommandLine& line, bool is_confirmed) {
+  const bool asks = !is_confirmed && is_person_typing();
+  PlanPreview preview;
+  try {
+    AccountDryRun trial = up_to_date_account_copy(line);
+    preview = preview_plan_command(trial, line.where, LiveModeSet{});
+    if ((!preview.trades.empty() || !preview.notes.empty()) && (!line.json || asks))
+      print_plan_preview(preview, trial.reading().state<Treasury>(trial.account()), line.json ? std::cerr : std::cout);
+  } catch (const std::runtime_error& error) {
+    std::cerr << "tally: the waiting trades cannot be previewed: " << error.what() << '\n';
+    return nullptr;
+  }
+  if (asks && !preview.trades.empty()) require_typed_yes("approve live trading, and make these trades");
+  return state_json(preview);
+}
+
 void add_investing_commands(Command investor_group, CommandLine& line) {
   const auto options = std::make_shared<InvestingOptions>();
   const auto add_one = [&](const char* name, auto run, const char* help) {

@@ -1,6 +1,7 @@
 // `tally plan`: creates, changes and shows investment plans (model portfolios).
 #include "app/commands/investors/plan_commands.hpp"
 
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/plan_file.hpp"
 #include "app/commands/current_reads.hpp"
@@ -96,7 +97,7 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   const auto row = std::ranges::find(rows, name, &PlanRow::name);
   if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
   if (line.json) return print_json(state_json(*row));
-  if (options.yaml) return void(std::cout << plan_file_text(*row));
+  if (options.yaml) return void(std::cout << plan_file_text(plan_as_written(reading.state<Treasury>(opened.account), *row)));
   print_plan_parts(*row);
   std::cout << "Investors: " << (row->investors.empty() ? "none" : abridged_ids(row->investors)) << '\n';
   if (!row->differing.empty())

@@ -74,10 +74,11 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
     std::cout << "To run it from every boot, use `tally service install" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
   if (!plan.offered) return;
-  if (real || created.has_opening_balances)
+  if (created.has_opening_balances)
     std::cout << "Then invest by the plan with `tally investor rebalance " << plan.investor.text() << where << "`.\n";
   else
-    std::cout << "The plan invests the deposit once the account runs and the market is open.\n";
+    std::cout << "The plan invests the deposit once " << (real ? "you have approved trading" : "the account runs")
+              << " and the market is open.\n";
 }
 
 }  // namespace

@@ -58,7 +58,11 @@ export function part_of(typed: PartDraft): EditedPart | undefined {
   const keeps_rule = before && !is_held(draft) && is_partial(before.terms.risk_fraction) === is_partial(risk.value);
   const stop_required = keeps_rule ? before.terms.stop_required : is_partial(risk.value);
   const terms = { active: true, ...before?.terms, risk_fraction: risk.value, leverage_max: leverage.value, stop_required };
-  return { ...before, source, products, weight: weight.value, slots, terms };
+  const part: EditedPart = { ...before, source, products, weight: weight.value, slots, terms };
+  // The server's default for the conversion depends on whether the part is held, and a domestic product never converts.
+  const is_same_holding = before && is_held(before) && is_held(draft) && before.products[0] === products[0];
+  if (before && (is_held(before) || is_held(draft)) && !is_same_holding) delete part.auto_convert;
+  return part;
 }
 
 const integers = ['slots', 'ticks', 'limit_ticks', 'patience_ms', 'window_ms', 'exit_wait_ms'];

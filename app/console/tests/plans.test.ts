@@ -41,6 +41,13 @@ test('A part without a source is held, whatever its hidden fields contain', () =
   assert.equal(part_of({ ...draft_of(rotation), source: '' }), undefined);
 });
 
+test('A held part keeps its choice of a loan only while it holds the same product', () => {
+  const draft = draft_of({ ...rotation, source: 'tally:hold', products: ['SPY'], slots: '0', auto_convert: false });
+  assert.equal(part_of({ ...draft, weight: '10' })?.auto_convert, false);
+  assert.equal(part_of({ ...draft, products: 'QQQ' })?.auto_convert, undefined);
+  assert.equal(part_of({ ...draft_of({ ...rotation, auto_convert: false }), source: '', products: 'IBM' })?.auto_convert, undefined);
+});
+
 test('A plan is described by its weights', () => {
   const parts = [rotation, { ...rotation, source: 'trend', products: ['SPY'], slots: '0', weight: '0.6' }];
   assert.equal(plan_text({ parts, cash_weight: '0.066666667' }), '33.33 % momentum on 2 of 3 products, 60 % trend on SPY, 6.67 % cash');

@@ -70,6 +70,8 @@ HttpAnswer preview_rebalance(RequestContext& context) {
   return json_response(requested_plan_preview(context, parse_api_command(fields, context.who.name, "")));
 }
 
+HttpAnswer preview_approval(RequestContext& context) { return json_response(requested_plan_preview(context, LiveModeSet{})); }
+
 }  // namespace
 
 PlanPreview requested_plan_preview(const RequestContext& context, const Message& command) {
@@ -89,6 +91,9 @@ std::vector<Action> plan_actions() {
       {"POST", "/v1/accounts/{account}/rebalances/preview",
        "Show the trades and the cost of RebalanceInvestors, and record nothing", Access::operators, type_of<RebalanceScope>(),
        type_of<PlanPreview>(), preview_rebalance},
+      {"POST", "/v1/accounts/{account}/broker/preview",
+       "Show the trades that wait for the end of the dry run, and record nothing", Access::operators, nullptr,
+       type_of<PlanPreview>(), preview_approval},
   };
 }
 

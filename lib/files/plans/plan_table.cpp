@@ -39,6 +39,7 @@ std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const
       throw invalid("the product is also listed in line " + std::to_string(first->second) + ". Merge the two");
     try {
       parts.push_back({row.source.empty() ? SignalSourceId{} : SignalSourceId(row.source), {}, {}, whole_part_terms()});
+      parts.back().auto_convert = parts.back().is_held();
       if (!is_cash_row(row)) parts.back().products.emplace_back(product);
     } catch (const NameError& error) {
       throw invalid(error.what());

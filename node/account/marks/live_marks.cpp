@@ -110,7 +110,9 @@ std::shared_ptr<void> LiveMarks::start() {
         for (const Investor::SlotRequest& request : group.requests) awaiting_slot_.insert(request.subscription);
     });
   }
-  quotes_.start();
+  std::map<ProductId, Commission> commissions;
+  for (const auto& [product, market] : treasury.markets) commissions[product] = market.orders.commission;
+  quotes_.start(std::move(commissions));
   closing_recorder_.start(treasury.periods.closed_until, treasury.waiting.ends);
   return {this, [](LiveMarks* marks) {
             marks->quotes_.stop();

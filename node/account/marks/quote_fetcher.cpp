@@ -34,7 +34,8 @@ QuoteFetcher::QuoteFetcher(const MarkPorts& ports) : ports_(ports), queries_(por
   for (const ProductDefined& product : ports.profile.products) products_[product.product] = &product;
 }
 
-void QuoteFetcher::start() {
+void QuoteFetcher::start(std::map<ProductId, Commission> recorded_commissions) {
+  recorded_commissions_ = std::move(recorded_commissions);
   if (!ports_.venue_is_remote()) return;
   worker_.start({.name = "quotes",
                  .account = std::string(ports_.account().text()),
@@ -188,6 +189,7 @@ void QuoteFetcher::step() {
 void QuoteFetcher::fetch_hours() {
   const HoursReply reply = queries_.hours();
   entry_quotes_.take(reply);
+  if (reply.status != QueryStatus::try_again) record_commissions();
   supported_ = reply.status != QueryStatus::unsupported;
   bool complete = reply.status != QueryStatus::try_again;
   Time due{INT64_MAX};
@@ -206,6 +208,20 @@ void QuoteFetcher::fetch_hours() {
       std::max(ns_per_s << hours_failures_, std::min(reply.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms);
   hours_failures_ = complete ? 0 : std::min(hours_failures_ + 1, hours_backoff_steps);
   hours_due_ = std::min({hours_due_, due, complete ? due : ports_.now() + pause});
+}
+
+void QuoteFetcher::record_commissions() {
+  CommissionsReported changed{{}, ports_.now()};
+  if (!ports_.can_record(changed)) return;
+  for (const auto& [product, defined] : products_) {
+    Commission commission = entry_quotes_.commission(product);
+    if (const Money minimum = ports_.profile.venue.per_order_min; ports_.profile.service.simulated_broker && minimum > Money{})
+      commission.minimum = minimum;
+    Commission& recorded = recorded_commissions_[product];
+    recorded.product = product;
+    if (std::exchange(recorded, commission) != commission) changed.rows.push_back(commission);
+  }
+  if (!changed.rows.empty()) ports_.record(std::move(changed), nullptr);
 }
 
 // Updates a product's market hours. Returns false if they must be fetched again.

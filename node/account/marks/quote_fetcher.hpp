@@ -36,7 +36,7 @@ class QuoteFetcher {
   QuoteFetcher(const QuoteFetcher&) = delete;
   QuoteFetcher& operator=(const QuoteFetcher&) = delete;
 
-  void start();
+  void start(std::map<ProductId, Commission> recorded_commissions = {});
   void stop();
 
   // Requests the stale prices of `products` and their exchange rates, in order. Waits up to `timeout` for them and for any due
@@ -51,6 +51,7 @@ class QuoteFetcher {
   bool lacks_quotes(ProductId product) const;
 
   QuoteCaptured entry_quote(ProductId product) const;
+  std::string queue_setting() const { return entry_quotes_.queue_setting(); }
 
   void on_corporate_action(const PositionsConverted& converted);  // notes a booked corporate action, such as a split
   void on_reconciled();  // requests the quotes again that were withheld after a price jump
@@ -82,6 +83,7 @@ class QuoteFetcher {
   void enqueue(const Request& request, std::int64_t pause_ns);
   bool hours_are_due() const;
   void fetch_hours();
+  void record_commissions();
   QuoteReply fetch_quote(ProductId product);
   bool update_market_hours(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
@@ -110,6 +112,7 @@ class QuoteFetcher {
 
   // Accessed only by the worker thread.
   std::map<ProductId, Time> announced_closes_;
+  std::map<ProductId, Commission> recorded_commissions_;
   std::set<ProductId> unrecorded_;  // products whose closure cannot be journaled until the cluster is upgraded
   // For each unsupported bar interval, the time until which it is not requested again. An empty product id means all products.
   std::map<ProductId, std::map<std::string, Time>> unsupported_intervals_;

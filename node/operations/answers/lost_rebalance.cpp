@@ -105,7 +105,7 @@ LotCounts lots_by_rule(const LostOrder& order, const PlanHolders& planned, bool 
     const Money cash = state.unallotted - pooled_cash(state) - state.payable;
     Money amount = flow == Flow::deposit ? whole_units(std::max(cash, Money{}), due.minimum_unit).whole : Money{};
     PlanAllocation allocation(state, portfolio,
-                              {flow, cash - amount, due.minimum_unit, due.lots, sources.open, due.allows_credit});
+                              {flow, cash - amount, due.minimum_unit, due.lots, sources.open, due.allows_credit, due.costs});
     if (assumed.keeps_capital) amount = gather_for_deposit(allocation.parts, amount, due.minimum_unit);
     allocate_by_weight(allocation.parts, {flow, due.minimum_unit, amount, overdraft_max});
     for (std::size_t i = 0; i < allocation.parts.size(); ++i)

@@ -12,6 +12,7 @@
 #include "actors/treasury/plans/plans.hpp"
 #include "messages/never_refused.hpp"
 #include "node/config/profile.hpp"
+#include "actors/treasury/order_conditions.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/plan_notes.hpp"
 #include "actors/rules/rule_changes.hpp"
@@ -24,8 +25,9 @@ namespace {
 
 // Estimates the commission from the broker's fee rate, or else from the average rate of the product's earlier fills.
 std::optional<Money> cost_at_broker(ShardReading& reading, const HeldMarket& market, const PreviewedOrder& order) {
-  if (const auto& quote = reading.state<Signal>(order.product.symbol()).quote; quote && quote->fee_rate)
-    return scaled(abs(order.value), *quote->fee_rate, Ratio::whole(1), Rounding::up);
+  const auto& quote = reading.state<Signal>(order.product.symbol()).quote;
+  if (const auto rate = quote && quote->fee_rate ? quote->fee_rate : market.orders.commission.rate)
+    return scaled(abs(order.value), *rate, Ratio::whole(1), Rounding::up);
   Money traded, fees;
   for (const auto& [name, holder] : market.holders) {
     traded += reading.state<Subscription>(name.symbol()).traded_notional;
@@ -194,7 +196,9 @@ PlanPreview preview_plan_command(AccountDryRun& trial, const Where& where, const
     const auto cost = exchange ? cost_at_simulated_exchange(*exchange, treasury, order, price)
                                : cost_at_broker(reading, treasury.markets.at(order.product), order);
     if (!cost) return preview;
-    total_cost += *cost;
+    std::vector<FixedCosts> fixed;
+    if (!exchange) add_fixed_costs(treasury, order.product, fixed);
+    total_cost += fixed.empty() ? *cost : std::max(*cost, fixed.front().per_order);
   }
   preview.estimated_cost = -whole_units(-total_cost, treasury.minimum_unit).whole;
   return preview;

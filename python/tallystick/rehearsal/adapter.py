@@ -215,6 +215,7 @@ class Connection:
                "tradable": is_open or self.broker.rules.queues_while_closed,
                "status": "open" if is_open else "the market is closed", "next_change": to_iso(change) if change else None}
         row["fee_rate"] = str(self.broker.plan.backtest["venue"]["taker_fee"])
+        row["min_commission"] = str(self.broker.plan.backtest["venue"]["per_order_min"])
         if self.broker.rules.stop_blocks_opposite:
             row["stop_blocks_opposite"] = True
         if self.broker.rules.has_coin_fees:

@@ -290,6 +290,7 @@ class WithBroker(InitTest):
         await_status(self)
         live = json.loads(self.tally("broker", "go-live", "--config=mock.yaml", "--to=live", "--json"))
         self.assertEqual((live["plans"], len(live["subscriptions"])), (["main"], 2))
+        self.assertEqual(len(json.loads(self.tally("plan", "show", "main", "--data=live", "--json"))["investors"]), 1)
 
     def test_answers_rejected_by_the_broker_are_prompted_for_again(self):
         (self.folder / "keys.yaml").rename(self.folder / "typed.yaml")

@@ -1,9 +1,10 @@
 // Decisions about the broker that only an operator can take. Each is recorded with a reason.
 import { useState } from 'react';
 import { post_to_account, useRequest } from '../request';
+import type { PreviewRequest } from '../parts/booking_preview';
 import { CommandDialog, TextField } from '../parts/command_dialog';
 
-type Decision = { title: string; caution: string; question: string; path: string; fields?: object };
+type Decision = { title: string; caution: string; question: string; path: string; fields?: object; preview?: PreviewRequest };
 
 /** The decision that ends the problem with this code, if there is one. */
 export function broker_decision(code: string, subject: string): Decision | undefined {
@@ -27,6 +28,7 @@ export function broker_decision(code: string, subject: string): Decision | undef
       question: 'End the dry run, and send orders from now on?',
       path: '/broker/mode',
       fields: { live: true },
+      preview: { path: '/broker/preview', body: {} },
     },
   };
   return decisions[code];
@@ -39,6 +41,7 @@ export function BrokerDialog({ of, close }: { of: Decision; close: () => void })
     <CommandDialog
       title={of.title}
       summary={reason.trim() && of.question}
+      preview={of.preview}
       confirm="Confirm"
       request={decide}
       send={() => void decide.run({ ...of.fields, reason })}
