@@ -17,15 +17,14 @@ struct FeeSellers {
   bool has_weight = false;
 
   // The treasury has taken the free cash, so a part consists of its lots and its foreign cash.
-  void add(const PlanPortfolio::Member& member, Ratio weight, Price mark, const LotTerms& lot) {
+  void add(const PlanPortfolio::Member& member, Ratio weight, Price mark, const LotTerms& lot, const FixedCosts& fixed) {
     if (!member.holding || lot.value <= Money{}) return;
     const Stake& stake = member.holding->stake;
     AllocationPart part{weight, converted(stake, convertible_cash(stake, mark))};
     part.held = static_cast<std::int64_t>(abs(stake.position).units() / lot.lot.units());
     if (part.held > 0) {
       part.lot_capital = required_equity(stake, lot.lot, mark, member.holding->terms.leverage_max);
-      part.sale_cost = sale_cost_of_lot(lot.value, lot.cost_rate, part.lot_capital);
-      part.lots_min = lot.lots_min;
+      set_order_terms(part, lot, fixed);
     }
     const Money paid_equity = member.equity - receivables(stake) + stake.payable;
     part.equity = std::min(part.equity + part.capital_of(part.held), paid_equity);
@@ -44,7 +43,8 @@ void PlanStep::sell_for_fees() {
   if (row_.amount <= Money{}) return;
   FeeSellers sellers;
   const auto add = [&](const Member& member, Ratio weight) {
-    sellers.add(member, weight, mark_of(state_, member.product), lot_terms_of(due_.lots, member.product));
+    sellers.add(member, weight, mark_of(state_, member.product), lot_terms_of(due_.lots, member.product),
+                fixed_costs_of(due_.costs, member.product));
   };
   for (const Part& part : portfolio_.parts) {
     const Ratio weight = Ratio::from_units(part.planned->weight.units() / std::max<std::int64_t>(part.planned->slots, 1));

@@ -10,6 +10,7 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/plan_step.hpp"
+#include "actors/rules/lot_terms.hpp"
 #include "actors/rules/rule_changes.hpp"
 
 namespace tally {
@@ -60,6 +61,7 @@ void PlanStep::run() {
     case InvestmentStep::cancel:
       break;
   }
+  request_.costs = fixed_costs_for(due_.costs, request_.rows);
   if (!request_.rows.empty()) out_(std::move(request_));
 }
 
@@ -69,6 +71,7 @@ PlanAllocation PlanStep::allocation_for(Flow flow, Money cash) const {
   for (const SourceDirection& open : due_.sources)
     if (waits && open.source == holding_source()) held.push_back(open);
   AllocationInputs inputs{flow, cash, due_.minimum_unit, due_.lots, waits ? held : due_.sources, due_.allows_credit};
+  inputs.costs = due_.costs;
   inputs.reinvests = is_income_step(due_.step);
   return {state_, portfolio_, inputs};
 }

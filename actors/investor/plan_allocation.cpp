@@ -196,13 +196,13 @@ class AllocationBuilder {
     const Money cost =
         is_capped ? std::max(scaled(lot.value, Ratio::whole(1) + lot.cash_cap_rate, Ratio::whole(1), Rounding::up), capital)
                   : capital;
+    const FixedCosts fixed = fixed_costs_of(inputs_.costs, member.product);
     // It could have entered with its own capital, so it is flat by choice, or its entry is waiting.
-    if (held == 0 && share.equity.units() / lot.lots_min >= cost.units()) return;
+    if (held == 0 && (share.equity - fixed.per_trade()).units() / lot.lots_min >= cost.units()) return;
     share.lot_capital = capital;
     share.purchase_cost = cost - capital;
-    share.sale_cost = sale_cost_of_lot(lot.value, lot.cost_rate, capital);
     share.held = held;
-    share.lots_min = lot.lots_min;
+    set_order_terms(share, lot, fixed);
   }
 
   const Investor::State& state_;
@@ -213,6 +213,13 @@ class AllocationBuilder {
 };
 
 }  // namespace
+
+void set_order_terms(AllocationPart& part, const LotTerms& lot, const FixedCosts& fixed) {
+  part.sale_cost = sale_cost_of_lot(lot.value, lot.cost_rate, part.lot_capital, fixed.per_lot);
+  part.order_cost = fixed.per_trade();
+  // No order is worth less than it costs.
+  part.lots_min = std::max(lot.lots_min, static_cast<std::int64_t>(part.order_cost.units() / lot.value.units()) + 1);
+}
 
 PlanAllocation::PlanAllocation(const Investor::State& state, const PlanPortfolio& portfolio, const AllocationInputs& inputs) {
   AllocationBuilder(state, inputs, *this).build(portfolio);

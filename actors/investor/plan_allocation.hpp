@@ -18,8 +18,12 @@ struct AllocationInputs {
   std::span<const LotTerms> lots;
   std::span<const SourceDirection> sources;
   bool allows_credit = true;
+  std::span<const FixedCosts> costs{};
   bool reinvests = false;  // the parts get their income
 };
+
+// Sets the part's sale cost, order cost and smallest order. Its `lot_capital` must be set.
+void set_order_terms(AllocationPart& part, const LotTerms& lot, const FixedCosts& fixed);
 
 // Its pointers are valid as long as the portfolio is.
 struct PlanAllocation {

@@ -394,5 +394,9 @@ constexpr bool records_broken_invariants(std::uint16_t rules) { return rules >= 
 constexpr bool reinvests_income(std::uint16_t rules) { return rules >= 11; }
 // A seller's fraction of a lot is settled with the product's other holders, and not only among leavers.
 constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
+// Sales and a plan's purchases are sized with all of the venue's known costs, including a minimum commission.
+constexpr bool counts_order_costs(std::uint16_t rules) { return rules >= 11; }
+// A plan's trade needs no further command. A held part buys its currency, and a trade that a dry run refused awaits the approval.
+constexpr bool completes_plan_trades(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally

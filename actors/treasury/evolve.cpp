@@ -13,6 +13,8 @@
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/protection/close_out.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
+#include "actors/treasury/paid_orders.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/fees/price_doubt.hpp"
 #include "actors/rules/drift_facts.hpp"
@@ -183,12 +185,14 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
   HeldMarket& market = state.markets[product.product];
   market.multiplier = multiplier_of(product);
   market.terms = product;
+  convert_in_older_plans(state);
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
   if (!breaks_ties_by_date(state.rules))
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
+  convert_in_older_plans(state);
   state.instructions.live_clock = started.live_clock;
   state.plans.timer_set = false;  // a wrong clock may have set it far ahead
   for (auto& [product, doubt] : state.instructions.doubts) doubt.at = std::min(doubt.at, started.at);
@@ -235,6 +239,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   book.in_group = updated.group.has_value();
   book.is_active = updated.terms.active;
   book.is_retired = !book.is_active && (book.is_retired || is_plan_step(updated.key));
+  record_conversion_choice(state, book, updated.auto_convert);
   update_plan_register(state, updated);
 }
 
@@ -293,6 +298,7 @@ void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
 
 void Treasury::evolve(State& state, const FillSplit& fill) {
   book_trade(state, fill, fill.price, fill.at, fill.at);
+  record_paid_order(state.costs, fill);
   if (fill.batch.kind == BatchKind::withdrawal) update_plan_register(state, fill);
   invalidate_shares_after_late_trade(state, fill.batch.product, fill.at);
 }

@@ -39,7 +39,7 @@ struct Treasury {
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
              LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, ReinvestIncome, CollectFees,
-             IntentCreated, InvariantBroken, FindingsAccepted>;
+             IntentCreated, InvariantBroken, FindingsAccepted, CommissionsReported>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -146,7 +146,8 @@ struct Treasury {
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const QuoteCaptured&);
-  static void evolve(State& state, const VenueConfigured& venue) { state.simulated_venue = venue; }
+  static void evolve(State& state, const VenueConfigured& venue) { state.costs.simulated = venue; }
+  static void evolve(State&, const CommissionsReported&);
   static void evolve(State&, const ClosingMarksAwaited&);
   static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State&, const InvestorClosed&);

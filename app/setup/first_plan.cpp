@@ -82,7 +82,6 @@ std::string record_offered_plan(const CommandLine& line, const AccountPlan& acco
   const std::optional<bool> reinvests = account.offered->reinvest;
   if (reinvests) book(ReinvestIncome{fresh_key(), by, plan.name, reinvestment_for(*reinvests)});
   book(FollowPlan{fresh_key(), by, account.investor, plan.name});
-  if (!account.survey.simulated) book(KeepCash{fresh_key(), by, account.investor});  // the dry run would reject the purchases
   std::vector<std::string> parts;
   parts.reserve(plan.parts.size());
   for (const PlanPart& part : plan.parts) {

@@ -11,6 +11,7 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "node/views/plan_notes.hpp"
 
@@ -85,6 +86,12 @@ std::vector<LotTerms> lots_in_use(const TreasuryState& treasury, const Investor:
   return lots;
 }
 
+std::vector<FixedCosts> costs_in_use(const TreasuryState& treasury, std::span<const LotTerms> lots) {
+  std::vector<FixedCosts> costs;
+  for (const LotTerms& lot : lots) add_fixed_costs(treasury, lot.product, costs);
+  return costs;
+}
+
 Money unposted_deposits(const PlanRegister& plans, InvestorId investor) {
   Money sum;
   for (auto deposit = plans.unposted.lower_bound({investor, {}});
@@ -97,9 +104,10 @@ Money unposted_deposits(const PlanRegister& plans, InvestorId investor) {
 bool has_correctable_weight(const TreasuryState& treasury, const Investor::State& state, const InvestmentPlan& plan,
                             const PlanPortfolio& portfolio, Money cash) {
   const std::vector<LotTerms> lots = lots_in_use(treasury, state, portfolio);
+  const std::vector<FixedCosts> costs = costs_in_use(treasury, lots);
   const std::vector<SourceDirection> sources = open_sources(treasury, plan);
   PlanAllocation allocation(state, portfolio,
-                            {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit});
+                            {Flow::rebalance, cash, treasury.minimum_unit, lots, sources, treasury.allows_credit, costs});
   allocate_by_weight(allocation.parts, {Flow::rebalance, treasury.minimum_unit, {}, tolerated_overdraft(state, {})});
 
   Money total;
@@ -166,8 +174,10 @@ Money large_idle_income(ShardReading& reading, Symbol account, InvestorId invest
   if (plan.waits_for_signal) std::erase_if(sources, [](const SourceDirection& open) { return open.source != holding_source(); });
   const Money cash = investable_cash(state, unposted_deposits(treasury.plans, investor));
   income = std::min(state.income, cash);  // an overdraft is repaid first
-  PlanAllocation allocation(state, portfolio,
-                            {Flow::deposit, cash - income, treasury.minimum_unit, lots, sources, treasury.allows_credit, true});
+  const std::vector<FixedCosts> costs = costs_in_use(treasury, lots);
+  PlanAllocation allocation(
+      state, portfolio,
+      {Flow::deposit, cash - income, treasury.minimum_unit, lots, sources, treasury.allows_credit, costs, true});
   for (const PlanPortfolio::Member& other : portfolio.others) income += income_outside_plan(other);
   Money kept;
   for (std::size_t i = 0; i < allocation.parts.size(); ++i) {
@@ -213,8 +223,11 @@ std::vector<PlanPart> plan_parts_from_portfolio(ShardReading& reading, Symbol ac
   for (const auto& [name, holding] : state.holdings) {
     if (!holding.terms.active || holding.source == delivery_source()) continue;
     PlanPart first{holding.source, {}, {}, holding.terms, 0, holding.entry, holding.auto_convert};
-    if (first.is_held())  // the investor may have lower terms, which a held part cannot specify
+    if (first.is_held()) {  // the investor may have lower terms, which a held part cannot specify
       first.terms = {Ratio::whole(1), Ratio::whole(1), holding.terms.loss_max, holding.terms.notional_max, false};
+      const TreasuryState& treasury = reading.state<Treasury>(account);
+      first.auto_convert = holding.auto_convert || !borrows_by_choice(treasury, treasury.book_of(name));
+    }
     auto& [part, sum] =
         found.try_emplace({holding.source, holding.group ? ProductId{} : holding.product}, first, Money{}).first->second;
     if (std::ranges::count(part.products, holding.product) == 0) part.products.push_back(holding.product);

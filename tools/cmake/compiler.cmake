@@ -52,6 +52,11 @@ elseif(TALLY_SANITIZE STREQUAL "thread")
 endif()
 # The first is reported inside std::stable_sort of g++ 12's library. The others are matters of style.
 set(clang_warning_options -Wno-deprecated-declarations -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
+# A fold over the message types exceeds clang's default of 256 terms.
+set(clang_limits -fbracket-depth=512)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(${clang_limits})
+endif()
 if(TALLY_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_definitions(__SANITIZE_$<UPPER_CASE:${TALLY_SANITIZE}>__)  # tests check this macro, which g++ defines itself
   add_compile_options(${clang_warning_options})

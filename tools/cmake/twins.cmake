@@ -16,7 +16,7 @@ function(compile_unoptimized target)
   target_compile_options(${target} PRIVATE -fPIC)  # so that programs and libraries can share a precompiled header
   if(clang)
     set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_with_clang ${clang})
-    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options})
+    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options} ${clang_limits})
   else()
     target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-Og>")
   endif()

@@ -99,11 +99,13 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
     if (market.price && (market.open > 0 || !currency.empty()))
       due.marks.push_back({product, *market.price, currency.empty() ? Price{} : rate_of(state, currency)});
   }
+  std::set<ProductId> traded = products_of_plan(due.plan);
+  for (const ProductMark& mark : due.marks) traded.insert(mark.product);
+  for (const ProductId product : traded) add_fixed_costs(state, product, due.costs);
   if (!plan || !allocates_lots(state.rules)) return due;
-  std::set<ProductId> products = products_of_plan(*plan);
-  if (step == InvestmentStep::restore || step == InvestmentStep::fee_sale)  // these may sell outside the plan
-    for (const ProductMark& mark : due.marks) products.insert(mark.product);
-  for (const ProductId product : products) due.lots.push_back(current_lot_terms(state, product));
+  const bool may_sell_outside_plan = step == InvestmentStep::restore || step == InvestmentStep::fee_sale;
+  for (const ProductId product : may_sell_outside_plan ? traded : products_of_plan(*plan))
+    due.lots.push_back(current_lot_terms(state, product));
   due.sources = open_sources(state, *plan);
   due.allows_credit = state.allows_credit;
   return due;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "messages/plans.hpp"
 
@@ -72,9 +73,10 @@ struct PlanRegister {
   // The declared dates of deposits that FollowPlan may book.
   std::map<std::pair<InvestorId, IdempotencyKey>, std::string> first_deposits{};
   std::map<PlanId, bool> reinvests{};  // a plan without a setting keeps its income as cash
+  std::set<PlanId> older{};            // last set before held parts bought their currency (held_currencies.hpp)
 };
 BOOST_DESCRIBE_STRUCT(PlanRegister, (),
                       (offered, followers, waiting, rebalances, kept, unposted, steps, timer_set, sources, ended_longs,
-                       ended_shorts, first_deposits, reinvests))
+                       ended_shorts, first_deposits, reinvests, older))
 
 }  // namespace tally

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "actors/investor/investor.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/plan_file.hpp"
 #include "app/broker/live_files.hpp"
@@ -34,6 +35,7 @@ struct GoLivePlan {
   std::map<std::filesystem::path, std::filesystem::path> files{};
   SubscriptionCopies copies{};
   std::vector<PlanFile> holding_plans{};  // no signal would invest the copies of their held parts
+  std::map<InvestorId, PlanFollower> followers{};
 };
 
 // Validates all inputs before anything is written.
@@ -51,10 +53,11 @@ GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
     if (options.no_subscriptions) return plan;
     const std::vector<ProductDefined>& products = live.products;
     ShardReading reading(*paper.journal, paper.account);
-    const PlanRegister& plans = reading.state<Treasury>(paper.account).plans;
-    for (const auto& [name, offered] : plans.offered)
+    const TreasuryState& treasury = reading.state<Treasury>(paper.account);
+    for (const auto& [name, offered] : treasury.plans.offered)
       if (std::ranges::any_of(offered.parts, &PlanPart::is_held))
-        plan.holding_plans.push_back({offered, reinvestment_of(plans, name)});
+        plan.holding_plans.push_back({plan_as_written(treasury, offered), reinvestment_of(treasury.plans, name)});
+    plan.followers = treasury.plans.followers;
     reading.for_each<Investor>([&](Symbol investor, const Investor::State& state) {
       for (const auto& [name, held] : state.holdings)
         if (held.source != delivery_source() &&
@@ -92,16 +95,12 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
             << "  6. tallyd" << data << "\n";
 }
 
-// The account is complete without its plans, so a refusal is only reported. Returns whether the plan was copied.
-bool copy_holding_plan(const CommandLine& line, NodeAccess& node, const PlanFile& plan) try {
-  const SetPlan command{fresh_key(), OperatorId("go-live"), plan};
+// The account is complete without its plans, so a refusal is only reported. Returns whether the command was booked.
+bool copy_plan_setting(const CommandLine& line, NodeAccess& node, const Message& command, const std::string& name) try {
   require_booked(node.submit(command, line.producer()), command);
-  if (!plan.reinvest) return true;
-  const ReinvestIncome setting{fresh_key(), command.by, plan.name, reinvestment_for(*plan.reinvest)};
-  require_booked(node.submit(setting, line.producer()), setting);
   return true;
 } catch (const std::runtime_error& error) {
-  std::cerr << "The plan " << plan.name.text() << " was not copied: " << error.what() << '\n';
+  std::cerr << "The plan " << name << " was not copied: " << error.what() << '\n';
   return false;
 }
 
@@ -131,13 +130,24 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   for (const ChangeSubscription& change : plan.copies.member_changes)
     require_booked(node->submit(change, line.producer()), change);
   boost::json::array plans;
-  for (const PlanFile& offered : plan.holding_plans)
-    if (copy_holding_plan(line, *node, offered)) plans.emplace_back(offered.name.text());
+  const OperatorId by("go-live");
+  for (const PlanFile& offered : plan.holding_plans) {
+    const std::string name(offered.name.text());
+    if (!copy_plan_setting(line, *node, SetPlan{fresh_key(), by, offered}, name)) continue;
+    plans.emplace_back(name);
+    if (offered.reinvest)
+      copy_plan_setting(line, *node, ReinvestIncome{fresh_key(), by, offered.name, reinvestment_for(*offered.reinvest)},
+                        name + "'s setting `reinvest`");
+    for (const auto& [investor, follower] : plan.followers)
+      if (follower.plan == offered.name)
+        copy_plan_setting(line, *node, FollowPlan{fresh_key(), by, investor, offered.name}, "of " + std::string(investor.text()));
+  }
   if (!line.json) {
     print_go_live_steps(plan, options);
     if (!plans.empty())
-      std::cout << "The plans with held parts were copied too. Those parts get no signal, so skip step 3 for their investors.\n"
-                << "After step 6, run `tally investor plan NAME PLAN` and `tally investor rebalance NAME`.\n";
+      std::cout
+          << "The plans with held parts were copied too, and their investors follow them. Skip step 3 for those investors.\n"
+          << "Their deposits are invested when the dry run ends.\n";
     return;
   }
   print_json(boost::json::object{{"account", plan.broker.account.text()},

@@ -2,6 +2,7 @@
 #include "app/commands/investors/plan_commands.hpp"
 
 #include "actors/rules/keys/plan_keys.hpp"
+#include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/plan_file.hpp"
 #include "app/commands/current_reads.hpp"
@@ -122,7 +123,8 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   const auto row = std::ranges::find(rows, name, &PlanRow::name);
   if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
   if (line.json) return print_json(state_json(*row));
-  if (options.yaml) return void(std::cout << plan_file_text({*row, row->reinvest}));
+  if (options.yaml)
+    return void(std::cout << plan_file_text({plan_as_written(reading.state<Treasury>(opened.account), *row), row->reinvest}));
   print_plan_parts(*row);
   std::cout << (row->reinvest == true ? "Dividends and interest are reinvested.\n" : "Dividends and interest stay cash.\n");
   std::cout << "Investors: " << (row->investors.empty() ? "none" : abridged_ids(row->investors)) << '\n';

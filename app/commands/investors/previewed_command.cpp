@@ -22,6 +22,8 @@ void print_preview_rows(std::vector<Column> columns, const auto& items, const au
   if (items.size() > printed_trades_max) out << "and " << items.size() - printed_trades_max << " more (use --json to see all)\n";
 }
 
+}  // namespace
+
 void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasury, std::ostream& out) {
   const auto money = [&](Money amount) { return money_text(abs(amount), treasury.minimum_unit) + ' ' + treasury.currency; };
   const auto trade_text = [](const auto& trade) {
@@ -55,8 +57,6 @@ void print_plan_preview(const PlanPreview& preview, const TreasuryState& treasur
   for (const std::string& note : preview.notes) out << note << '\n';
   out.flush();
 }
-
-}  // namespace
 
 boost::json::value show_plan_preview(const CommandLine& line, AccountDryRun& trial, const Message& command, bool will_prompt) {
   const PlanPreview preview = preview_plan_command(trial, line.where, command);

@@ -73,6 +73,7 @@ HttpAnswer preview_in_scope(RequestContext& context, const char* command) {
 HttpAnswer preview_rebalance(RequestContext& context) { return preview_in_scope(context, "RebalanceInvestors"); }
 HttpAnswer preview_fee_collection(RequestContext& context) { return preview_in_scope(context, "CollectFees"); }
 HttpAnswer preview_reinvestment(RequestContext& context) { return preview_in_scope(context, "ReinvestIncome"); }
+HttpAnswer preview_approval(RequestContext& context) { return json_response(requested_plan_preview(context, LiveModeSet{})); }
 
 }  // namespace
 
@@ -98,6 +99,9 @@ std::vector<Action> plan_actions() {
       {"POST", "/v1/accounts/{account}/reinvestments/preview",
        "Show the purchases and the cost of ReinvestIncome for a plan, and record nothing", Access::operators,
        type_of<RebalanceScope>(), type_of<PlanPreview>(), preview_reinvestment},
+      {"POST", "/v1/accounts/{account}/broker/preview",
+       "Show the trades that wait for the end of the dry run, and record nothing", Access::operators, nullptr,
+       type_of<PlanPreview>(), preview_approval},
   };
 }
 
