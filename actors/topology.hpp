@@ -188,6 +188,9 @@ inline void to_moving_investor(const LotsMoved& moved, Keys& out) { out(moved.mo
 inline void if_adds_to_long(const IntentCreated& intent, Keys& out) {
   if (intent.open > Quantity{} && intent.target > intent.open) out(out.shard());
 }
+inline void if_unbought(const IntentReleased& released, Keys& out) {
+  if (released.quantity > Quantity{}) out(out.shard());
+}
 inline void if_sales(const ResizeRequested& request, Keys& out) {
   if (is_sale_step(request.step)) out(out.shard());
 }
@@ -480,6 +483,7 @@ using AccountTopology = Topology<
         decides<InvestorClosed, Treasury, keys::of_account>,
         decides<LeaverPayoutDue, Investor, keys::of_investor>,
         folds<IntentCreated, Treasury, keys::if_adds_to_long>,
+        folds<IntentReleased, Treasury, keys::if_unbought>,
         decides<WriteOffShortfall, Treasury, keys::of_account>,
         decides<ShortfallWrittenOff, Investor, keys::of_investor>,
         decides<ReleaseReserve, Treasury, keys::of_account>,

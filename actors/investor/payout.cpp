@@ -159,10 +159,13 @@ void report_reduction(const Investor::State& state, const Investor::Withdrawal& 
   if (!reports_reduced_payouts(moment.rules) || paid == pending.asked || closes || is_loss_limit_withdrawal(pending.key)) return;
   const std::string name(moment.self.text());
   const std::string cause = shortage_cause(state, pending, paid, held_back);
+  const char* remedy = settles_fractions(moment.rules) && pending.immediate
+                           ? " The rest needs a new withdrawal. A fraction of a lot may need one by an operator."
+                           : " The rest needs a new withdrawal.";
   out(AlertTriggered{Code::WITHDRAWAL_REDUCED, cause.empty() ? Severity::info : Severity::warning, name,
                      "A withdrawal by " + name + " paid " + recorded_money_text(paid) + " of the " +
                          recorded_money_text(pending.asked) + " requested." +
-                         (cause.empty() ? " No equity remains." : cause + " The rest needs a new withdrawal."),
+                         (cause.empty() ? " No equity remains." : cause + remedy),
                      moment.now});
 }
 

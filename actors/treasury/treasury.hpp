@@ -39,7 +39,7 @@ struct Treasury {
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
              LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, ReinvestIncome, CollectFees,
-             IntentCreated, InvariantBroken, FindingsAccepted, CommissionsReported>;
+             IntentCreated, IntentReleased, InvariantBroken, FindingsAccepted, CommissionsReported>;
   using Events =
       events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
              InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
@@ -160,6 +160,7 @@ struct Treasury {
   static void evolve(State&, const SignalReceived&);
   static void evolve(State&, const PaymentDeclared&);
   static void evolve(State&, const IntentCreated&);
+  static void evolve(State&, const IntentReleased&);
 
   static void evolve(State&, const PlanSet&);
   static void evolve(State&, const PlanFollowed&);

@@ -51,8 +51,7 @@ std::string lot_fraction_notice(const TreasuryState& treasury, InvestorId invest
   if (fractions.names.empty() || (amount && *amount <= equity_of(treasury, index->second) - fractions.value)) return "";
   return fmt::format(
       "The broker cannot sell {0} of {1}. The other holders buy these fractions at the current price, without a cost. If they "
-      "lack "
-      "the cash, their own fractions are sold with them, and {1} bears the cost",
+      "lack the cash, their own fractions are sold with them, and {1} bears the cost",
       first_names(fractions.names), investor.text());
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
@@ -182,7 +183,7 @@ void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& p
     if (!closes && can_be_sold(state, book)) return;
     if (holds_unsellable_position(state, book)) sellers.push_back(subscription);
   }
-  const bool is_operators = closes || request.key != account.own_withdrawal;
+  const bool is_operators = !is_supplementary_payout(request.key) && (closes || request.key != account.own_withdrawal);
   Money missing = request.amount - payable_to_leaver(state, state.account_index.at(request.investor), {}), settled;
   for (const SubscriptionId subscription : sellers)
     if (closes || settled < missing) settled += settle_fraction(request.investor, subscription, is_operators, draft);
@@ -206,6 +207,13 @@ void Treasury::evolve(State& state, const IntentCreated& purchase) {
   auto& holders = state.markets[purchase.product].holders;
   if (const auto holder = holders.find(purchase.intent.subscription); holder != holders.end())
     holder->second.awaited = purchase.target;
+}
+
+void Treasury::evolve(State& state, const IntentReleased& unbought) {
+  const auto market = state.markets.find(unbought.product);
+  if (market == state.markets.end()) return;
+  if (const auto holder = market->second.holders.find(unbought.intent.subscription); holder != market->second.holders.end())
+    holder->second.awaited = {};
 }
 
 }  // namespace tally

@@ -39,14 +39,6 @@ void print_investor_closed(const InvestorClosingResult& result) {
               << ". Record their payment with `tally investor deposit`, or see `tally investor write-off`.\n";
 }
 
-void print_fraction_notice(const CommandLine& line, InvestorId investor) {
-  if (!data_directory(line.where).has_journal()) return;  // the command reports that
-  const OpenedJournal opened = open_journal(line.where);
-  ShardReading reading(*opened.journal, opened.account);
-  if (const std::string notice = lot_fraction_notice(reading.state<Treasury>(opened.account), investor); !notice.empty())
-    (line.json ? std::cerr : std::cout) << notice << '.' << std::endl;
-}
-
 void run_investor_close(const CommandLine& line, const InvestorCloseOptions& options) {
   const CloseInvestor command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
                               parsed<InvestorId>(options.investor, "INVESTOR")};
@@ -102,6 +94,15 @@ void add_release_reserve_command(Command group, CommandLine& line) {
 }
 
 }  // namespace
+
+bool print_fraction_notice(const CommandLine& line, InvestorId investor, std::optional<Money> amount) {
+  if (!data_directory(line.where).has_journal()) return false;  // the command reports that
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const std::string notice = lot_fraction_notice(reading.state<Treasury>(opened.account), investor, amount);
+  if (!notice.empty()) (line.json ? std::cerr : std::cout) << notice << '.' << std::endl;
+  return !notice.empty();
+}
 
 void add_investor_close_command(Command group, CommandLine& line) {
   Command command = add_account_command(group, "close",

@@ -67,6 +67,9 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   command.by = parsed<OperatorId>(line.by, "--by");
   command.payee = asked.payee;
   if (asked.immediate && asked.key.empty() && !line.json && is_person_typing()) confirm_sale_of_everything(line, command);
+  if (asked.immediate && print_fraction_notice(line, command.investor, command.amount) && asked.key.empty() && !line.json &&
+      is_person_typing() && !answers_yes("Withdraw?"))
+    throw CommandFailed(exit_failed, "not confirmed. Nothing was changed.");
   submit_and_print(line, command);
 }
 

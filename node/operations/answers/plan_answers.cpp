@@ -14,7 +14,6 @@
 #include "node/config/profile.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "node/core/failure.hpp"
-#include "node/views/lot_fractions.hpp"
 #include "node/views/plan_notes.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
@@ -250,11 +249,8 @@ std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, c
   if (const auto* added = std::get_if<AddSubscription>(&command)) lines.push_back(unusual_terms_sentence(reading, *added));
   if (const auto* allotted = std::get_if<AllotCapital>(&command))
     lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
     lines.push_back(later_sales_sentence(reading, sentence.treasury, *withdrawal));
-    if (sentence.treasury.payouts.contains(withdrawal->investor))
-      lines.push_back(lot_fraction_notice(sentence.treasury, withdrawal->investor, withdrawal->amount));
-  }
   std::erase(lines, "");
   lines.erase(std::ranges::unique(lines).begin(), lines.end());
   return lines;

@@ -107,3 +107,27 @@ TEST_CASE_METHOD(ClubAccount, "A rebalance sells the fractions of a dropped prod
   CHECK(sold() == Quantity::whole(20));
   check_settled();
 }
+
+TEST_CASE_METHOD(ClubAccount, "A holder whose purchase was rejected pays for a fraction again") {
+  change({holding("C", "1")});
+  rebalance();
+  rejected = {"C"};
+  deposit(100);
+  REQUIRE(shares("bob") == "100");
+  import_club({{"fay", "C", "0.5"}, {"gus", "C", "0.5"}});
+  run(CloseInvestor{key(), ada, InvestorId("fay")});
+  CHECK(shares("bob") == "100.5");
+  CHECK(paid() == "50");
+}
+
+TEST_CASE_METHOD(ClubAccount, "A leaver's late dividend sells nobody's fraction") {
+  found(0);
+  submit(ShardStarted{"node", "test", rig.now, 0, 10});
+  run(CloseInvestor{key(), ada, cy});
+  REQUIRE(shares("cy") == "0.9");
+  submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
+  dividend("C", "2");
+  pass(20);
+  CHECK(paid() == "1.8");
+  CHECK(shares("dee") == "11.3");
+}
