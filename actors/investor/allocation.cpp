@@ -243,7 +243,8 @@ class LotAllocator {
       shares.push_back(part.capital);
       // A deposit leaves a part alone that it does not reach, because its idle capital may be a leveraged gain.
       const bool is_idle = part.capital - part.needed() >= part.smallest_order() && !(part.keeps_income && part.income > Money{});
-      if (!part.is_counted() || (request_.flow == Flow::deposit && part.capital == part.equity && is_idle)) continue;
+      if (!part.is_counted() || !part.may_buy || (request_.flow == Flow::deposit && part.capital == part.equity && is_idle))
+        continue;
       buy(part, lots_paid_by(part.capital, part.lot_capital), {});
       pool += take_remainder(part, part.capital);
     }
@@ -256,6 +257,7 @@ class LotAllocator {
     for (const std::size_t i : order) {
       if (shortfall(i) <= Money{}) break;
       AllocationPart& part = parts_[i];
+      if (!part.may_buy) continue;
       const std::int64_t before = part.lots;
       buy(part, lots_covering(shortfall(i), part.lot_capital), pool);
       if (part.lots > before) give(part, round_up(part.needed() - part.capital));

@@ -50,6 +50,7 @@ struct AllocationPart {
 
   Money income{};             // the paid income in `equity` that is to be reinvested
   bool keeps_income = false;  // it cannot release that, so it buys with it itself
+  bool may_buy = true;        // with new money
 
   Money capital{};  // the results. The capital still includes the costs of the part's trade
   std::int64_t lots = 0;

@@ -13,6 +13,8 @@
 namespace tally {
 namespace {
 
+constexpr Int128 reinvested_per_order_cost = 100;  // so a minimum commission takes about 1 % at most
+
 constexpr std::int64_t slot_weight_scale = 720'720;  // up to 16 slots divide a weight exactly
 
 class AllocationBuilder {
@@ -117,14 +119,23 @@ class AllocationBuilder {
     const SourceDirection* source = part ? open_source(part->planned->source, member.product) : nullptr;
     AllocationPart share{weight, equity, std::clamp(locked_in(member), Money{}, equity)};
     if (lot.value > Money{}) count_lots(share, part, member, lot, source);
-    if (const Investor::Holding* holding = member.holding; holding && inputs_.reinvests) {
-      share.income = holding->income;
-      share.keeps_income = holding->group || holding->stake.foreign || holding->loss_limit;
-    }
+    if (inputs_.reinvests) set_income_terms(share, member.holding, lot);
     result_.parts.push_back(share);
     result_.places.push_back({part, &member, lot.lot, source != nullptr});
     if (inputs_.flow == Flow::payout && source && share.held > 0)
       result_.places.back().can_be_restored = capital_per_lot(member.holding->terms, lot, *source, weight) > Money{};
+  }
+
+  // Nobody has asked for this purchase, so it must be small and cheap. A leveraged part would buy with its gains too.
+  static void set_income_terms(AllocationPart& share, const Investor::Holding* holding, const LotTerms& lot) {
+    if (share.is_counted())
+      share.lots_min = std::max(
+          share.lots_min, static_cast<std::int64_t>(share.order_cost.units() * reinvested_per_order_cost / lot.value.units()));
+    if (!holding) return;
+    share.income = holding->income;
+    share.keeps_income = holding->group || holding->stake.foreign || holding->loss_limit;
+    share.may_buy = holding->terms.leverage_max <= Ratio::whole(1) || share.held == 0 ||
+                    share.equity - share.capital_of(share.held) - share.idle_income() < share.smallest_order();
   }
 
   const SourceDirection* open_source(SignalSourceId source, ProductId product) const {

@@ -243,8 +243,8 @@ class PlanDryRun {
     if (const auto* intent = std::get_if<IntentCreated>(&event); intent && investors_.contains(intent->investor))
       intents_[intent->product].push_back(*intent);
     if (const auto* request = std::get_if<ResizeRequested>(&event);
-        request &&
-        (request->key == key_ || (request->step == InvestmentStep::fee_sale && investors_.contains(request->investor))))
+        request && (request->key == key_ || ((request->step == InvestmentStep::fee_sale || is_income_step(request->step)) &&
+                                             investors_.contains(request->investor))))
       for (const ResizeRow& row : request->rows) observe_resize(request->investor, row);
     if (const auto* moved = std::get_if<LotsMoved>(&event); moved && moved->move->key == key_) list_move(*moved->move);
     if (const auto* crossed = std::get_if<PositionsConverted>(&event); crossed && crossed->kind == FactKind::cash_in_lieu)

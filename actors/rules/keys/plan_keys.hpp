@@ -10,7 +10,7 @@
 namespace tally {
 
 // The keys of the trades that no payment or signal has caused. A trace reads the cause from them.
-inline constexpr std::string_view income_key_prefix = "income:", fee_sale_key_prefix = "fee-sale:";
+inline constexpr std::string_view income_key_prefix = "tally:income:", fee_sale_key_prefix = "tally:fee-sale:";
 
 inline IdempotencyKey numbered_key(std::string_view prefix, std::uint64_t number) {
   return IdempotencyKey(std::string(prefix) + std::to_string(number));

@@ -75,12 +75,12 @@ void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction
     if (!line.json) print_plan_parts(command.plan);
   }
   if (!plan.reinvest || reinvestment_in_force(line, plan.name) == plan.reinvest) return submit_and_print(line, command);
-  const auto node = open_account(line.where);
-  submit_and_print(line, *node, command);
+  submit_and_print(line, command);
   const ReinvestIncome setting{numbered_key("reinvest-", fingerprint_of(command.key.text())), command.by, plan.name,
                                reinvestment_for(*plan.reinvest)};
-  if (!line.json) return submit_and_print(line, *node, setting);
-  require_booked(submit_once(*node, setting, line.producer()).answer, setting);
+  if (line.json) return require_booked(submit_once(*open_account(line.where), setting, line.producer()).answer, setting);
+  if (action == PlanAction::create || !*plan.reinvest) return submit_and_print(line, setting);
+  preview_and_submit(line, setting, setting.key, confirmation_by_person("invest the idle income", false, false));
 }
 
 void reinvest_income(const CommandLine& line, const PlanOptions& options) {
@@ -167,7 +167,7 @@ void add_plan_commands(Command app, CommandLine& line) {
       .example("tally plan create main --like ann")
       .example("tally plan create balanced --file weights.csv --reinvest");
   add_edit("change", PlanAction::change,
-           "Replace a plan. Nothing is traded until the next deposit or `tally investor rebalance`.")
+           "Replace a plan. Its weights apply from the next deposit, reinvested income or `tally investor rebalance`.")
       .example("tally plan change main --file main.yaml");
   add_edit("remove", PlanAction::remove, "Remove a plan that no investor follows").example("tally plan remove balanced");
   add_account_command(group, "list", "List the plans", line).example("tally plan list").callback([&line] { list_plans(line); });

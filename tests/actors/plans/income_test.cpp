@@ -136,3 +136,27 @@ TEST_CASE_METHOD(SavingAccount, "A reinvestment needs a plan and the present rul
   CHECK(reinvest(Reinvestment::always) == "UPGRADE_PENDING");
   CHECK(collect() == "UPGRADE_PENDING");
 }
+
+TEST_CASE_METHOD(SavingAccount, "A dividend does not make a leveraged part buy with its gains") {
+  change({part("A", "1", 2)});
+  rebalance();
+  const std::string before = holds();
+  REQUIRE(before == "200 A, 0 free");
+  reinvest(Reinvestment::always);
+  const bool has_gained = GENERATE(false, true);
+  if (has_gained) move("A", "120");
+  dividend("A", "1");
+  CHECK(holds() == (has_gained ? before : "204 A, 0 free"));
+  check_settled();
+}
+
+TEST_CASE_METHOD(SavingAccount, "Income waits until the minimum commission is a small part of its order") {
+  change({holding("A", "1")});
+  rebalance();
+  submit(CommissionsReported{{{ProductId("A"), Ratio{}, Money::whole(5)}}, rig.now});
+  reinvest(Reinvestment::always);
+  dividend("A", "4");
+  CHECK(holds() == "100 A, 0 free");
+  dividend("A", "2");
+  CHECK(holds() == "105 A, 0 free");
+}
