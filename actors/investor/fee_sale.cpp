@@ -36,9 +36,18 @@ struct FeeSellers {
   }
 };
 
+bool exceeds_leverage(const PlanPortfolio::Member& member, Price mark) {
+  if (!member.holding) return false;
+  const Stake& stake = member.holding->stake;
+  const Ratio leverage = member.holding->terms.leverage_max;
+  return (stake.position < Quantity{} || leverage > Ratio::whole(1)) &&
+         required_equity(stake, stake.position, mark, leverage) > member.equity + stake.payable;
+}
+
 }  // namespace
 
-// Dropped parts sell first. Subscriptions outside the plan sell only if the plan cannot raise the amount.
+// Dropped parts sell first. Subscriptions outside the plan sell only if the plan cannot raise the amount. So does a position
+// above its leverage limit, because it frees no cash until it is back at that limit.
 void PlanStep::sell_for_fees() {
   if (row_.amount <= Money{}) return;
   FeeSellers sellers;
@@ -46,15 +55,17 @@ void PlanStep::sell_for_fees() {
     sellers.add(member, weight, mark_of(state_, member.product), lot_terms_of(due_.lots, member.product),
                 fixed_costs_of(due_.costs, member.product));
   };
+  std::vector<const Member*> reserve;
+  const auto offer = [&](const Member& member, Ratio weight) {
+    exceeds_leverage(member, mark_of(state_, member.product)) ? reserve.push_back(&member) : add(member, weight);
+  };
   for (const Part& part : portfolio_.parts) {
     const Ratio weight = Ratio::from_units(part.planned->weight.units() / std::max<std::int64_t>(part.planned->slots, 1));
-    for (const Member& member : part.members) add(member, member.is_listed ? weight : Ratio{});
+    for (const Member& member : part.members) offer(member, member.is_listed ? weight : Ratio{});
   }
-  for (const Member& other : portfolio_.others)
-    if (other.is_dropped()) add(other, {});
+  for (const Member& other : portfolio_.others) other.is_dropped() ? offer(other, {}) : reserve.push_back(&other);
   if (!sellers.has_weight || sellers.equity < row_.amount + weighted_share(row_.amount, sale_cost_allowance)) {
-    for (const Member& other : portfolio_.others)
-      if (!other.is_dropped()) add(other, {});
+    for (const Member* member : reserve) add(*member, {});
     for (AllocationPart& part : sellers.parts) part.weight = Ratio::whole(1);  // so the largest position sells
   }
   if (sellers.parts.empty()) return;

@@ -230,7 +230,8 @@ class InvestorAssessment {
     move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
   }
 
-  // Only a rebalance may borrow. Its sales have left each part the cash for its own payable, and the free cash is for purchases.
+  // Only a rebalance or a collection may borrow. Its sales have left each part the cash for its own payable, and the free cash is
+  // for purchases.
   void pay(FeeBalance& balance) {
     if (request_.may_borrow && allocates_lots(state_.rules))
       for (FeeSource& source : sources_)

@@ -2,6 +2,7 @@
 // (actors/investor/fee_sale.cpp). Another round is needed only if a sale has fallen short.
 #include <algorithm>
 
+#include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
@@ -31,8 +32,8 @@ void collect_fees_and_sell(const OpenRebalance& collection, const std::vector<In
   for (const InvestorId investor : investors) {
     const bool may_sell =
         collection.fee_sales < fee_sales_max && !check_positions(state, state.account_index.at(investor), draft.now());
-    due.rows.push_back(
-        {investor, may_sell ? fees_beyond_announced_income(state, investor, unpaid_fees(state, investor)) : Money{}});
+    const Money missing = fees_beyond_announced_income(state, investor, unpaid_fees(state, investor));
+    due.rows.push_back({investor, may_sell && missing >= small_balance_limit(state.minimum_unit) ? missing : Money{}});
   }
   draft(std::move(due));
 }

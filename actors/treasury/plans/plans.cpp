@@ -190,6 +190,9 @@ std::optional<FactRefusal> select_fee_payers(const TreasuryState& state, const C
   if (!command.investor.empty() && !state.account_index.contains(command.investor))
     return unknown_plan_investor(command.investor);
   if (!command.plan.empty() && !state.plans.offered.contains(command.plan)) return unknown_plan(state, command.plan);
+  if (state.proof.awaits_review)
+    return FactRefusal{Code::INVARIANT_BROKEN,
+                       "an internal check of the books has failed. Review them first (see `tally status`)"};
   for (const auto& [investor, index] : state.account_index) {
     const InvestmentPlan* plan = plan_of(state, investor);
     const PlanId name = plan ? plan->name : PlanId{};

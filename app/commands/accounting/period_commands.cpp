@@ -88,7 +88,8 @@ void offer_fee_collection(const CommandLine& line) {
             << " does not cover their fees. To sell just enough, run `tally fee collect" << fee_collection_scope(uncovered)
             << "`.\n";
   if (!on_terminal() || !is_person_typing() || !answers_yes("Show those sales now?")) return;
-  const CollectFees command{key_or_fresh(""), parsed<OperatorId>(line.by, "--by")};
+  const CollectFees command{key_or_fresh(""), parsed<OperatorId>(line.by, "--by"),
+                            uncovered.size() == 1 ? uncovered.begin()->first : InvestorId{}};
   try {
     preview_and_submit(line, command, command.key, confirmation_by_person("sell", false, false));
   } catch (const std::runtime_error& error) {  // the period is closed all the same

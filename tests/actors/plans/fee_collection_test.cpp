@@ -95,3 +95,27 @@ TEST_CASE_METHOD(SavingAccount, "Collecting fees does not buy a flattened part a
   CHECK(position("bob-hold-B") == "0");
   CHECK(unpaid_fees(treasury(), bob) == Money{});
 }
+
+TEST_CASE_METHOD(SavingAccount, "Nothing is sold for a few cents of fees, or while the books are in doubt") {
+  const bool is_small = GENERATE(false, true);
+  set_fee();
+  move("A", is_small ? "100.05" : "120");
+  REQUIRE(unpaid_fees(treasury(), bob) > Money{});
+  if (!is_small) submit(InvariantBroken{"a test", {}, rig.now});
+  CHECK(collect() == (is_small ? "" : "INVARIANT_BROKEN"));
+  CHECK(holds() == "60 A, 40 B, 0 free");
+}
+
+TEST_CASE_METHOD(SavingAccount, "A short position above its leverage limit is not reduced for a fee that another part can pay") {
+  change({holding("A", "0.1"), part("B", "0.9")});
+  signal("B", -1, "0.5");
+  rebalance();
+  REQUIRE(holds() == "10 A, -90 B, 0 free");
+  move("B", "101");
+  set_fee();
+  move("A", "120");
+  REQUIRE(unpaid_fees(treasury(), bob) > Money{});
+  collect();
+  CHECK(holds() == "9 A, -90 B, 0 free");
+  CHECK(unpaid_fees(treasury(), bob) == Money{});
+}
