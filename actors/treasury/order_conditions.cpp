@@ -121,9 +121,13 @@ void add_fixed_costs(const TreasuryState& state, ProductId product, std::vector<
 }
 
 void Treasury::evolve(State& state, const CommissionsReported& reported) {
-  for (const Commission& row : reported.rows)
-    if (const auto market = state.markets.find(row.product); market != state.markets.end())
-      market->second.orders.commission = row;
+  for (const Commission& row : reported.rows) {
+    const auto market = state.markets.find(row.product);
+    if (market == state.markets.end()) continue;
+    // The fees of an earlier tier would look like a minimum commission.
+    if (const Commission before = std::exchange(market->second.orders.commission, row); before.rate && before.rate != row.rate)
+      std::erase_if(state.costs.orders, [&](const PaidOrder& paid) { return paid.product == row.product; });
+  }
 }
 
 void Treasury::evolve(State& state, const InstrumentReported& instrument) {

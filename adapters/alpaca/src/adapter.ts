@@ -26,7 +26,7 @@ import { Streams } from "./streams.js";
 
 const ordersPerPage = 500;
 /** Alpaca charges no commission, and its regulatory fee for a purchase is a small fraction of a cent per share. */
-const stockTerms = { lot: "1", tick: "0.01", currency: "USD", fee_rate: "0" };
+const stockTerms = { lot: "1", tick: "0.01", currency: "USD", fee_rate: "0", min_commission: "0" };
 /** A fractional stop could only be a day order. An order opposite to an open stop is refused as a wash trade. */
 const stopTerms = (takesStops: boolean) => ({ stop_lot: takesStops ? "1" : "0", stop_blocks_opposite: true });
 

@@ -286,6 +286,7 @@ export class CcxtAdapter implements Adapter {
       min_quantity: optional(market.limits.amount?.min),
       min_notional: optional(market.limits.cost?.min),
       fee_rate: this.terms.feeRates.get(symbol),
+      min_commission: "0",
       multiplier: market.swap ? plain(market.contractSize) : undefined,
       base: market.spot ? market.base : undefined,
       currency: market.quote,

@@ -152,6 +152,17 @@ TEST_CASE("Orders show a minimum commission only if their size or the reported r
   }
 }
 
+TEST_CASE("The fee of an earlier tier is no minimum commission") {
+  HeldAccount account;
+  account.rig.venue = scenario::HandVenue(12'000);
+  account.connect(true);
+  account.submit(CommissionsReported{{{ProductId("F"), Ratio::parse("0.012")}}, account.rig.now});
+  account.change({account.holding("F", "1")});
+  account.add("bob", 20'000);
+  account.submit(CommissionsReported{{{ProductId("F"), Ratio::parse("0.006")}}, account.rig.now});
+  CHECK(minimum_known(account, "F") == Money{});
+}
+
 TEST_CASE("The cash cap counts the minimum commission that the broker reports") {
   HeldAccount account;
   const ProductId product("F");
