@@ -80,7 +80,12 @@ Money fee_owed(const TreasuryState& state, const FeeLine& line) {
 
 // Whether `booked` consists of `fees`, and possibly of facts or accruals that the broker has not paid yet.
 bool includes_fees(const TreasuryState& state, Money booked, Money fees) {
-  return state.facts.open.empty() && state.facts.accruals.empty() ? booked == fees : booked >= fees;
+  if (booked <= fees) return booked == fees;
+  // An estimate that becomes unpaid again is not among the open facts.
+  const auto is_unpaid = [](const auto& numbered) {
+    return numbered.second.status != FactStatus::reversed && !numbered.second.paid;
+  };
+  return !state.facts.open.empty() || !state.facts.accruals.empty() || std::ranges::any_of(state.facts.records, is_unpaid);
 }
 
 bool are_fees_payable(const TreasuryState& state) {
