@@ -175,7 +175,7 @@ void add_currency_loan_tasks(ShardReading& reading, const TreasuryState& treasur
         Code::CURRENCY_LOAN, name.text(),
         fmt::format("{} holds {} on a loan of {} {}. It may cost interest, and it offsets the exchange rate's gains and losses.",
                     name.text(), state.product.text(), money_text(-state.foreign->cash, product.minimum_unit), state.currency),
-        fmt::format("{} `tally subscription convert {}`.",
+        fmt::format("{} `tally subscription convert {}`. To keep the loan, write `autoConvert: false` in the plan.",
                     obstacle.empty() ? "To repay it, run" : "It cannot be repaid yet, because " + obstacle + ". Then run",
                     name.text()));
   });

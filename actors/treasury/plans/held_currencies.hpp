@@ -15,7 +15,7 @@ InvestmentPlan plan_as_written(const TreasuryState& state, InvestmentPlan plan);
 
 // Empty if the account can buy the product's currency. Otherwise it has the cause and the remedy.
 std::string conversion_obstacle(const TreasuryState& state, const ProductDefined& product);
-// Whether the investor's plan or an operator has asked a held subscription to borrow.
+// Whether a held subscription was asked to borrow, by its plan or, outside a plan, by an operator.
 bool borrows_by_choice(const TreasuryState& state, const SubscriptionBook& book);
 
 // ---- event handlers ----

@@ -39,9 +39,8 @@ std::string backtest_profile_text(const std::string& profile) {
 std::string shared_terms_yaml(const auto& allocation) {
   const auto limit = [](const std::optional<Money>& amount) { return amount ? amount->text() : "none"; };
   const SubscriptionTerms& terms = allocation.terms;
-  std::string text = fmt::format("lossMax: {}, notionalMax: {}, stopRequired: {}", limit(terms.loss_max),
-                                 limit(terms.notional_max), terms.stop_required);
-  if (allocation.auto_convert) text += ", autoConvert: true";
+  std::string text = fmt::format("lossMax: {}, notionalMax: {}, stopRequired: {}, autoConvert: {}", limit(terms.loss_max),
+                                 limit(terms.notional_max), terms.stop_required, allocation.auto_convert);
   if (!allocation.entry || allocation.entry->type == OrderType::market) return text;
   const EntryTerms& entry = *allocation.entry;
   text += fmt::format(", entry: {{type: {}, ticks: {}, patienceMs: {}, giveUp: {}, timeInForce: {}",
