@@ -68,9 +68,9 @@ void await_broker_connection(const CommandLine& line) {
   std::cerr << "tally: the broker is not connected yet. Run `tally status` for the reason.\n";
 }
 
-bool is_in_connected_dry_run(const CommandLine& line) {
+bool may_be_in_dry_run(const CommandLine& line) {
   const boost::json::value status = ask_broker_service(line, {{"op", "broker_status"}}).at("status");
-  return status.at("connected").as_bool() && !status.at("live").as_bool();
+  return !status.at("connected").as_bool() || !status.at("live").as_bool();
 }
 
 void add_authorization_command(Command command, CommandLine& line, boost::json::object request, const char* changed_text,
@@ -84,7 +84,7 @@ void add_authorization_command(Command command, CommandLine& line, boost::json::
     request["by"] = parsed<OperatorId>(arguments->by, "--by").text();
     request["reason"] = arguments->reason;
     boost::json::object result{{"changed", false}};
-    if (approves && is_in_connected_dry_run(line)) result["preview"] = confirm_waiting_trades(line, arguments->yes);
+    if (approves && may_be_in_dry_run(line)) result["preview"] = confirm_waiting_trades(line, arguments->yes);
     const bool changed = ask_broker_service(line, request).at("changed").as_bool();
     result["changed"] = changed;
     if (line.json)

@@ -145,9 +145,8 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   if (!line.json) {
     print_go_live_steps(plan, options);
     if (!plans.empty())
-      std::cout
-          << "The plans with held parts were copied too, and their investors follow them. Skip step 3 for those investors.\n"
-          << "Their deposits are invested when the dry run ends.\n";
+      std::cout << "The plans with held parts were copied too. Skip step 3 for the investors that `tally plan list` shows.\n"
+                << "Their deposits are invested when the dry run ends.\n";
     return;
   }
   print_json(boost::json::object{{"account", plan.broker.account.text()},
