@@ -9,6 +9,7 @@
 
 #include "actors/investor/plan_step.hpp"
 #include "actors/investor/weights.hpp"
+#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -24,6 +25,14 @@ Money capital_surplus(const Investor::State& state, SubscriptionId name, Money u
   if (surplus < Money{}) return state.lost_traders.contains(name) ? whole_units(surplus, unit).whole : Money{};
   return holding.loss_limit || holding.group ? Money{}
                                              : whole_units(free_cash(stake, stake.position, mark, leverage), unit).whole;
+}
+
+// A lost purchase has reset its part's count of income, so that part's idle cash counts instead.
+Money income_of_parts(const Investor::State& state) {
+  Money sum;
+  for (const auto& [name, holding] : state.holdings)
+    sum += state.lost_traders.contains(name) ? std::max(holding.stake.cash, Money{}) : holding.income;
+  return sum;
 }
 
 // Plans the moves between the free cash and the pockets. A pocket is a group, or a subscription outside any group.
@@ -83,6 +92,12 @@ class CapitalMoves {
 
   void fund_purchases() {
     for (Pocket& pocket : pockets_) add(pocket, -std::min(pocket.surplus, Money{}));
+  }
+
+  // The purchases beyond the lost deposits were paid with the other parts' income, and not with the free cash.
+  void take_income(Money income, Money deposits) {
+    for (const Pocket& pocket : pockets_) deposits -= pocket.added;
+    take_surplus(whole_units(std::min(income, -deposits), unit_).whole, false);
   }
 
   // A pocket outside the plan that has not traded gives last.
@@ -197,6 +212,7 @@ void PlanStep::settle_lost_trades() {
   const Money reserved = row_.reserved + state_.payable + (state_.withdrawal ? state_.withdrawal->asked : Money{});
   if (due_.key.empty()) {
     moves.fund_purchases();
+    if (reinvests_income(moment_.rules) && row_.amount >= Money{}) moves.take_income(income_of_parts(state_), row_.amount);
     moves.cover_overdraft();
     moves.carry_overdraft();
     row_.amount < Money{} ? moves.recall(-row_.amount) : moves.allot_rest(row_.amount, reserved);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/rules/proportion.hpp"
+#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
@@ -144,10 +145,27 @@ class LostHistory {
     }
   }
 
+  // Whether the resizes without a payment are purchases with the cash of the open parts. A rebalance would use the free cash too.
+  bool is_paid_by_income() const {
+    if (!reinvests_income(state_.rules)) return false;
+    Money cash;
+    for (const SubscriptionId name : state_.accounts[index_].subscriptions)
+      if (const Stake stake = stake_of(state_, state_.book_of(name)); stake.position != Quantity{})
+        cash += stake.cash + (stake.foreign ? converted(stake, stake.foreign->cash) : Money{});
+    for (const Trade& trade : trades_) {
+      if (trade.is_for_payment)
+        cash -= converted(stake_of(state_, *trade.book), trade.cash);
+      else if (!trade.resizes() || !trade.increases() || trade.after < Quantity{})
+        return false;
+    }
+    return cash >= Money{};
+  }
+
   // The newest rebalance has overridden all earlier payouts. A payout that left open positions alone took only free cash.
   void add_payouts_and_rebalance(std::vector<LostFlow>& flows) const {
+    const bool only_reinvests = is_paid_by_income();
     for (const Trade& trade : trades_)
-      if (trade.resizes() && !trade.is_for_payment) flows = {{trade.key, {investor_}, trade.at}};
+      if (trade.resizes() && !trade.is_for_payment && !only_reinvests) flows = {{trade.key, {investor_}, trade.at}};
     const Time rebalanced_at = flows.empty() ? Time{} : flows.front().at;
     for (const Payment& payment : payments_) {
       if (payment.amount >= Money{} || payment.is_after_hold || payment.at < rebalanced_at) continue;

@@ -514,3 +514,27 @@ TEST_CASE_METHOD(RestoredAccount, "A new investor's dated deposit needs a second
         "");
   CHECK(local_date_text(treasury(), rig.last<InvestorLedgerUpdated>().value_at.value_or(Time{})) == "2024-01-01");
 }
+
+TEST_CASE_METHOD(RestoredAccount, "A lost reinvestment is no rebalance, and spends no kept cash") {
+  const DepositFunds kept{key(), bob, Money::whole(5'000)};
+  submit(KeepCash{key(), ada, bob, kept.key});
+  *balance += kept.amount;
+  run(kept);
+  reconcile();
+  AccountFact dividend{FactKind::dividend, rig.now, ProductId("A")};
+  dividend.per_unit = Money::whole(5);
+  *balance += Money::whole(300);
+  REQUIRE(run(BookFact{key(), ada, dividend}) == "");
+  reconcile();
+  back_up();
+  run(ReinvestIncome{key(), ada, main});
+  reconcile();
+  const std::string before = holds();
+  REQUIRE(before == "62 A, 41 B, 5000 free");
+  restore();
+  assign_all_to("bob");
+  pass(10);
+  CHECK_FALSE(is_on_hold());
+  CHECK(holds() == before);
+  check_settled();
+}
