@@ -1333,6 +1333,7 @@ export interface PlanRow {
   cash_weight: Decimal;
   investors: string[];
   differing: string[];
+  reinvest?: boolean;
 }
 
 export interface PlanTable {
