@@ -6,8 +6,11 @@ import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/com
 import { WhenLoaded } from '../parts/shown';
 import { is_closable, next_periods, period_title, skipped_months } from '../periods';
 import { post_to_account, useRequest } from '../request';
+import { useCondition } from '../status';
+import { pending_tasks } from '../tasks';
 import { date_in, ms_of } from '../time';
 import { useWatch } from '../watch';
+import { CollectFees } from './income_and_fees';
 
 const nothing_to_close = 'There is nothing to close until the account has a deposit and a price.';
 
@@ -36,9 +39,19 @@ export function ClosePeriod({ close }: { close: () => void }): JSX.Element {
     const remarks = seal.note === body.note ? [] : [`Every statement has this note: ${seal.note}`];
     return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks };
   });
+  const unpaid = pending_tasks(useCondition()).find(({ code }) => code === 'FEES_UNPAID');
+  const [debtor, collect_from] = useState<string>();
+  if (debtor) return <CollectFees of={debtor} close={close} />;
   return (
     <CommandDialog
       title="Close a period"
+      afterwards={
+        unpaid && (
+          <p>
+            Some investors have no cash for their fees. <button onClick={() => collect_from(unpaid.subject)}>Collect fees…</button>
+          </p>
+        )
+      }
       summary={is_complete && question + (skipped_text && ` ${skipped_text} can then never be closed.`)}
       confirm="Confirm closing"
       request={request}

@@ -96,6 +96,7 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
   const [consents, set_consents] = useState(false);
   const needs_consent = (amount?: string): boolean => amount !== undefined && compare(amount, available) > 0;
   const has_positions = statement.subscriptions.some(({ position }) => sign(position) !== 0);
+  const has_fractions = statement.subscriptions.some(({ position }) => position.includes('.'));
   const tracked = useWatch('transfers/policy').row?.enabled;
   const [typed_payee, set_payee] = useState('');
   const payee = typed_payee.trim();
@@ -125,6 +126,9 @@ export function WithdrawalDialog({ of: statement, close }: { of: StatementRow; c
               : !needs_consent(value) &&
                 compare(value, withdrawable) > 0 &&
                 ' It includes idle cash of the subscriptions, so their next positions are smaller. If the withdrawal is cancelled, the manager must allocate that cash again.'}
+          {consents && !date && is_operator(me) && has_fractions && (
+            <> If the broker cannot sell a fraction of a share, the other holders buy it, or their own fractions are sold with it.</>
+          )}
         </>
       )}
       confirm="Confirm withdrawal"
