@@ -138,7 +138,11 @@ void PlanStep::sell_for_rebalance() {
     if (!holding.plan || !holding.terms.active) outside_fees = std::min(outside_fees + holding.stake.payable, owed);
   const bool plan_covers_debts = std::ranges::any_of(portfolio_.parts, &Part::is_active) && movable >= outside_fees;
 
-  const PlanAllocation allocation = rebalanced(spare - (plan_covers_debts ? outside_fees : Money{}));
+  PlanAllocation allocation = rebalanced(spare - (plan_covers_debts ? outside_fees : Money{}));
+  Money paid_equity = tolerated_overdraft(state_, row_.amount);
+  for (const AllocationPart& share : allocation.parts) paid_equity += share.equity - share.locked;
+  if (paid_equity < Money{} && reinvests_income(moment_.rules))  // the rule would keep the lots that announced income covers
+    for (AllocationPart& share : allocation.parts) share.lots = share.held < share.lots_min ? share.held : 0;
   request_.keeps_lots = !allocation.trades();
   request_.settled_distance = settled_distance_of(allocation.parts);
 
