@@ -101,7 +101,7 @@ TEST_CASE_METHOD(SavingAccount, "Nothing is sold for a few cents of fees, or whi
   set_fee();
   move("A", is_small ? "100.05" : "120");
   REQUIRE(unpaid_fees(treasury(), bob) > Money{});
-  if (!is_small) submit(InvariantBroken{"a test", {}, rig.now});
+  if (!is_small) submit(InvariantBroken{"a test", {{Treasury::kind, rig.shard()}}, rig.now});
   CHECK(collect() == (is_small ? "" : "INVARIANT_BROKEN"));
   CHECK(holds() == "60 A, 40 B, 0 free");
 }

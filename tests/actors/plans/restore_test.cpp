@@ -521,16 +521,18 @@ TEST_CASE_METHOD(RestoredAccount, "A lost reinvestment is no rebalance, and spen
   *balance += kept.amount;
   run(kept);
   reconcile();
-  AccountFact dividend{FactKind::dividend, rig.now, ProductId("A")};
-  dividend.per_unit = Money::whole(5);
-  *balance += Money::whole(300);
-  REQUIRE(run(BookFact{key(), ada, dividend}) == "");
+  for (const char* product : {"A", "B"}) {
+    AccountFact dividend{FactKind::dividend, rig.now, ProductId(product)};
+    dividend.per_unit = Money::whole(1);
+    REQUIRE(run(BookFact{key(), ada, dividend}) == "");
+  }
+  *balance += Money::whole(100);
   reconcile();
   back_up();
   run(ReinvestIncome{key(), ada, main});
   reconcile();
   const std::string before = holds();
-  REQUIRE(before == "62 A, 41 B, 5000 free");
+  REQUIRE(before == "61 A, 40 B, 5000 free");
   restore();
   assign_all_to("bob");
   pass(10);
