@@ -25,6 +25,9 @@ PlanLedger plan_ledger_of(const AccountingOracle& oracle) {
           [&](InvestorId id) {
             return oracle.investors().contains(id) ? oracle.investors().at(id).cash - oracle.investors().at(id).receivable
                                                    : Money{};
+          },
+          [&](SubscriptionId id) {
+            return oracle.subscriptions().at(id).receivable + oracle.in_dollars(oracle.subscriptions().at(id).receivable_euros);
           }};
 }
 
@@ -300,6 +303,11 @@ void AccountingWorld::check_event(const Message& event) {
       violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
   }
   if (const auto* add = std::get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
+  if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split)
+    for (const ConvertedRow& row : split->rows)
+      if (abs(row.before) < accounting_universe().definition(split->product).lot) split_dust_.insert(row.subscription);
+  if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->open != Quantity{})
+    split_dust_.erase(intent->intent.subscription);
   if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && !converted->into.empty())
     prices_outdated_ = true;
   if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
@@ -375,7 +383,7 @@ void AccountingWorld::check_slots() const {
   for (const auto& [subscription, group] : members_) {
     const AccountingOracle::Holding& member = oracle_.subscriptions().at(subscription);
     const bool takes_slot = abs(member.position) >= accounting_universe().definition(member.product).lot;  // dust takes none
-    if (takes_slot && ++held[group] > peak_slot_limits_.at(group))
+    if (takes_slot && !split_dust_.contains(subscription) && ++held[group] > peak_slot_limits_.at(group))
       violate("a group holds no more products than it has slots", group, "holds", std::to_string(held[group]));
   }
 }

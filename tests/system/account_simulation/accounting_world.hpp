@@ -111,6 +111,7 @@ class AccountingWorld {
   std::map<std::uint64_t, std::set<OperatorId>> approvers_;
   std::map<GroupId, GroupUpdated> groups_;
   std::map<GroupId, std::int64_t> peak_slot_limits_;
+  std::set<SubscriptionId> split_dust_;  // a split may have made it a lot, although the subscription has entered nothing
   std::map<SubscriptionId, GroupId> members_;
   bool awaits_closing_marks_ = false;
   bool charge_deferred_ = false;

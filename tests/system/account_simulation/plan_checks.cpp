@@ -236,6 +236,9 @@ void PlanChecks::record_starting_equities(DepositAllocation& allocation) const {
       allocation.cash.reset();
   for (PartAllocation& share : allocation.shares) {
     share.equity = equity_of(allocation.investor, share.part);
+    if (share.equity)  // new money buys nothing with income that is only announced
+      for (const SubscriptionId member : members_of(allocation.investor, share.part).value_or(std::vector<SubscriptionId>()))
+        *share.equity -= std::clamp(ledger_.equity(member), Money{}, ledger_.receivables(member));
     for (const auto& [subscription, holding] : holdings_) {  // such lots count for the part if they may move into it
       const SubscriptionUpdated& other = holding.terms;
       const auto is_its_part = [&](const PartAllocation& one) {

@@ -15,6 +15,7 @@ struct PlanLedger {
   std::function<Quantity(SubscriptionId)> position;
   std::function<Money(SubscriptionId)> equity;
   std::function<Money(InvestorId)> free_cash;  // with the groups' pools, and without receivables
+  std::function<Money(SubscriptionId)> receivables = [](SubscriptionId) { return Money{}; };
 };
 
 class PlanChecks {

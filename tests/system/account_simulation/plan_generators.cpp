@@ -203,7 +203,8 @@ void collect_fees(AccountingWorld& world, Random& random) {
   if (random.chance(30)) command.plan = some_plan(random);
   if (random.chance(command.plan.empty() ? 30 : 5)) command.investor = some_member(random);
   if (random.chance(90)) publish_prices(world);
-  if (random.chance(70)) world.command(ChargeFees{world.next_key(), universe().operator_name});
+  if (random.chance(70))
+    std::ranges::find(accounting_generators(), "charge fees", &AccountingGenerator::name)->generate(world, random);
   world.command(command);
   if (random.chance(20)) world.command(command);
   if (random.chance(50)) world.fill_and_deliver();
