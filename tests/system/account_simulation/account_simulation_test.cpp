@@ -84,6 +84,9 @@ void run_with_coverage(SeedRange range, const std::string& test, std::uint64_t s
 void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached(produced_by(generators(), 1), 3);
   check_reached({"crash", "transfer arrives", "wire fee", "payout held: MARKET_CLOSED"}, seeds / 20);
+  check_reached({"halt with a cause: TRADING_HALTED", "halt with a cause: DRAWDOWN_EXCEEDED",
+                 "halt with a cause: DAILY_LOSS_PAUSE", "halt with a cause: DAILY_LOSS_EXCEEDED"},
+                2);
   check_reached({"exit held back", "exit beside a stalled order", "peak reset", "CLOCK_UNCHECKED"}, 2);
   check_reached(
       {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
@@ -169,6 +172,7 @@ void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t 
 void check_payment_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached({"posted by the balance", "balance explained by transfers", "When the broker shows it"}, seeds);
   check_reached({"follower checked"}, seeds / 4);
+  check_reached({"reduced payout checked"}, 2);
   check_reached({"crash", "payout held: MARKET_CLOSED", "small loss", "large loss", "interest moves", "refund moves",
                  "payout confirmed early", "LeaverPayoutDue", "DEPOSIT_DUPLICATE", "If the bank took a fee",
                  "If both are one payment", "If you recorded a wrong amount", "If it will not arrive", "If you have already sent",

@@ -17,6 +17,15 @@ bool is_fee_of_manager(FactKind kind) {
   return kind == FactKind::management_fee || kind == FactKind::performance_fee || kind == FactKind::provider_share;
 }
 
+// Each conversion is rounded, in either direction.
+Bounds<Money> dollar_bounds(Bounds<Money> euros, const PriceBounds& prices) {
+  if (euros.low == Money{} && euros.high == Money{}) return {};
+  const auto at_rate = [](Money amount, Price rate) { return fraction_of(amount, rate.units(), Price::whole(1).units()); };
+  const auto [low, high] = prices.at(euro_pair);
+  return {std::min(at_rate(euros.low, low), at_rate(euros.low, high)) - Money::from_units(1),
+          std::max(at_rate(euros.high, low), at_rate(euros.high, high)) + Money::from_units(1)};
+}
+
 }  // namespace
 
 // ---- values
@@ -50,6 +59,51 @@ Money AccountingOracle::total_equity() const {
   Money sum;
   for (const auto& [investor, holding] : investors_) sum += equity(investor);
   return sum;
+}
+
+// In the product's currency.
+Bounds<Money> AccountingOracle::position_value(const Holding& holding, const PriceBounds& prices) const {
+  if (holding.position == Quantity{}) return {};
+  const auto found = prices.find(holding.product);
+  const Price mark = marks_.at(holding.product).first;
+  const auto [low, high] = found == prices.end() ? Bounds<Price>{mark, mark} : found->second;
+  const auto [least, most] =
+      std::minmax({traded_value(holding.product, low, holding.position), traded_value(holding.product, high, holding.position)});
+  return {least, most};
+}
+
+Bounds<Money> AccountingOracle::total_equity(const PriceBounds& prices) const {
+  Money cash;
+  for (const auto& [investor, holding] : investors_) cash += holding.cash;
+  Bounds<Money> sum{cash, cash};
+  for (const auto& [id, holding] : subscriptions_) {
+    Bounds<Money> value = position_value(holding, prices);
+    if (holding.product == euro_share) value = dollar_bounds({holding.euros + value.low, holding.euros + value.high}, prices);
+    sum = {sum.low + holding.cash + value.low, sum.high + holding.cash + value.high};
+  }
+  return sum;
+}
+
+// The proceeds of a short sale and the notional of a margined product are not part of a cash balance, and nor are receivables.
+Borrowed AccountingOracle::borrowed_max(InvestorId investor, PriceBounds prices) const {
+  for (auto& [product, price] : prices) price.include(marks_.at(product).first);  // a later input may record the day's last price
+  Borrowed borrowed;
+  Money dollars = investors_.at(investor).cash - investors_.at(investor).receivable;
+  for (const auto& [id, holding] : subscriptions_) {
+    if (holding.investor != investor) continue;
+    const ProductDefined& product = accounting_universe().definition(holding.product);
+    const Money value = position_value(holding, prices).low;
+    const Money short_value = product.contract || product.margin ? Money{} : std::max(-value, Money{});
+    dollars += holding.cash - holding.receivable;
+    if (holding.product == euro_share) {
+      borrowed.euros += short_value + std::max(short_value - holding.euros + holding.receivable_euros, Money{});
+    } else {
+      dollars += product.margin ? value : -short_value;
+      borrowed.dollars += short_value;
+    }
+  }
+  borrowed.dollars += std::max(-dollars, Money{});
+  return borrowed;
 }
 
 // ---- events

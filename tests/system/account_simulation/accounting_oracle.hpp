@@ -8,6 +8,8 @@
 #include <set>
 
 #include "tests/system/account_simulation/accounting_broker.hpp"
+#include "tests/system/account_simulation/hold_bounds.hpp"
+#include "tests/system/account_simulation/recorded_prices.hpp"
 
 namespace tally::account_simulation {
 
@@ -53,6 +55,9 @@ class AccountingOracle {
   Money equity(InvestorId investor) const;
   Money receivables(InvestorId investor) const;
   Money total_equity() const;
+  Bounds<Money> total_equity(const PriceBounds& prices) const;
+  // The most that the investor's short positions and debit balances may be worth at these prices.
+  Borrowed borrowed_max(InvestorId investor, PriceBounds prices) const;
 
  private:
   using FactKey = std::pair<ProductId, Time>;
@@ -72,6 +77,7 @@ class AccountingOracle {
     Money fee;
   };
 
+  Bounds<Money> position_value(const Holding& holding, const PriceBounds& prices) const;
   void on_trade(const SplitRow& row, ProductId product, Price price, Time at);
   void on_fill(const FillSplit& split);
   void on_cash(const CashAttributed& attributed);

@@ -41,7 +41,7 @@ AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
       oracle_(broker_),
       fees_(oracle_, accrues() ? &accruals_ : nullptr),
       views_(node_.journal(), node_.mirror(), oracle_),
-      plans_(scenario, accounting_universe(), plan_ledger_of(oracle_), log) {}
+      plans_(scenario, accounting_universe(), plan_ledger_of(oracle_), dust_, log) {}
 
 // ---- a run
 
@@ -207,6 +207,8 @@ void AccountingWorld::advance(std::int64_t ns) {
       if (!accrues() || !fees_.awaits_closing_prices()) accruals_.check();
       accruals_.end_day(midnight);
       fees_.end_day(midnight);
+      for (const auto& [investor, book] : oracle_.investors())
+        reserves_.end_day(investor, oracle_.borrowed_max(investor, prices_.current()));
       if (std::exchange(awaits_closing_marks_, false)) {  // a node records this together with the day's end
         run_deadlines(next + -ns_per_ms, true);
         submit(ClosingMarksAwaited{midnight});
@@ -247,6 +249,17 @@ bool AccountingWorld::has_open_withdrawal() {
   return std::ranges::any_of(views_.statement().investors, waits);
 }
 
+// The broker is reliable, so no cash is missing and no cost is unassigned.
+HoldCauses AccountingWorld::hold_causes() const {
+  HoldCauses causes;
+  for (const auto& [investor, book] : oracle_.investors())
+    causes.investors[investor] = {oracle_.equity(investor), reserves_.reserve_max(investor, broker_.price(euro_pair))};
+  for (const auto& [investor, amount] : written_off_) causes.investors[investor].own += std::max(amount, Money{});
+  for (const auto& [number, transfer] : transfers_)
+    if (transfer.is_recorded_deposit() && transfer.is_open()) causes.investors[transfer.investor].own += transfer.amount;
+  return causes;
+}
+
 // Reserves the present time for a fact. Returns false if the product has ended, or had this kind of fact within `spacing_ns`.
 bool AccountingWorld::try_reserve_fact_time(FactKind kind, ProductId product, std::int64_t spacing_ns) {
   Time& newest = newest_facts_[{kind, product}];
@@ -270,6 +283,10 @@ bool AccountingWorld::check_new_entries() {
       plans_.on_event(event.body);
       oracle_.on_event(event.body, entry->at);
       accruals_.on_event(event.body, entry->at);
+      prices_.on_event(event.body);
+      dust_.on_event(event.body);
+      halt_checks_.on_event(event.body, now_);
+      reserves_.on_event(event.body);
       check_event(event.body);
       entry_checks_.on_event(event.body, entry->at);
       broker_.on_account_event(event.body);
@@ -281,6 +298,8 @@ bool AccountingWorld::check_new_entries() {
   check_slots();
   entry_checks_.check_between_inputs(node_);
   plans_.check_between_inputs();
+  dust_.forget_earlier_minimums();
+  halt_checks_.forget_earlier_losses();
   return accepted;
 }
 
@@ -292,6 +311,11 @@ void AccountingWorld::check_event(const Message& event) {
             drift->cause);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_entry(*intent);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) check_transfer(*transfer);
+  if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_[written->investor] += written->amount;
+  if (const auto* deposit = std::get_if<InvestorLedgerUpdated>(&event);
+      deposit && deposit->reason == LedgerReason::deposit && deposit->amount > Money{})
+    written_off_.erase(deposit->investor);
+  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
   // A fact may trigger an investor's own loss limit, whose exit is ordered like a withdrawal's.
   if (const auto* order = std::get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++order_count_;
   if (const auto* attributed = std::get_if<CashAttributed>(&event); attributed && accrues()) on_accrual(*attributed);

@@ -7,7 +7,9 @@
 #include "tests/system/account_simulation/accounting_views.hpp"
 #include "tests/system/account_simulation/entry_checks.hpp"
 #include "tests/system/account_simulation/fee_checks.hpp"
+#include "tests/system/account_simulation/halt_checks.hpp"
 #include "tests/system/account_simulation/history_log.hpp"
+#include "tests/system/account_simulation/hold_bounds.hpp"
 #include "tests/system/account_simulation/plan_checks.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 
@@ -66,6 +68,7 @@ class AccountingWorld {
   bool accrues() const { return scenario_.seed % 3 == 0; }  // whether interest and borrow fees accrue daily
   bool is_idle();                                           // no intent and no withdrawal is open
   bool has_open_withdrawal();
+  HoldCauses hold_causes() const;
   std::uint64_t last_resume_request() const { return last_resume_request_; }
   bool charge_was_deferred() const { return charge_deferred_; }
 
@@ -92,6 +95,10 @@ class AccountingWorld {
   FeeChecks fees_;
   AccountingViews views_;
   EntryChecks entry_checks_{log_};
+  RecordedPrices prices_;
+  DustChecks dust_{accounting_universe(), prices_, [](ProductId) { return false; }, log_};  // the broker allows short sales
+  HaltChecks halt_checks_{prices_, [this](const PriceBounds& prices) { return oracle_.total_equity(prices); }, log_};
+  ReserveBounds reserves_;
   PlanChecks plans_;
 
   Time reconciles_until_;
@@ -104,7 +111,8 @@ class AccountingWorld {
   std::vector<Message> commands_;
   std::map<SubscriptionId, Ratio> leverage_;
   std::map<SubscriptionId, Money> loss_limits_;
-  std::map<std::string, Money> accrued_;  // by currency; not posted yet
+  std::map<InvestorId, Money> written_off_;  // since their last deposit
+  std::map<std::string, Money> accrued_;     // by currency; not posted yet
   std::map<std::uint64_t, Transfer> transfers_;
   TransferPolicy policy_;
   std::map<IdempotencyKey, OperatorId> needs_approval_;  // large withdrawals, with their requesters

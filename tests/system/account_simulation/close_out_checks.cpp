@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/given_back.hpp"
-
 namespace tally::account_simulation {
 
 void CloseOutChecks::on_event(const Message& event) {
@@ -20,8 +18,6 @@ void CloseOutChecks::on_event(const Message& event) {
         std::max(holdings_.at(moved->move->from).entry_leverage, receiver.side != 0 ? receiver.entry_leverage : Ratio{});
     return;
   }
-  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
-    holdings_.at(released->intent.subscription).refused_as_dust = abs(released->quantity);
   for (auto& [subscription, holding] : holdings_) {
     const Ratio moved_leverage = std::exchange(holding.moved_leverage, {});
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
@@ -75,8 +71,7 @@ void CloseOutChecks::check_between_inputs() const {
 bool CloseOutChecks::has_open_exit() const {
   return std::ranges::any_of(holdings_, [&](const auto& holding) {
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(holding.first);
-    const Quantity rest = multiple_of(abs(book.balances.position(book.product)), universe().definition(book.product).lot);
-    return holding.second.is_being_closed && rest > holding.second.refused_as_dust;
+    return holding.second.is_being_closed && !dust_.is_dust(holding.first, book.product, book.balances.position(book.product));
   });
 }
 

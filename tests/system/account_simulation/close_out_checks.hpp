@@ -2,6 +2,7 @@
 // acts at once, and its exits complete.
 #pragma once
 
+#include "tests/system/account_simulation/dust_checks.hpp"
 #include "tests/system/account_simulation/oracle.hpp"
 
 namespace tally::account_simulation {
@@ -11,7 +12,8 @@ class CloseOutChecks {
   // The close-out level, in percent of the required margin. It is higher than the default, so that more histories reach it.
   static constexpr int level_percent = 70;
 
-  CloseOutChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+  CloseOutChecks(const ModelBroker& broker, const Oracle& oracle, const DustChecks& dust)
+      : broker_(broker), oracle_(oracle), dust_(dust) {}
 
   // Call after the oracle has taken the event.
   void on_event(const Message& event);
@@ -26,8 +28,7 @@ class CloseOutChecks {
     Ratio entry_leverage{};
     int side = 0;
     bool is_being_closed = false;
-    Quantity refused_as_dust{};  // an exit of this size was below the broker's minimum
-    Ratio moved_leverage{};      // of the lots that the next event brings
+    Ratio moved_leverage{};  // of the lots that the next event brings
   };
   struct MarginCover {
     Money excess{};     // equity above the close-out level
@@ -39,6 +40,7 @@ class CloseOutChecks {
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
+  const DustChecks& dust_;
   std::map<SubscriptionId, Holding> holdings_;
   std::map<InvestorId, MarginStatus> statuses_;
 };

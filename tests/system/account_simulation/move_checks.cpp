@@ -24,8 +24,7 @@ void PlanChecks::check_move(const LotMove& move) {
                                                               : "surplus lots moved");
   if (move.stop || giver.stop_level) log_.coverage.count("lots moved beside a stop");
   // A rebalance enters a flattened held part again, although its exit may have left dust.
-  if (followed.first == holding_source() && !receiver.stays_flat && abs(ledger_.position(move.to)) <= receiver.refused_as_dust)
-    receiver.exit_side = 0;
+  if (followed.first == holding_source() && !receiver.stays_flat && holds_only_dust(move.to)) receiver.exit_side = 0;
   if (side_of(move.to) != 0) return;
   if (!entity_has_stopped_ && (receiver.stays_flat || stopped_out_.contains(followed)))
     violate("no plan enters for a subscription that is flat by choice or after a stop", move.to, move.key);

@@ -29,6 +29,10 @@ bool Oracle::holds(InvestorId investor, ProductId product) const {
   });
 }
 
+bool Oracle::has_short_position(ProductId product) const {
+  return std::ranges::any_of(subscriptions_, [&](const auto& one) { return one.second.balances.position(product) < Quantity{}; });
+}
+
 bool Oracle::has_position_drift(ProductId product) const {
   return std::ranges::any_of(
       drifts_, [&](const auto& one) { return one.second.kind == DriftKind::position && one.second.product == product; });
@@ -46,6 +50,23 @@ Money Oracle::equity(InvestorId investor) const {
   for (const auto& [id, book] : subscriptions_)
     if (book.investor == investor) sum += equity(book);
   return sum;
+}
+
+Bounds<Money> Oracle::total_equity(const PriceBounds& prices) const {
+  Balances account = total_;
+  for (const ExecutionId& execution : unallocated_fills_) {
+    const BrokerTrade& trade = *broker_.trade(execution);
+    const ExecutionReported& report = trade.report;
+    account.add(report.product, trade.gross() - trade.fee_in_kind,
+                -market_value(report.product, report.last_price, trade.gross()) - report.fee);
+  }
+  Bounds<Money> equity{account.cash, account.cash};
+  for (const auto& [product, quantity] : account.positions) {
+    const auto [low, high] = prices.at(product);
+    const auto [least, most] = std::minmax({market_value(product, low, quantity), market_value(product, high, quantity)});
+    equity = {equity.low + least, equity.high + most};
+  }
+  return equity;
 }
 
 std::map<SubscriptionId, Money> Oracle::shares_of(const VenueFactReported& fact) const {
@@ -80,6 +101,7 @@ void Oracle::on_event(const Message& event, Time at) {
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return on_internal_cross(*cross, at);
   if (const auto* corrected = std::get_if<FillCorrected>(&event)) return on_correction(*corrected, at);
   if (const auto* resolved = std::get_if<DriftResolved>(&event)) return on_resolution(*resolved);
+  if (const auto* fill = std::get_if<OrderFilled>(&event)) unallocated_fills_.insert(fill->execution);
   if (const auto* drift = std::get_if<DriftDetected>(&event)) drifts_[drift->drift] = *drift;
   if (const auto* intent = std::get_if<IntentCreated>(&event))
     intents_[intent->intent] = {intent->product, intent->close + intent->open};
@@ -174,6 +196,7 @@ void Oracle::on_fill(const FillSplit& split) {
     violate(invariant, split.execution, "is no new trade");
   const ProductId product = trade->report.product;
   const Price price = trade->report.last_price;
+  unallocated_fills_.erase(split.execution);
 
   Quantity net;
   for (const SplitRow& row : split.rows) net += row.quantity;

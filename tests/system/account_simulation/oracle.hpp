@@ -8,6 +8,7 @@
 #include <set>
 
 #include "tests/system/account_simulation/model_broker.hpp"
+#include "tests/system/account_simulation/recorded_prices.hpp"
 
 namespace tally::account_simulation {
 
@@ -42,11 +43,14 @@ class Oracle {
   const Balances& total() const { return total_; }
   bool owns(InvestorId investor, SubscriptionId subscription) const;
   bool holds(InvestorId investor, ProductId product) const;
+  bool has_short_position(ProductId product) const;
   bool has_position_drift(ProductId product) const;
 
   // Equity at the broker's current prices.
   Money equity(const SubscriptionBook& book) const;
   Money equity(InvestorId investor) const;
+  // The whole account's equity at these prices, with the fills that were reported and are not allocated yet.
+  Bounds<Money> total_equity(const PriceBounds& prices) const;
   // Each subscription's share of a payment that the broker reported, such as a dividend, by its position at that time. Empty if
   // the shares are ambiguous.
   std::map<SubscriptionId, Money> shares_of(const VenueFactReported& fact) const;
@@ -103,6 +107,7 @@ class Oracle {
   std::map<IntentId, OpenIntent> intents_;
   std::map<BatchId, std::map<IntentId, OpenIntent>> stop_rows_;  // the owners of each protective stop order
   std::map<ExecutionId, BookedFill> fills_;
+  std::set<ExecutionId> unallocated_fills_;
   std::map<ProductId, Price> mids_;
   std::vector<PositionChange> position_history_;
   std::set<ProductId> restated_products_;  // products in which a bust or an assignment has changed a position

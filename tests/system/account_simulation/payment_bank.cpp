@@ -46,4 +46,15 @@ bool PaymentBank::is_balance_explained() const {
   });
 }
 
+// The balance is highest if every pending or announced deposit has arrived, and no pending payout has left.
+Money PaymentBank::suspense_max() const {
+  if (is_balance_explained()) return {};
+  Money highest;
+  for (const Movement& movement : movements_) {
+    if (movement.kind != MovementKind::payout || !movement.pending) highest += movement.booked;
+    if (movement.announced) highest += movement.amount;
+  }
+  return std::max(highest - balance_, Money{});
+}
+
 }  // namespace tally::account_simulation

@@ -53,6 +53,8 @@ class PaymentBank {
   const std::map<InvestorId, Money>& equities() const { return equities_; }
   // Whether the books and whole transfers account for the balance. A payout does not explain cash that was missing before it.
   bool is_balance_explained() const;
+  // The most that may be missing, for somebody who sees only the books, the open transfers and the balance.
+  Money suspense_max() const;
 
  private:
   std::deque<Movement> movements_;

@@ -114,12 +114,22 @@ void PaymentWorld::pass_hours(std::int64_t hours) {
   for (const Time until = now_ + hours * 3'600 * ns_per_s; now_ < until;) {
     Time next = std::min(until, Time{(now_.ns / ns_per_day + 1) * ns_per_day});
     if (const auto deadline = node_.next_deadline()) next = std::min(next, deadline->at);
+    if (next.ns / ns_per_day > now_.ns / ns_per_day) end_day();
     now_ = std::max(now_, next);
     bank_.move_due(now_, log_);
     publish_market();
     node_.run_due_inputs();
     check_new_entries();
     deliver_reports();
+  }
+}
+
+// An investor is in debit if an invested deposit was reversed.
+void PaymentWorld::end_day() {
+  for (const InvestorStatement& line : read_model_.statement().investors) {
+    Money debit = -line.virtual_capital;
+    for (const SubscriptionStatement& part : line.subscriptions) debit += notional(constant_price, part.position);
+    reserves_.end_day(line.investor, {std::max(debit, Money{})});
   }
 }
 
@@ -240,19 +250,18 @@ void PaymentWorld::on_event(const Message& event) {
     reconciled_equity_ = {};
     for (const Movement& movement : bank_.movements()) reconciled_equity_ += movement.booked;
     was_explained_ = bank_.is_balance_explained();
+    if (completed->cash) suspense_max_ = bank_.suspense_max();
+    if (completed->cash && was_explained_) income_.clear();
   }
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
     if (command_movement_) command_movement_->booked += cash->broker_cash;
     for (const CashRow& row : cash->rows) unplanned_ += row.investor == plan_follower() ? abs(row.amount()) : Money{};
+    for (const CashRow& row : cash->rows) income_[row.investor] += std::max(row.amount(), Money{});
     if (cash->kind == FactKind::interest)
       for (const CashRow& row : cash->rows) bank_.share_interest(row.investor, row.amount());
   }
-  if (const auto* cleared = std::get_if<PayoutCleared>(&event); cleared && cleared->held_back > Money{})
-    withdrawals_reduced_by_holds_.insert(cleared->key);
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event); settled && settled->paid < settled->asked)
-    if (!has_left(settled->investor) && !withdrawals_reduced_by_holds_.contains(settled->key) &&
-        statement_for(settled->investor).virtual_capital >= Money::whole(1))
-      violate("a withdrawal is paid in full unless money is held back", settled->investor, "got", settled->paid);
+  reserves_.on_event(event);
+  if (const auto* settled = std::get_if<WithdrawalSettled>(&event)) check_payout(*settled);
   const auto* alert = std::get_if<AlertTriggered>(&event);
   if (alert && alert->rule == Code::VENUE_UNREACHABLE && !is_reachable_) return;
   if (alert && alert->severity == Severity::critical && alert->rule != Code::CASH_MISSING && alert->rule != Code::NEGATIVE_EQUITY)
@@ -324,6 +333,36 @@ void PaymentWorld::check_reconciliation() {
       violate(invariant, line.investor, "is held:", line.withdrawal_hold, line.unconfirmed_income);
 }
 
+// Booked income is unconfirmed as far as cash may be missing.
+HoldCauses PaymentWorld::hold_causes() {
+  HoldCauses causes{.shared = suspense_max_};
+  for (const InvestorStatement& line : read_model_.statement().investors)
+    causes.investors[line.investor] = {line.virtual_capital,
+                                       reserves_.reserve_max(line.investor) + std::min(income_[line.investor], suspense_max_)};
+  for (const Movement& movement : bank_.movements())
+    if (movement.kind == MovementKind::deposit && movement.pending) causes.investors[movement.owner].own += movement.booked;
+  return causes;
+}
+
+// Compares the equity that a payout leaves with the bank's record: it covers the deposits that have not arrived, and if the
+// payout falls short, it is no more than may be held back.
+void PaymentWorld::check_payout(const WithdrawalSettled& settled) {
+  const Money left = statement_for(settled.investor).virtual_capital;
+  Money unreceived;
+  for (const Movement& movement : bank_.movements())
+    if (movement.kind == MovementKind::deposit && movement.owner == settled.investor &&
+        (!movement.moved || movement.is_mistyped()))
+      unreceived += movement.booked;
+  if (settled.paid > Money{} && left < unreceived)
+    violate("a deposit is held back from its investor until it is posted", settled.investor, "keeps", left, "of", unreceived);
+  if (settled.paid == settled.asked || has_left(settled.investor)) return;
+  const Money held_back_max = hold_causes().held_back_max(settled.investor);
+  if (left >= held_back_max + Money::whole(1))
+    violate("a withdrawal is paid in full unless money is held back", settled.investor, "got", settled.paid, "and keeps", left,
+            "instead of at most", held_back_max);
+  if (held_back_max > Money{}) log_.coverage.count("reduced payout checked");
+}
+
 // Checks that the bank balance covers everything that the investors could withdraw. An unrecorded credit or a payout that was
 // confirmed early can hide a loss from any reconciliation, so both count towards that balance.
 void PaymentWorld::check_holds(const AccountStatement& statement) {
@@ -336,7 +375,9 @@ void PaymentWorld::check_holds(const AccountStatement& statement) {
     if (!movement.moved || movement.is_mistyped()) unreceived_deposits[movement.owner] += movement.booked;
     if (movement.pending) pending[movement.owner] += movement.booked;
   }
+  const HoldCauses causes = hold_causes();
   for (const InvestorStatement& line : statement.investors) {
+    causes.check(line.investor, line.held_back);
     const Money claim = std::max(line.virtual_capital - line.held_back, Money{});
     if (claim > std::max(line.virtual_capital - unreceived_deposits[line.investor], Money{}) ||
         line.pending_deposits > pending[line.investor])

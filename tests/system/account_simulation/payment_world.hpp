@@ -4,6 +4,7 @@
 
 #include "node/core/health.hpp"
 #include "tests/system/account_simulation/generators.hpp"
+#include "tests/system/account_simulation/hold_bounds.hpp"
 #include "tests/system/account_simulation/payment_bank.hpp"
 
 namespace tally::account_simulation {
@@ -57,6 +58,9 @@ class PaymentWorld {
   void fill(const OrderCommanded& order);
   void check_reconciliation();
   void check_holds(const AccountStatement& statement);
+  HoldCauses hold_causes();
+  void check_payout(const WithdrawalSettled& settled);
+  void end_day();
   void check_settled();
   void check_investment(const InvestmentDue& due);
   void check_follower();
@@ -86,11 +90,13 @@ class PaymentWorld {
   std::set<const Movement*> payouts_without_transfer_;  // booked payouts without a transfer
   std::set<std::uint64_t> open_transfers_;
   std::set<InvestorId> departed_investors_;
-  std::set<IdempotencyKey> withdrawals_reduced_by_holds_;  // withdrawals of more than was available
-  bool cash_was_reconciled_ = false;                       // the last input completed a cash reconciliation
-  bool was_explained_ = true;                              // whole transfers explained the balance at that reconciliation
-  Money reconciled_equity_;                                // the books' equity at that reconciliation
-  Money previous_cash_missing_;                            // the cash missing at the previous reconciliation
+  ReserveBounds reserves_;
+  Money suspense_max_;                  // as of the last cash reconciliation
+  std::map<InvestorId, Money> income_;  // booked since the balance was last explained
+  bool cash_was_reconciled_ = false;    // the last input completed a cash reconciliation
+  bool was_explained_ = true;           // whole transfers explained the balance at that reconciliation
+  Money reconciled_equity_;             // the books' equity at that reconciliation
+  Money previous_cash_missing_;         // the cash missing at the previous reconciliation
 };
 
 struct PaymentGenerator {

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/given_back.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
@@ -56,11 +55,16 @@ void PlanChecks::note_completed_exits() {
   }
 }
 
+bool PlanChecks::holds_only_dust(SubscriptionId subscription) const {
+  return dust_.is_dust(subscription, holdings_.at(subscription).terms.product, ledger_.position(subscription));
+}
+
 std::string PlanChecks::first_unfinished_work(SimulatedNode& node) const {
   for (const auto& [subscription, holding] : holdings_) {
     const Subscription::State& state = node.state<Subscription>(subscription.symbol());
     if (is_resizing(state)) return sentence("the resize of", subscription, state.resize->obstacle);
-    if (holding.exit_side != 0 && held(state) != Quantity{}) return sentence("the exit of", subscription);
+    if (holding.exit_side != 0 && (held(state) != Quantity{} || !holds_only_dust(subscription)))
+      return sentence("the exit of", subscription);
   }
   if (const auto& open = node.state<Treasury>(node.shard()).plans.rebalances; !open.empty())
     return sentence("the rebalance", open.begin()->second.key);
@@ -381,8 +385,6 @@ void PlanChecks::track_signals(const Message& event) {
     on_signal(late->signal, late->subscription);
     entered_by_operator_.insert(late->subscription);
   }
-  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
-    holdings_.at(released->intent.subscription).refused_as_dust = abs(released->quantity);
   if (const auto* expired = std::get_if<EntryExpired>(&event)) entered_by_operator_.erase(expired->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
     on_flatten(*flatten);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <set>
 
+#include "tests/system/account_simulation/dust_checks.hpp"
 #include "tests/system/account_simulation/history_log.hpp"
 #include "tests/system/account_simulation/simulated_node.hpp"
 
@@ -29,11 +30,10 @@ class PlanChecks {
     bool must_keep_stop_level = false;  // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
-    Quantity refused_as_dust{};  // an order of this size was below the broker's minimum
   };
 
-  PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, HistoryLog& log)
-      : scenario_(scenario), universe_(names), ledger_(std::move(ledger)), log_(log) {}
+  PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, const DustChecks& dust, HistoryLog& log)
+      : scenario_(scenario), universe_(names), ledger_(std::move(ledger)), dust_(dust), log_(log) {}
 
   // Call before the oracle applies the event.
   void on_event(const Message& event);
@@ -104,11 +104,13 @@ class PlanChecks {
   void check_sale(const IntentCreated& intent) const;
   void check_purchase(const IntentCreated& intent);
   Money unpooled_cash(InvestorId investor) const;
+  bool holds_only_dust(SubscriptionId subscription) const;
   int side_of(SubscriptionId subscription) const;  // less than one lot counts as flat
 
   const Scenario& scenario_;
   const Universe& universe_;
   PlanLedger ledger_;
+  const DustChecks& dust_;
   HistoryLog& log_;
   std::map<PlanId, InvestmentPlan> plans_;
   std::map<InvestorId, PlanId> followers_;

@@ -14,6 +14,7 @@ constexpr Money rounding_tolerance = Money::from_units(5 * one_cent.units());
 }  // namespace
 
 void SolvencyChecks::on_event(const Message& event) {
+  track_hold_causes(event);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
     if (transfer->amount < Money{}) return check_payout(transfer->investor, transfer->key, -transfer->amount);
     last_query_before_booking_ = last_query_number_;
@@ -113,6 +114,54 @@ Money SolvencyChecks::account_equity() const {
   return books_unverified_ ? std::max(books, broker_.knowable_equity()) : broker_.knowable_equity();
 }
 
+// ---- amounts that may be held back
+
+// The suspense is at most the distance from the broker's balance to the highest one that the books allow.
+void SolvencyChecks::track_hold_causes(const Message& event) {
+  if (const auto* state = std::get_if<VenueStateReported>(&event); state && state->cash)
+    reported_cash_[state->request] = *state->cash;
+  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) {
+    replaced_costs_[drift->drift] = drift->origin ? replaced_costs_[drift->origin->replaces] : Money{};
+    replaced_costs_[drift->drift] = cost_max(*drift);
+  }
+  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
+  const auto* completed = std::get_if<ReconciliationCompleted>(&event);
+  if (!completed || !reported_cash_.contains(completed->request)) return;
+  Money gap = oracle_.total().cash + transfers_.pending_payouts() - reported_cash_.at(completed->request);
+  for (const auto& [number, drift] : oracle_.open_drifts()) {
+    if (drift.kind == DriftKind::cash && drift.currency.empty()) gap += drift.amount - drift.origin->unexplained;
+    if (drift.kind == DriftKind::position) gap += drift.origin->cash.value_or(Money{});
+  }
+  suspense_max_ = std::max(gap, completed->cash ? Money{} : suspense_max_);
+}
+
+Money SolvencyChecks::cost_max(const DriftDetected& drift) const {
+  if (drift.kind == DriftKind::cash) {
+    const Money cost = std::max(drift.origin->unexplained - drift.amount, Money{});
+    return drift.currency.empty() ? cost : std::max(-drift.origin->cash.value_or(Money{}), Money{});
+  }
+  if (drift.kind != DriftKind::position) return {};
+  const Money value = market_value(drift.product, broker_.price(drift.product), drift.difference);
+  return drift.origin->cash ? std::max(-*drift.origin->cash - value, Money{}) : abs(value) + replaced_costs_.at(drift.drift);
+}
+
+HoldCauses SolvencyChecks::hold_causes() const {
+  HoldCauses causes{.shared = suspense_max_};
+  for (const auto& [investor, book] : oracle_.investors()) causes.investors[investor].equity = oracle_.equity(investor);
+  for (const auto& [booking, amount] : transfers_.pending()) causes.investors[booking.first].own += std::max(amount, Money{});
+  for (const auto& [number, drift] : oracle_.open_drifts()) {
+    causes.shared += cost_max(drift);
+    if (drift.kind != DriftKind::cash || drift.product.empty() || !drift.currency.empty()) continue;
+    // Among several holders, it may be unclear who was owed a dividend or funding. Their whole equity is then held back.
+    const auto has_held = [&](const auto& one) { return one.second.balances.positions.contains(drift.product); };
+    if (std::ranges::count_if(oracle_.subscriptions(), has_held) < 2) continue;
+    for (const auto& one : oracle_.subscriptions())
+      if (HoldCauses::OfInvestor& holder = causes.investors[one.second.investor]; has_held(one))
+        holder.own = std::max(holder.own, holder.equity);
+  }
+  return causes;
+}
+
 // ---- payouts
 
 void SolvencyChecks::on_price_jump(ProductId product, Price before) {
@@ -186,6 +235,7 @@ void SolvencyChecks::check_statement(const AccountStatement& statement) {
     });
   });
 
+  const HoldCauses causes = hold_causes();
   Money claims;
   for (const InvestorStatement& line : statement.investors) {
     const Money shortfall = std::max(-oracle_.equity(line.investor), Money{});
@@ -196,6 +246,8 @@ void SolvencyChecks::check_statement(const AccountStatement& statement) {
         alert != negative_equity_alerts_.end() && (alert->second == Severity::critical || shortfall < Money::whole(1));
     if (shortfall > Money{} && !is_alerted && !oracle_.input_was_quarantined())
       violate("negative equity raises an alert at once", line.investor, "owes", shortfall);
+
+    if (line.withdrawal_hold.empty()) causes.check(line.investor, line.held_back);
 
     // The most that an immediate withdrawal could pay.
     const Money claim = line.withdrawal_hold.empty() ? std::max(line.virtual_capital - line.held_back, Money{}) : Money{};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "node/views/statement.hpp"
+#include "tests/system/account_simulation/hold_bounds.hpp"
 #include "tests/system/account_simulation/transfer_checks.hpp"
 
 namespace tally::account_simulation {
@@ -43,6 +44,9 @@ class SolvencyChecks {
   void check_payout(InvestorId investor, const IdempotencyKey& key, Money amount) const;
   Money equity_after_unassigned_costs(InvestorId investor) const;  // less the investor's share of unassigned costs
   Money account_equity() const;
+  void track_hold_causes(const Message& event);
+  Money cost_max(const DriftDetected& drift) const;
+  HoldCauses hold_causes() const;
 
   const ModelBroker& broker_;
   const Oracle& oracle_;
@@ -58,7 +62,10 @@ class SolvencyChecks {
   std::map<ProductId, std::set<Price>> prices_;  // all prices seen so far
   Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
-  bool is_reconciling_ = false;  // the current input is the broker's response to a reconciliation query
+  std::map<std::uint64_t, Money> reported_cash_;   // by request
+  std::map<std::uint64_t, Money> replaced_costs_;  // by drift: the possible cost of the position drift that it continues
+  Money suspense_max_;                             // as of the last reconciliation
+  bool is_reconciling_ = false;                    // the current input is the broker's response to a reconciliation query
   bool was_set_back_ = false;
   bool awaits_review_ = false;
   bool cash_missing_ = false;  // more than 1 % of the equity

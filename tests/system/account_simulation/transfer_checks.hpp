@@ -14,6 +14,7 @@ class TransferChecks {
   // Call between inputs, while no entity is stopped.
   void check_between_inputs() const;
 
+  const std::map<BookingKey, Money>& pending() const { return pending_; }  // a payout is negative
   Money pending_deposits() const { return pending_total(1); }
   Money pending_payouts() const { return pending_total(-1); }
 

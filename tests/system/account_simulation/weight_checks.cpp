@@ -167,16 +167,6 @@ void check_rebalance_orders(const AccountingWorld& world, Offset from) {
     }
 }
 
-// The oracle of accounting histories does not compute reserves, so this takes them from the payout's last clearance.
-Money held_back_from(const AccountingWorld& world, const IdempotencyKey& payout, Offset from) {
-  Money held_back;
-  for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
-    for (const Event& event : entry->events)
-      if (const auto* cleared = std::get_if<PayoutCleared>(&event.body); cleared && cleared->key == payout)
-        held_back = cleared->held_back;
-  return held_back;
-}
-
 }  // namespace
 
 std::vector<InvestorId> check_undisturbed_rebalance(AccountingWorld& world, PlanId plan) {
@@ -216,13 +206,13 @@ void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::
   const Money amount = multiple_of(fraction_of(planned - receivables, percent, 100), one_cent);
   const AccountingOracle before = world.oracle();
   const WithdrawFunds command{world.next_key(), investor, amount, true, one_cent, universe().operator_name};
-  const Offset from = world.journal().end(universe().account.symbol()) + 1;
+  const Money held_back_max = world.hold_causes().held_back_max(investor);
   if (!world.command(command) || !comes_to_rest(world)) return;
   const auto payout = std::ranges::find(world.transfers(), command.key, [](const auto& one) { return one.second.key; });
   if (payout != world.transfers().end() && payout->second.status == TransferStatus::requested) return;  // it needs an approval
   const bool is_solvent =
       std::ranges::all_of(before.investors(), [&](const auto& one) { return before.equity(one.first) >= Money{}; });
-  const Money payable = planned - receivables - held_back_from(world, command.key, from);
+  const Money payable = planned - receivables - held_back_max;
   const Money paid = payout == world.transfers().end() ? Money{} : payout->second.amount;
   const Money dust = Money::whole(100), paid_min = payable > dust && payable >= amount ? amount : payable - dust;
   if (is_solvent && (paid < paid_min || paid > amount))

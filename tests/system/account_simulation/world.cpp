@@ -42,7 +42,7 @@ World::World(const Scenario& scenario, HistoryLog& log)
       solvency_(broker_, oracle_, transfers_),
       isolation_(oracle_),
       views_(node_.journal(), node_.mirror(), oracle_),
-      plans_(scenario, universe(), plan_ledger_of(oracle_), log) {}
+      plans_(scenario, universe(), plan_ledger_of(oracle_), dust_, log) {}
 
 // ---- a run
 
@@ -322,6 +322,8 @@ void World::check_new_entries(const Message* input) {
     plans_.check_between_inputs();
     if (scenario_.has_stops) stops_.check_between_inputs(node_);
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
+    if (!oracle_.input_was_quarantined()) dust_.forget_earlier_minimums();
+    halt_checks_.forget_earlier_losses();
     isolation_.check(input, events, current, tables_changed);
   } else {
     isolation_.skip();
@@ -344,6 +346,9 @@ void World::on_event(const Message& event, Time at) {
   if (const auto* denial = std::get_if<CommandDenied>(&event)) on_unapplied_revision(denial->key);
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
     on_unapplied_revision(IdempotencyKey(alert->subject));
+  prices_.on_event(event);
+  dust_.on_event(event);
+  halt_checks_.on_event(event, now_);
   transfers_.on_event(event);
   mandates_.on_event(event);
   if (scenario_.closes_out) close_outs_.on_event(event);

@@ -5,6 +5,7 @@
 #include "tests/system/account_simulation/balance_checks.hpp"
 #include "tests/system/account_simulation/close_out_checks.hpp"
 #include "tests/system/account_simulation/entry_checks.hpp"
+#include "tests/system/account_simulation/halt_checks.hpp"
 #include "tests/system/account_simulation/history_log.hpp"
 #include "tests/system/account_simulation/isolation_checks.hpp"
 #include "tests/system/account_simulation/mandate_checks.hpp"
@@ -79,6 +80,9 @@ class World {
   ModelBroker broker_;
   SimulatedNode node_;
   Oracle oracle_;
+  RecordedPrices prices_;
+  DustChecks dust_{universe(), prices_, [this](ProductId product) { return oracle_.has_short_position(product); }, log_};
+  HaltChecks halt_checks_{prices_, [this](const PriceBounds& prices) { return oracle_.total_equity(prices); }, log_};
   TransferChecks transfers_{broker_, oracle_};
   MandateChecks mandates_;
   BalanceChecks balances_;
@@ -88,7 +92,7 @@ class World {
   EntryChecks entry_checks_{log_};
   PlanChecks plans_;
   StopChecks stops_{oracle_, log_};
-  CloseOutChecks close_outs_{broker_, oracle_};
+  CloseOutChecks close_outs_{broker_, oracle_, dust_};
 
   Offset checked_through_ = 0;
   std::uint64_t key_count_ = 0;
