@@ -50,6 +50,11 @@ void price_delivery(TreasuryState& state, const PositionsConverted& event) {
   }
 }
 
+// A booking must not count as borrowed on the days before it.
+void record_days_before_fact(TreasuryState& state, Time now) {
+  if (counts_order_costs(state.rules)) record_ended_days(state, now);
+}
+
 }  // namespace
 
 void Treasury::evolve(State& state, const DeadlineSet& set) {
@@ -79,6 +84,7 @@ void Treasury::evolve(State& state, const FactMismatched& mismatch) {
 }
 
 void Treasury::evolve(State& state, const CashAttributed& cash) {
+  record_days_before_fact(state, cash.at);
   update_booking_register(state, cash);
   track_unconfirmed_income(state, cash);
   update_plan_register(state, cash);
@@ -121,6 +127,7 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
 }
 
 void Treasury::evolve(State& state, const PositionsConverted& event) {
+  record_days_before_fact(state, event.at);
   track_unconfirmed_income(state, event);
   update_booking_register(state, event);
   state.sequence = event.sequence;
@@ -143,6 +150,7 @@ void Treasury::evolve(State& state, const PositionsConverted& event) {
 }
 
 void Treasury::evolve(State& state, const PositionsSettled& event) {
+  record_days_before_fact(state, event.at);
   track_unconfirmed_income(state, event);
   update_booking_register(state, event);
   state.sequence = event.sequence;
