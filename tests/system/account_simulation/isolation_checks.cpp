@@ -73,6 +73,8 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
       exempt.insert(released->investor);
     if (const auto* cross = std::get_if<InternalNettingSettled>(event))
       for (const SplitRow& row : cross->rows) exempt.insert(row.investor);
+    if (const auto* fractions = std::get_if<PositionsConverted>(event))  // the oracle checks that it is a cross without a cost
+      for (const ConvertedRow& row : fractions->rows) exempt.insert(row.investor);
     if (const auto* due = std::get_if<InvestmentDue>(event); due && due->key != key)
       for (const InvestmentRow& row : due->rows) exempt.insert(row.investor);
     batch_formed = batch_formed || std::holds_alternative<NettingBatchFormed>(*event);

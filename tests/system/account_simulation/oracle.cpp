@@ -99,6 +99,7 @@ void Oracle::on_event(const Message& event, Time at) {
   if (const auto* out = std::get_if<CapitalReleased>(&event)) return move_capital(out->investor, out->subscription, -out->amount);
   if (const auto* split = std::get_if<FillSplit>(&event)) return on_fill(*split);
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return on_internal_cross(*cross, at);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return on_fractions(*converted, at);
   if (const auto* corrected = std::get_if<FillCorrected>(&event)) return on_correction(*corrected, at);
   if (const auto* resolved = std::get_if<DriftResolved>(&event)) return on_resolution(*resolved);
   if (const auto* fill = std::get_if<OrderFilled>(&event)) unallocated_fills_.insert(fill->execution);
@@ -231,6 +232,21 @@ void Oracle::on_internal_cross(const InternalNettingSettled& cross, Time at) {
     net += row.quantity;
     book(row.intent.subscription, product, row.quantity, cross.mid, {}, at);
     subscriptions_.at(row.intent.subscription).last_trade_price = cross.mid;
+  }
+  if (net != Quantity{}) violate(invariant, "the rows add up to", net);
+}
+
+// A fee in kind leaves fractions of a lot, which a withdrawal may sell to the other holders.
+void Oracle::on_fractions(const PositionsConverted& converted, Time at) {
+  constexpr std::string_view invariant = "only fractions of a lot pass between investors, at one price";
+  Quantity net;
+  for (const ConvertedRow& row : converted.rows) {
+    const Quantity change = row.after - row.before;
+    if (converted.kind != FactKind::cash_in_lieu || abs(change) >= universe().definition(converted.product).lot)
+      violate(invariant, row.subscription, "gets", change);
+    net += change;
+    book(row.subscription, converted.product, change, converted.price, {}, at);
+    subscriptions_.at(row.subscription).last_trade_price = converted.price;
   }
   if (net != Quantity{}) violate(invariant, "the rows add up to", net);
 }

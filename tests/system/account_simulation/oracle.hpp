@@ -87,6 +87,7 @@ class Oracle {
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
   void on_fill(const FillSplit& split);
   void on_internal_cross(const InternalNettingSettled& cross, Time at);
+  void on_fractions(const PositionsConverted& converted, Time at);
   void on_correction(const FillCorrected& corrected, Time at);
   void on_resolution(const DriftResolved& resolved);
   void check_pro_rata(const DriftDetected& drift, const ResolveDrift& command) const;

@@ -205,6 +205,7 @@ void ViewChecks::check_api() {
     };
     add_rows("subscriptions", "position", held);
     add_rows("fills", "quantity", filled);
+    add_rows("bookings", "position_change", filled);
   }
   check_positions(invariant, held);
   check_positions(invariant, filled);
