@@ -293,3 +293,7 @@ TEST_CASE("The size after a rebalance allows for the coins that paid other inves
 }
 
 TEST_CASE("A rebalance moves lots to a held part whose flatten has left dust") { check_seeds(lot_moves_kind, {1330176}); }
+
+TEST_CASE("Fractions that complete a lot during an entry leave it its stop ratio") {
+  check_seeds(plans_with_faults_kind, {1400019});
+}
