@@ -101,7 +101,7 @@ def wire_fill(fill: Fill, broker: MockBroker) -> Json:
     return {**order_terms(fill.order), "id": fill.id, "quantity": plain(abs(fill.quantity)), "price": plain(fill.price),
             "time": to_iso(fill.time + broker.rules.clock_offset),
             "fees": [{"amount": plain(fill.coin_fee or fill.fee),
-                      "currency": fill.order.product if fill.coin_fee else broker.plan.currency}]}
+                      "currency": fill.order.product if fill.coin_fee else broker.plan.currency_of(fill.order.product)}]}
 
 
 def wire_fact(posting: Posting) -> Json:
@@ -218,6 +218,8 @@ class Connection:
         row["min_commission"] = str(self.broker.plan.backtest["venue"]["per_order_min"])
         if self.broker.rules.stop_blocks_opposite:
             row["stop_blocks_opposite"] = True
+        if product in self.broker.plan.pairs:
+            row["currency"] = self.broker.plan.currency_of(product)
         if self.broker.rules.has_coin_fees:
             row["base"] = product
         sizes = self.broker.rules.sizes.get(product, SizeLimits())
@@ -271,8 +273,10 @@ class Connection:
         return self.page("facts", [wire_fact(posting) for posting in self.broker.postings if posting.time >= since], params)
 
     def on_account(self, params: Json) -> Json:
-        return {"balances": [{"currency": self.broker.plan.currency, "amount": plain(self.broker.cash)}],
-                "positions": [{"symbol": symbol, "quantity": plain(held)} for symbol, held in self.broker.positions.items()]}
+        plan, positions = self.broker.plan, dict(self.broker.positions)
+        balances = {plan.currency: self.broker.cash, **{code: positions.pop(pair) for pair, code in plan.base_currencies.items()}}
+        return {"balances": [{"currency": currency, "amount": plain(amount)} for currency, amount in balances.items()],
+                "positions": [{"symbol": symbol, "quantity": plain(held)} for symbol, held in positions.items()]}
 
     def on_history(self, params: Json) -> Json:
         if interval_length(params["interval"]) != self.broker.plan.bar_length:

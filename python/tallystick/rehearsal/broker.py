@@ -81,7 +81,7 @@ class MockBroker:
 
         self._timers: list[tuple[int, Callable[[], object]]] = []
         self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
-        self._payments_due: list[tuple[int, Decimal]] = []
+        self._payments_due: list[tuple[int, str, Decimal]] = []  # with the product that pays
         self._rate_second = self._rate_minute = self._limited_until = 0
         self._rate_counts: Counter[str] = Counter()
 
@@ -144,12 +144,24 @@ class MockBroker:
     def cash_in_transit(self) -> Decimal:
         return sum((amount for _, amount in self.in_transit), Decimal(0))
 
+    def exchange_rate(self, product: str, time: int) -> Decimal:
+        """The value of one unit of the product's currency in the account's."""
+        trade = self.markets[self.plan.pairs[product]].last_trade(time) if product in self.plan.pairs else None
+        return trade[0] if trade else Decimal(1)
+
+    def _credit(self, product: str, amount: Decimal) -> None:
+        """Books an amount in the product's currency."""
+        if product in self.plan.pairs:
+            self.positions[self.plan.pairs[product]] += amount
+        else:
+            self.cash += amount
+
     def value_of(self, product: str, quantity: Decimal) -> Decimal:
         trade = self.markets[product].last_trade(self.clock.now())
         if not trade or not quantity:
             return Decimal(0)
         quantity /= self.in_current_shares(product, Decimal(1), trade[1])
-        return quantity * trade[0] * self.plan.products[product].multiplier
+        return quantity * trade[0] * self.plan.products[product].multiplier * self.exchange_rate(product, self.clock.now())
 
     def is_too_small(self, product: str, quantity: Decimal) -> bool:
         sizes = self.rules.sizes.get(product, SizeLimits())
@@ -258,8 +270,9 @@ class MockBroker:
                 self._facts_due.remove(fact)
                 self._apply_corporate_action(fact)
             self.complete_transfers(moment)
-            self.cash += sum(amount for due, amount in self._payments_due if due <= moment)
-            self._payments_due = [(due, amount) for due, amount in self._payments_due if due > moment]
+            for payment in [payment for payment in self._payments_due if payment[0] <= moment]:
+                self._payments_due.remove(payment)
+                self._credit(*payment[1:])
             for order in self.open_orders():
                 self._match(order)
 
@@ -411,7 +424,7 @@ class MockBroker:
         coin_fee = Decimal(0)
         if self.rules.has_coin_fees and quantity > 0:
             fee, coin_fee = Decimal(0), round(fee / unit_value, 8)
-        self.cash -= paid + fee
+        self._credit(order.product, -paid - fee)
         self.positions[order.product] += quantity - coin_fee
         if order.stop and self.positions[order.product] * quantity > 0:
             self.oversold.append(order)
@@ -442,6 +455,6 @@ class MockBroker:
             self.positions[product] = exact - fraction
             last = self.markets[product].latest_bar(time - 1)
             amount = to_cents(fraction * last.close / split_ratio(fact)) if last else Decimal(0)
-        self._payments_due.append((fact.get("pay_at", time), amount - tax))
+        self._payments_due.append((fact.get("pay_at", time), product, amount - tax))
         self.postings.append(Posting(str(len(self.postings) + 1), fact, time, amount, tax, held, self.positions[product]))
         self._emit(self.postings[-1])

@@ -53,31 +53,44 @@ def check_fees(ledger: Ledger) -> Iterator[Violation]:
                                      f"but the terms allow at most {ceiling:.2f}")
 
 
+def completes_lot(ledger: Ledger, product: str, quantity: Decimal) -> bool:
+    """Whether the fractions of all holders on this side make a lot that the broker would trade."""
+    lot = ledger.plan.products[product].lot
+    fractions = total(abs(held) % lot for investor in ledger.investors for (_, name), held in ledger.positions(investor).items()
+                      if name == product and held * quantity > 0)
+    return fractions >= lot and not ledger.broker.is_too_small(product, lot)
+
+
 def check_leavers(ledger: Ledger) -> Iterator[Violation]:
-    """A leaver keeps only what the broker cannot sell, their unpaid dividends, and cover for the other investors' debts."""
+    """A leaver keeps only what nobody can sell, their unpaid dividends, and cover for the other investors' debts."""
     broker = ledger.broker
     debts = total(max(-ledger.equity(investor), ZERO) for investor in ledger.investors)
     unpaid = {(row.time, row.fact["product"]) for row in broker.postings if row.fact.get("pay_at", 0) > broker.clock.now()}
     for investor in sorted(ledger.stack.departed):
         for (name, product), quantity in ledger.positions(investor).items():
-            if not broker.is_too_small(product, quantity):
+            if not broker.is_too_small(product, quantity) or completes_lot(ledger, product, quantity):
                 yield Violation("lost exit", f"{name} holds {plain(quantity)} {product}, although {investor} has left")
-        dividends = total(max(entry.cash, ZERO) for entry in ledger.entries
-                          if (entry.time, entry.product) in unpaid and ledger.owners[entry.subscription] == investor)
-        if (owed := ledger.cash(investor) - dividends - debts) >= ledger.unit + ledger.rounding(investor):
+        entries = [entry for entry in ledger.entries if ledger.owners[entry.subscription] == investor]
+        dividends = total(max(ledger.cash_of(entry, broker.clock.now()), ZERO) for entry in entries
+                          if (entry.time, entry.product) in unpaid)
+        unconverted = total(broker.value_of(pair, ledger.plan.products[pair].lot)
+                            for pair in {entry.product for entry in entries} & ledger.plan.base_currencies.keys())
+        if (owed := ledger.cash(investor) - dividends - unconverted - debts) >= ledger.unit + ledger.rounding(investor):
             yield Violation("transfer", f"{investor} has left, but is still owed {owed:.2f}")
 
 
 def check_entry_capital(ledger: Ledger) -> Iterator[Violation]:
     """An entry is sized from its subscription's equity at the intent's price. Its costs may be booked before or after that."""
     for at, intent in ledger.live.events("IntentCreated"):
-        if not Decimal(intent["open"]):
+        if not Decimal(intent["open"]) or intent["product"] in ledger.plan.base_currencies:
             continue
         name, product = intent["intent"].rpartition("#")[0], intent["product"]
         entries = [entry for entry in ledger.entries
                    if entry.subscription == name and entry.time <= at and entry.serial < intent["serial"]]
         unit_value = Decimal(intent["price"]) * ledger.plan.products[product].multiplier
-        equity = ledger.allotted_before(name, intent) + total(entry.cash + entry.quantity * unit_value for entry in entries)
+        unit_value *= ledger.broker.exchange_rate(product, at)
+        equity = ledger.allotted_before(name, intent) + total(
+            ledger.cash_of(entry, at) + entry.quantity * unit_value * (entry.product == product) for entry in entries)
         # Each entry leaves less than one unit in the buffer, which a withdrawal collects.
         margin = total(entry.costs + ledger.unit for entry in entries)
         if not -margin - ledger.fees_paid_at_most(ledger.owners[name]) <= Decimal(intent["virtual_capital"]) - equity <= margin:
@@ -127,6 +140,10 @@ def check_account(live: AccountRecord, broker: MockBroker) -> Iterator[Violation
     cash = broker.cash + broker.cash_in_transit()
     if abs(Decimal(totals["account_cash"]) - cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
         yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(cash)}")
+    booked = {row["currency"]: Decimal(row["account"]) for row in totals["currencies"]}
+    for pair, currency in broker.plan.base_currencies.items():
+        if (amount := booked.get(currency, ZERO)) != broker.positions[pair]:
+            yield Violation("books", f"the account has {amount} {currency}, but the broker has {plain(broker.positions[pair])}")
     for drift in live.statement["drifts"]:
         yield Violation("books", f"reconciliation break {drift['drift']} is open",
                         f"{drift['kind']} {drift['product']}".strip())

@@ -22,7 +22,7 @@ RESOLUTION = Decimal("1e-9")  # of the account's prices and quantities, and of i
 
 
 class Entry(NamedTuple):
-    """A change of one subscription's position and cash."""
+    """A change of one subscription's position and cash. Amounts are in the product's currency."""
     time: int  # at the broker
     serial: int  # of the event that booked it. Zero for a dividend, which needs no decision
     subscription: str
@@ -72,8 +72,11 @@ class Ledger:
         self.investors = sorted({*stack.payments, *(row["investor"] for row in live.statement["investors"])})
         self._rounding: defaultdict[str, Decimal] = defaultdict(Decimal)  # by investor
         self._prices = sorted(self._list_prices(), key=lambda row: row[0])
+        self._imports: defaultdict[str, Decimal] = defaultdict(Decimal)  # their value, by investor
+        self._book_imports()
         self._book_assignments(self._book_fills())
         self._book_crosses()
+        self._book_fractions()
         for posting in self.broker.postings:
             (self._book_split if posting.fact["kind"] == "split" else self._book_dividend)(posting)
         self.fees: defaultdict[Fee, Decimal] = defaultdict(Decimal)  # charged and accrued
@@ -84,19 +87,31 @@ class Ledger:
         return {name for name, owner in self.owners.items() if owner == investor}
 
     def payments(self, investor: str) -> list[Decimal]:
-        return self.stack.payments.get(investor, [])
+        """Imported shares count as a deposit."""
+        return [*self.stack.payments.get(investor, []), self._imports[investor]]
 
     def positions(self, investor: str) -> dict[tuple[str, str], Decimal]:
-        """The open positions, by subscription and product."""
+        """The open positions, by subscription and product. A currency that was bought is cash."""
         held: defaultdict[tuple[str, str], Decimal] = defaultdict(Decimal)
         for entry in self.entries:
-            if self.owners[entry.subscription] == investor:
+            if self.owners[entry.subscription] == investor and entry.product not in self.plan.base_currencies:
                 held[entry.subscription, entry.product] += entry.quantity
         return {key: quantity for key, quantity in held.items() if quantity}
 
+    def cash_of(self, entry: Entry, time: int) -> Decimal:
+        """The entry's cash in all currencies, at the exchange rates of that time."""
+        if entry.product in self.plan.base_currencies:
+            return entry.cash + entry.quantity * self.price_at(entry.product, time)
+        return entry.cash * self.broker.exchange_rate(entry.product, time)
+
+    def price_at(self, product: str, time: int) -> Decimal:
+        trade = self.broker.markets[product].last_trade(time)
+        return trade[0] if trade else ZERO
+
     def cash(self, investor: str) -> Decimal:
         """The cash and the unpaid dividends, after the manager's fees."""
-        traded = total(entry.cash for entry in self.entries if self.owners[entry.subscription] == investor)
+        now = self.broker.clock.now()
+        traded = total(self.cash_of(entry, now) for entry in self.entries if self.owners[entry.subscription] == investor)
         fees = total(amount * ((fee.recipient == investor) - (fee.payer == investor)) for fee, amount in self.fees.items())
         return total(self.payments(investor)) + traded + fees
 
@@ -133,7 +148,8 @@ class Ledger:
                 cash[entry.product] += entry.cash
             prices.update({product: price for _, product, price in quotes.get(time, [])})
             for product, terms in self.plan.products.items():
-                profits[product] = cash[product] + held[product] * prices[product] * terms.multiplier
+                rate = prices[self.plan.pairs[product]] if product in self.plan.pairs else Decimal(1)
+                profits[product] = (cash[product] + held[product] * prices[product] * terms.multiplier) * rate
                 lows[product], highs[product] = min(lows[product], profits[product]), max(highs[product], profits[product])
             yield Valuation(time, opening, total(lows.values()), total(highs.values()))
 
@@ -207,18 +223,50 @@ class Ledger:
         self.errors += [f"the fill of {plain(rests[fill.id])} {fill.order.product} at {plain(fill.price)} belongs to no investor"
                         for fill in fills if rests[fill.id]]
 
+    def _is_recent_price(self, product: str, price: Decimal, at: int) -> bool:
+        """Whether the price is within a tick of the prices of the last two bars, or since."""
+        market, tick = self.broker.markets[product], self.plan.products[product].tick
+        since = market.bars_between(0, at - market.hours_of(0).opens + 1)[-2:][0].time
+        shown = [shown for time, name, shown in self._prices if name == product and since <= time <= at]
+        return min(shown) - tick < price < max(shown) + tick
+
+    def _book_imports(self) -> None:
+        """Books the shares that the rehearsal has delivered. The account chooses their subscription and their price."""
+        for at, imported in self.live.events("BalancesImported"):
+            for investor, holding in ((row["investor"], holding) for row in imported["rows"] for holding in row["holdings"]):
+                product, price = holding["product"], Decimal(holding["price"])
+                quantity = self.stack.imported.get(investor, {}).get(product, ZERO)
+                if not self._is_recent_price(product, price, at):
+                    self.errors.append(f"the import of {product} at {plain(price)} is off the broker's prices")
+                value = quantity * price * self.plan.products[product].multiplier
+                self.entries.append(Entry(at, imported["serial"], holding["subscription"], product, quantity, -value, ZERO))
+                self._imports[investor] += value * self.broker.exchange_rate(product, at)
+
     def _book_crosses(self) -> None:
-        """The broker does not see a cross. Its price must be within a tick of the prices of the last two bars, or since."""
+        """The broker does not see a cross, or lots that move between an investor's subscriptions."""
         for at, cross in self.live.events("InternalNettingSettled"):
             product, price = cross["batch"].rpartition("#")[0], Decimal(cross["mid"])
-            market, (_, tick, multiplier) = self.broker.markets[product], self.plan.products[product]
-            since = market.bars_between(0, at - market.hours_of(0).opens + 1)[-2:][0].time
-            shown = [shown for time, name, shown in self._prices if name == product and since <= time <= at]
             quantities = [(row["intent"].rpartition("#")[0], Decimal(row["quantity"])) for row in cross["rows"]]
-            if total(quantity for _, quantity in quantities) or not min(shown) - tick < price < max(shown) + tick:
-                self.errors.append(f"the cross {cross['batch']} at {plain(price)} is unbalanced, or off the broker's prices")
-            self.entries += [Entry(at, cross["serial"], name, product, quantity, -quantity * price * multiplier, ZERO)
-                             for name, quantity in quantities]
+            self._book_cross(f"the cross {cross['batch']}", at, cross["serial"], product, price, quantities)
+
+    def _book_fractions(self) -> None:
+        """Books the fractions of a lot that have passed between investors."""
+        for at, passed in self.live.events("PositionsConverted"):
+            if passed["kind"] != "cash_in_lieu":
+                continue
+            product, subject = passed["product"], f"the transfer of fractions of {passed['product']}"
+            quantities = [(row["subscription"], Decimal(row["after"]) - Decimal(row["before"])) for row in passed["rows"]]
+            if not all(self.broker.is_too_small(product, quantity) for _, quantity in quantities):
+                self.errors.append(f"{subject} moved a quantity that the broker could have traded")
+            self._book_cross(subject, at, passed["serial"], product, Decimal(passed["price"]), quantities)
+
+    def _book_cross(self, subject: str, at: int, serial: int, product: str, price: Decimal,
+                    quantities: list[tuple[str, Decimal]]) -> None:
+        if total(quantity for _, quantity in quantities) or not self._is_recent_price(product, price, at):
+            self.errors.append(f"{subject} at {plain(price)} is unbalanced, or off the broker's prices")
+        unit_value = price * self.plan.products[product].multiplier
+        self.entries += [Entry(at, serial, name, product, quantity, -quantity * unit_value, ZERO)
+                         for name, quantity in quantities]
 
     def _holders(self, posting: Posting) -> dict[str, Decimal]:
         held: defaultdict[str, Decimal] = defaultdict(Decimal)
@@ -242,7 +290,8 @@ class Ledger:
         """The account chooses whose shares are rounded up. Fractions are settled at the last close."""
         fact, product, price = posting.fact, posting.fact["product"], self._price_after(posting)
         lot, _, multiplier = self.plan.products[product]
-        splits = [body for _, body in self.live.events("PositionsConverted") if body["product"] == product]
+        splits = [body for _, body in self.live.events("PositionsConverted")
+                  if (body["kind"], body["product"]) == ("split", product)]
         # An adapter may give the ex-date another time of day.
         split: Json = next((body for body in splits if abs(body["effective_at"] - fact["effective_at"]) < DAY), {})
         after = defaultdict(Decimal, {row["subscription"]: Decimal(row["after"]) for row in split.get("rows", [])})

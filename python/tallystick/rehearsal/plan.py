@@ -6,7 +6,7 @@ import json
 from collections import Counter
 from decimal import Decimal
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, Mapping, NamedTuple
 
 from .clock import MINUTE, SECOND
 
@@ -60,6 +60,10 @@ def subscriptions_of(command: Json) -> dict[str, Subscription]:
 
 
 class Plan:
+    # Only tests set these. The broker's position in a currency pair is its balance in that currency.
+    base_currencies: Mapping[str, str] = {}  # by currency pair
+    pairs: Mapping[str, str] = {}  # by product in a foreign currency
+
     def __init__(self, directory: Path) -> None:
         plan = json.loads((directory / "plan.json").read_bytes())
         self.directory = directory.resolve()
@@ -101,6 +105,9 @@ class Plan:
         for command in [*self.commands, *(command for _, command in self.investor_commands)]:
             self.subscriptions.update(subscriptions_of(command))
         self._refuse_unsupported()
+
+    def currency_of(self, product: str) -> str:
+        return self.base_currencies[self.pairs[product]] if product in self.pairs else self.currency
 
     def _refuse_unsupported(self) -> None:
         venue = self.backtest["venue"]

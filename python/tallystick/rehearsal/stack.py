@@ -79,6 +79,7 @@ class Stack:
         self.is_halted = False
         self.subscriptions: dict[str, Subscription] = {}  # the subscriptions added so far
         self.payments: dict[str, list[Decimal]] = {}  # each investor's bank transfers. A payout is negative
+        self.imported: dict[str, dict[str, Decimal]] = {}  # each investor's opening positions, by product
         self._commands: list[tuple[int, Json]] = []
         self.departed: set[str] = set()  # investors whose accounts were closed
         self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
@@ -104,12 +105,15 @@ class Stack:
         address = f"127.0.0.1:{self._cleanup.enter_context(reserve_port()).getsockname()[1]}"
         products = [{"product": name, **{key: plain(value) for key, value in terms._asdict().items()}}
                     for name, terms in plan.products.items()]
+        currencies = {**{name: {"currency": plan.currency_of(name)} for name in plan.pairs},
+                      **{pair: {"baseCurrency": code} for pair, code in plan.base_currencies.items()}}
         venue = {key: value for key, value in plan.profile.get("venue", {}).items() if key != "address"}
         profile: Json = {
             **{section: plan.profile[section] for section in PROFILE_SECTIONS if section in plan.profile},
             "account": {**plan.profile["account"], "account": ACCOUNT, "currency": plan.currency},
             "clock": "live", "venue": {**venue, "venue": "mock"},
-            "products": products, "strategies": self._strategies,
+            "products": [{**product, **currencies.get(product["product"], {})} for product in products],
+            "strategies": self._strategies,
             "storage": {**plan.profile.get("storage", {}), "dataDirectory": "node", "diskReserveMb": 16}}
         connection = {
             "broker": "external", "venue": "mock", "account": ACCOUNT, "diskReserveMb": 16,
@@ -189,6 +193,12 @@ class Stack:
         """Moves an investor's money to the broker, or from it if the amount is negative."""
         self.payments.setdefault(investor, []).append(amount)
         self.broker.transfer(amount, delay)
+
+    def deliver(self, investor: str, product: str, quantity: Decimal) -> None:
+        """Gives the broker shares that the investor owned before the account existed. The caller imports them."""
+        self.imported.setdefault(investor, {})[product] = quantity
+        with self.broker.lock:
+            self.broker.positions[product] += quantity
 
     def operate(self, *arguments: str, data: Path | None = None) -> str:
         """Runs an operator's command."""

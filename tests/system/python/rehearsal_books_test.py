@@ -178,6 +178,27 @@ class FinalBooksTest(unittest.TestCase):
         self.stack.departed.add("bob")
         self.assert_violates("lost exit", r"bob-XYZ holds \d+ XYZ, although bob has left")
 
+    def pass_fraction(self, quantity, price):
+        """Falsifies an event, so that Bob has passed this much XYZ to the leaver."""
+        rows = [{"subscription": "bob-XYZ", "before": quantity, "after": "0"},
+                {"subscription": self.investors[GUEST]["subscriptions"][0]["subscription"], "before": "0", "after": quantity}]
+        self.event("PositionUpdated").update(message="PositionsConverted", kind="cash_in_lieu", product="XYZ", price=price,
+                                             rows=rows)
+
+    def test_a_leaver_may_not_keep_a_fraction_that_makes_a_lot_with_the_other_holders(self):
+        self.pass_fraction("0.9", "120")
+        self.assertNotIn("the transfer", str(self.evaluate().violations))
+        self.assert_violates("lost exit", f"holds 0.9 XYZ, although {GUEST} has left")
+
+    def test_only_a_fraction_passes_between_investors_and_at_the_brokers_price(self):
+        self.pass_fraction("2", "60")
+        self.assert_violates("books", "moved a quantity that the broker could have traded\n.*fractions of XYZ at 60")
+
+    def test_an_import_off_the_brokers_prices_is_noticed(self):
+        holding = {"subscription": "bob-XYZ", "product": "XYZ", "price": "60"}
+        self.event("PositionUpdated").update(message="BalancesImported", rows=[{"investor": "bob", "holdings": [holding]}])
+        self.assert_violates("books", "the import of XYZ at 60 is off")
+
     def test_a_drawdown_halt_needs_a_drawdown(self):
         self.stack.broker.plan.profile["limits"]["drawdownMax"] = "0.3"
         self.assert_violates("halt", "the halt DRAWDOWN_EXCEEDED:. has no cause")
