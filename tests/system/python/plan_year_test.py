@@ -1,4 +1,4 @@
-"""An end-to-end test of a year of an investment plan with monthly payments, against an independent calculation."""
+"""An end-to-end test of a year of two investment plans with monthly payments, dividends and fees."""
 
 import unittest
 
@@ -9,7 +9,7 @@ from support import main
 
 @unittest.skipUnless(DAILY_BARS.exists(), "needs ../shared/data")
 class PlanYear(unittest.TestCase):
-    def test_positions_fees_and_equity_equal_a_separate_calculation(self) -> None:
+    def test_each_outcome_is_within_its_bound_and_the_books_equal_the_ledger(self) -> None:
         self.assertTrue(*run_plan(2, "year"))
 
 

@@ -1,131 +1,136 @@
-"""Five investors on one plan, on the whole stack and real prices. Each day is compared with plan_calculation.py.
+"""Eight investors on two plans, on the whole stack and real prices. See docs/internals/rehearsal.md#plans.
 
-Three providers signal a long, a short and a rotation. Investors top up, save 100 at a time, withdraw and leave. The run ends
-with a rebalance, which moves the long position into a held part.
+plan_outcomes.py checks the result of each event. At the end, plan_fees.py checks each day's fees and equity against the ledger.
 """
 
 from __future__ import annotations
 
-import csv
-import gzip
 import json
 import shlex
 import shutil
 import tempfile
-from collections import Counter
+from collections import Counter, defaultdict
 from contextlib import ExitStack
-from decimal import Decimal
+from decimal import ROUND_FLOOR, Decimal
+from functools import partial
+from itertools import islice
 from pathlib import Path
 from random import Random
-from typing import NamedTuple
+from typing import Callable
 
-from plan_allocation import MINIMUM_ORDER, cents
-from plan_calculation import COMMISSION, RATES, ROTATION, ROTATION_WEIGHT, SINGLES, SLOTS, Books, Prices
-from rehearsal_accounts import DAILY_BARS
-from rehearsal_stops import EpisodePlan, require
+from plan_fees import check_daily_books
+from plan_market import (LONG, MINIMUM_ORDER, MOMENTUM_DAYS, PAIR, PLANS, RATES, ROTATION, SHORT, SOURCES, SPANS, PlanPart,
+                         Prices, RealPrices, Span)
+from plan_outcomes import (Change, Check, Portfolio, check_bystander, check_entries, check_inflow, check_leaver,
+                           check_rebalance, check_sale, check_withdrawal)
+from rehearsal_stops import require
 from support import TALLY
 from tallystick.rehearsal.adapter import MockAdapter
-from tallystick.rehearsal.broker import BrokerRules, MockBroker
-from tallystick.rehearsal.clock import DAY, HOUR, MINUTE, ShiftedClock, from_iso, to_iso
+from tallystick.rehearsal.broker import CENT, BrokerRules, MockBroker
+from tallystick.rehearsal.clock import DAY, HOUR, MINUTE, ShiftedClock, to_iso
 from tallystick.rehearsal.final_books import check_final_books
 from tallystick.rehearsal.invariants import Observation, check_resting_stops
-from tallystick.rehearsal.ledger import Ledger
-from tallystick.rehearsal.plan import Bar, RehearsalError, SizeLimits
+from tallystick.rehearsal.ledger import ZERO, Ledger, total
+from tallystick.rehearsal.plan import Bar, Json, RehearsalError, SizeLimits
 from tallystick.rehearsal.record import AccountRecord
 from tallystick.rehearsal.run import TICKS
 from tallystick.rehearsal.stack import ACCOUNT, Stack
 
-SOURCES = {"SPY": "long", "IBM": "short", **dict.fromkeys(ROTATION, "rotation")}
-INVESTORS = ["ann", "bob", "cy", "dee", "eve"]
-RETIREE, SAVERS = "ann", ["dee", "eve"]
-LEAVERS = {"cy": 0.7, "eve": 0.9}  # after this share of the days
+# Each member's imported cash, and their shares of CORE. Fay's dividends buy several lots.
+CLUB = {"fay": (9000, Decimal("2400.35")), "gus": (300, Decimal("29.9")), "hal": (800, Decimal("120.75"))}
+FOLLOWERS = {**dict.fromkeys(["ann", "bob", "cy", "dee", "eve"], "main"), **dict.fromkeys(CLUB, "club")}
+RETIREES, SAVERS = ["ann", "hal"], ["dee", "eve"]
+PAYDAYS = {"bob": 0.2, "cy": 0.4, "hal": 0.4, **dict.fromkeys(SAVERS, 0.2)}  # after this share of each cycle
+LEAVERS = {"cy": 0.7, "gus": 0.8, "eve": 0.9}  # after this share of the days
 STOP_RATIO = Decimal("0.06")
-MOMENTUM_DAYS = 20
-WAKE, NOON, EVENING = 15 * HOUR, 17 * HOUR, 21 * HOUR + 30 * MINUTE
+NIGHT, WAKE, NOON, EVENING = 8 * HOUR, 15 * HOUR, 17 * HOUR, 21 * HOUR + 30 * MINUTE
 CRASHES = ["request", "response", "timer"]  # while an order or its response is on its way, or between two steps
+CASES = ["stops", "rotations", "moves", "reinvestments", "transfers of fractions", "conversions",
+         "payers above the hurdle", "deposits during sleep",
+         "equal deposits that arrived apart", "equal deposits that arrived together"]
 
 
-class Span(NamedTuple):
-    first: str
-    end: str
-    cycle: int  # trading days between two top-ups of an investor, and between two rounds of signals
+def cents(amount: Decimal) -> Decimal:
+    return amount.quantize(CENT, ROUND_FLOOR)
 
 
-SPANS = {"weeks": Span("2018-10-22", "2018-11-08", 5), "year": Span("2017-12-28", "2019-01-05", 21)}
-
-
-class RealPrices(EpisodePlan):
-    def __init__(self, span: Span) -> None:
-        super().__init__(SOURCES)
-        self.bar_length, self.timeframe = DAY, "1d"
-        self.start, self.end = from_iso(span.first), from_iso(span.end)
-        # With a spread, a payout's fee would depend on whether a fill or a quote is the newest price.
-        self.backtest["venue"].update(per_unit=COMMISSION, per_order_min=0, half_spread_ticks=0)
-        for product in SOURCES:
-            with gzip.open(DAILY_BARS / f"equity/{product}.csv.gz", "rt") as file:
-                self.bars[product] = [Bar(from_iso(date), *(round(Decimal(number), 2) for number in numbers))
-                                      for date, *numbers in list(csv.reader(file))[1:]
-                                      if self.start - 2 * MOMENTUM_DAYS * DAY <= from_iso(date) < self.end]
-        self.steps = [bar.time for bar in self.bars["SPY"] if bar.time >= self.start]
+def part_file(part: PlanPart) -> Json:
+    products = {"products": part.products, "slots": part.slots} if part.slots > 1 else {"product": part.products[0]}
+    return {**products, "weight": str(part.weight), **({"source": part.source, "risk": 1, "leverage": 1} if part.source else {})}
 
 
 class PlanRun:
     def __init__(self, stack: Stack, span: Span, random: Random, has_crashes: bool) -> None:
         self.stack, self.broker, self.span, self.random, self.has_crashes = stack, stack.broker, span, random, has_crashes
-        self.books: dict[str, Books] = {}
-        self.arrivals: dict[str, int] = {}
+        self.arrivals: dict[str, tuple[int, Decimal]] = {}  # the deposits that are not posted yet
         self.directions: dict[str, int] = {}  # only for positions that no stop has closed
         self.levels: Prices = {}
         self.chosen: list[str] = []
-        self.held = ""  # the product whose part has no source, and so no stop
-        self.opens: Prices = {}
-        self.closes: Prices = {}
+        self.held = ""  # the product whose part has lost its source, and so its stop
         self.crash, self.crash_after_ticks = "", 0
         self.counts: Counter[str] = Counter()
+        self.payments: defaultdict[str, list[tuple[int, Decimal]]] = defaultdict(list)
+        self.mornings: defaultdict[str, list[tuple[int, Json]]] = defaultdict(list)
+        self.rows: dict[str, Json] = {}  # the last statement
+        self.portfolios: dict[str, Portfolio] = {}  # at the last check
+        self.checked_on = self.broker.plan.start  # the day of the last check
+        self.exits: set[str] = set()  # since the last check
 
     def type(self, line: str) -> None:
         """Runs a `tally` command as the manager."""
         self.stack.operate(*shlex.split(line), "--by", "ada")
+
+    def set_plan(self, action: str, name: str, parts: list[PlanPart]) -> None:
+        (self.stack.directory / "plan.json").write_text(json.dumps({"reinvest": True, "parts": list(map(part_file, parts))}))
+        self.type(f"plan {action} {name} --file plan.json")
 
     def open_account(self) -> None:
         self.stack.start()
         self.await_rest()
         for product in SOURCES:
             self.signal(product, 0)
-        parts = [{"source": SOURCES[product], "product": product, "weight": str(weight)} for product, weight in SINGLES.items()]
-        group = {"source": "rotation", "products": ROTATION, "slots": SLOTS, "weight": str(ROTATION_WEIGHT)}
-        (self.stack.directory / "plan.json").write_text(
-            json.dumps({"parts": [{**part, "risk": 1, "leverage": 1} for part in [*parts, group]]}))
-        self.type("plan create main --file plan.json")
+        for name, parts in PLANS.items():
+            self.set_plan("create", name, parts)
         self.type("fee set --to manager " + " ".join(f"--{name} {rate}" for name, rate in RATES.items()))
         for source in dict.fromkeys(SOURCES.values()):
             self.type(f"protection stop {source} --multiple 1")
+        self.import_club()
+
+    def import_club(self) -> None:
+        table = "investor,cash,product,quantity,cost,date\n"
+        for member, (cash, shares) in CLUB.items():
+            self.stack.pay(member, Decimal(cash))
+            self.stack.deliver(member, "CORE", shares)
+            self.payments[member].append((self.broker.clock.now(), cash + self.broker.value_of("CORE", shares)))
+            table += f"{member},{cash},CORE,{shares},150,2013-02-01\n"
+        (self.stack.directory / "opening.csv").write_text(table)
+        self.type("investor import opening.csv --yes")
+        for member in CLUB:
+            self.type(f"investor plan {member} club")
+        self.portfolios = self.read_portfolios()
+        self.rebalance("club")
 
     def play(self) -> None:
         self.open_account()
         days = self.broker.plan.steps
         for number, day in enumerate(days):
             bars = {product: market.bars_between(day, day + DAY)[0] for product, market in self.broker.markets.items()}
-            self.opens = {product: bar.open for product, bar in bars.items()}
+            opens = {product: bar.open for product, bar in bars.items()}
             if number:
-                self.pass_night(days[number - 1], day)
+                self.pass_night(days[number - 1], day, opens)
             if number % self.span.cycle == 3:
-                self.send_signals(day)
+                self.send_signals(day, opens)
             if number % self.span.cycle == 4:
-                self.withdraw(RETIREE)
+                self.withdraw(RETIREES)
             for investor, share in LEAVERS.items():
                 if number == int(len(days) * share):
                     self.close(investor)
-            self.compare()
             if day == days[-1]:
-                return self.rebalance()
+                return self.hold_long_position()
             self.pass_session(bars)
-            for i, investor in enumerate(INVESTORS):
-                deposits = number == 0 if investor == RETIREE else number + 3 < int(len(days) * LEAVERS.get(investor, 1)) - 1
-                if deposits and number % self.span.cycle == i * self.span.cycle // len(INVESTORS):
-                    self.deposit(investor, day, days[number + self.random.randint(1, 3)])
+            self.pass_evening(days, number)
 
-    def pass_night(self, yesterday: int, day: int) -> None:
+    def pass_night(self, yesterday: int, day: int, opens: Prices) -> None:
         """The laptop sleeps on weekdays, and is off at weekends."""
         self.stack.settle()
         is_off = day - yesterday > DAY
@@ -136,142 +141,167 @@ class PlanRun:
             program.freeze(True)
         self.broker.failure = "outage"
         self.broker.advance_to(self.broker.markets["SPY"].hours_of(day).opens)
-        for product in SOURCES:
+        for product in self.broker.markets:
             self.broker.publish(product)
         self.broker.advance_to(day + WAKE)
-        for midnight in range(yesterday + DAY, day + 1, DAY):
-            for books in self.books.values():
-                books.end_day(self.closes, ends_period=to_iso(midnight)[8:10] == "01")
-        self.stop_out(self.opens, self.opens)
+        self.stop_out(opens)
         self.broker.failure = ""
         for program in programs:
             program.freeze(False)
         if is_off:
             self.stack.start()
-        self.await_rest()
-
-    def invest_arrivals(self) -> None:
-        for investor in [name for name, arrival in self.arrivals.items() if arrival < self.broker.clock.now()]:
-            del self.arrivals[investor]
-            self.books[investor].invest_deposit(self.directions, self.opens)
-            self.arm_crash()
+        self.counts["deposits during sleep"] += sum(time < day + WAKE for time, _ in self.arrivals.values())
+        unpaid = {investor: self.portfolios[investor].unpaid_dividends() for investor in self.stack.departed}
+        self.invest_arrivals()
+        for investor in self.portfolios:
+            self.mornings[investor].append((self.broker.clock.now(), self.rows[investor]))
+        if any(task["code"] == "FEES_UNPAID" for task in Observation(self.stack, None).tasks):
+            self.collect_fees()
+        for investor in sorted(self.stack.departed):
+            if self.portfolios[investor].unpaid_dividends() < unpaid[investor]:
+                self.close(investor)
 
     def pass_session(self, bars: dict[str, Bar]) -> None:
-        if (arrival := bars["SPY"].time + NOON) in self.arrivals.values():
-            self.broker.advance_to(arrival + MINUTE)
+        if any(time == bars["SPY"].time + NOON for time, _ in self.arrivals.values()):
+            self.broker.advance_to(bars["SPY"].time + NOON + MINUTE)
             self.invest_arrivals()
-            self.await_rest()
-        worst = {product: bar.high if SOURCES[product] == "short" else bar.low for product, bar in bars.items()}
         self.broker.advance_to(self.broker.markets["SPY"].time_of_extremes(bars["SPY"]))
-        self.stop_out(worst, self.levels)
-        self.await_rest()
-        self.closes = {product: bar.close for product, bar in bars.items()}
+        self.stop_out({product: bars[product].high if source == "short" else bars[product].low
+                       for product, source in SOURCES.items()})
+        self.await_rest(check=check_inflow if self.exits else None)
 
-    def stop_out(self, prices: Prices, fills: Prices) -> None:
+    def pass_evening(self, days: list[int], number: int) -> None:
+        """Deposits are recorded in the evening. The money reaches the broker up to three days later, at night or at noon."""
+        cycle, day_of_cycle = divmod(number, self.span.cycle)
+        payers = [name for name, share in PAYDAYS.items() if day_of_cycle == int(share * self.span.cycle)
+                  and number + 4 < int(len(days) * LEAVERS.get(name, 1))] + ["ann"] * (number == 0)
+        if payers:
+            self.broker.advance_to(days[number] + EVENING)
+            self.await_rest()
+        for investor in payers:
+            if investor in SAVERS:  # their equal amounts arrive apart in one cycle, and together in the next
+                amount, delay = 100, 1 + (investor == SAVERS[0] and cycle % 2 == 0)
+            else:
+                amount = self.random.randint(*((1_000, 30_000) if investor in self.payments else (20_000, 90_000)))
+                delay = self.random.randint(1, 3)
+            hour = NIGHT if investor in SAVERS or self.counts["deposits"] % 2 else NOON
+            self.deposit(investor, Decimal(amount), days[number + delay] + hour)
+
+    def stop_out(self, prices: Prices) -> None:
         for product, direction in list(self.directions.items()):
             if (prices[product] - self.levels[product]) * direction <= 0:
                 self.counts["stops"] += 1
-                self.exit(product, fills[product])
+                self.exit(product)
 
-    def exit(self, product: str, price: Decimal) -> None:
+    def exit(self, product: str) -> None:
         if self.directions.pop(product, 0):
-            for books in self.books.values():
-                books.exit(product, price)
+            self.exits.add(product)
 
     def signal(self, product: str, direction: int) -> None:
         self.counts["signals"] += 1
         self.stack.submit({"message": "SendSignal", "key": f"signal-{self.counts['signals']}", "source": SOURCES[product],
                            "product": product, "direction": direction, "stop_loss_ratio": str(STOP_RATIO)})
 
-    def send_signals(self, day: int) -> None:
+    def send_signals(self, day: int, opens: Prices) -> None:
         def momentum(product: str) -> Decimal:
             bars = self.broker.markets[product].bars_between(0, day)
             return bars[-1].close / bars[-MOMENTUM_DAYS].close
-        before, self.chosen = self.chosen, sorted(ROTATION, key=momentum)[-SLOTS:]
+        before, self.chosen = self.chosen, sorted(ROTATION.products, key=momentum)[-ROTATION.slots:]
         for product in sorted(set(before) - set(self.chosen)):
             self.counts["rotations"] += 1
             self.signal(product, 0)
-            self.exit(product, self.opens[product])
-        minimums = dict.fromkeys(self.directions, MINIMUM_ORDER)  # only a saver can still be flat in these
+            self.exit(product)
         for product, direction in {"SPY": 1, "IBM": -1, **dict.fromkeys(self.chosen, 1)}.items():
             self.signal(product, direction)
             if product not in self.directions:
                 self.directions[product] = direction
-                self.levels[product] = direction * cents(self.opens[product] * (direction - STOP_RATIO))
-        for books in self.books.values():
-            books.enter(self.directions, self.opens, minimums)
-        self.await_rest()
+                self.levels[product] = direction * cents(opens[product] * (direction - STOP_RATIO))
+        self.await_rest(check=check_entries)
 
-    def deposit(self, investor: str, day: int, arrival_day: int) -> None:
-        """Records a deposit in the evening. The money reaches the broker on `arrival_day`.
-
-        It arrives at noon, because its division depends on prices, and those known when the laptop wakes are unpredictable.
-        """
-        self.broker.advance_to(day + EVENING)
-        self.await_rest()
-        is_new = investor not in self.books
-        amount = Decimal(self.random.randint(20_000, 90_000) if is_new else self.random.randint(1_000, 30_000))
-        if investor in SAVERS:  # equal amounts that are pending together would need a confirmation
-            amount, arrival_day = Decimal(100), min(step for step in self.broker.plan.steps if step > day)
+    def deposit(self, investor: str, amount: Decimal, arrival: int) -> None:
         self.counts["deposits"] += 1
-        line = f"investor {'add' if is_new else 'deposit'} {investor} {amount} --key deposit-{self.counts['deposits']}"
+        line = (f"investor deposit {investor} {amount}" if investor in self.payments else
+                f"investor add {investor} {amount} --plan {FOLLOWERS[investor]}") + f" --key deposit-{self.counts['deposits']}"
         self.type(line)
         if self.has_crashes and self.random.random() < 0.3:
             self.restart()
             self.type(line)
-        self.arrivals[investor] = arrival_day + NOON
-        self.stack.pay(investor, amount, self.arrivals[investor] - self.broker.clock.now())
-        self.books.setdefault(investor, Books()).record_deposit(amount)
-        self.await_rest()
+        self.arrivals[investor] = arrival, amount
+        self.payments[investor].append((self.broker.clock.now(), amount))
+        self.stack.pay(investor, amount, arrival - self.broker.clock.now())
+        self.await_rest(check=check_inflow)
 
-    def withdraw(self, investor: str) -> None:
-        """The cash covers the smaller amounts, so their sales follow the payment."""
-        books = self.books[investor]
-        amount = cents(books.equity(self.opens) * [5, 15, 1][self.counts["withdrawals"] % 3] / 100)
-        self.counts["withdrawals"] += 1
-        books.withdraw(amount, self.directions, self.opens)
-        payouts = self.pay(investor, f"investor withdraw {investor} {amount} --immediate")
-        require(sum(payouts), amount, f"the payouts to {investor}")
+    def invest_arrivals(self) -> None:
+        """The balance cannot show which of two equal deposits has arrived. Nothing is bought until the manager confirms it."""
+        arrived = {name: amount for name, (time, amount) in self.arrivals.items() if time < self.broker.clock.now()}
+        ambiguous = [name for name in arrived if name in SAVERS and set(SAVERS) <= self.arrivals.keys()]
+        if len(ambiguous) == len(SAVERS):
+            self.counts["equal deposits that arrived together"] += 1
+        elif ambiguous:
+            self.counts["equal deposits that arrived apart"] += 1
+            self.await_task("TRANSFER_OPEN")
+            pending = {row["investor"]: row["number"] for row in json.loads(self.stack.operate("transfer", "list"))}
+            require(set(SAVERS) - pending.keys(), set(), "the equal deposits that were posted without a confirmation")
+            self.type(f"transfer confirm {pending[ambiguous[0]]}")
+        for investor in arrived:
+            del self.arrivals[investor]
+        if any(name not in SAVERS for name in arrived):
+            self.arm_crash()
+        self.await_rest("FEES_UNPAID", "MONEY_TO_SEND", check=check_inflow)
+
+    def collect_fees(self) -> None:
+        self.counts["fee collections"] += 1
+        due: defaultdict[str, Decimal] = defaultdict(Decimal)
+        for fee in json.loads(self.stack.operate("fee", "list"))["balances"]:
+            due[fee["investor"]] += Decimal(fee["due"])
+        self.type("fee collect")
+        self.await_rest("MONEY_TO_SEND", own={name: partial(check_sale, amount=amount) for name, amount in due.items() if amount})
+
+    def withdraw(self, investors: list[str]) -> None:
+        """The cash of the plan `main` covers the smaller amounts, so their sales follow the payment."""
+        percent = [5, 15, 1][self.counts["rounds of withdrawals"] % 3]
+        self.counts["rounds of withdrawals"] += 1
+        for investor in investors:
+            amount = cents(self.portfolios[investor].equity * percent / 100)
+            paid = self.pay(investor, f"investor withdraw {investor} {amount} --immediate")
+            require(paid, amount, f"the payouts to {investor}")
+            self.await_rest(own={investor: partial(check_withdrawal, amount=amount)})
 
     def close(self, investor: str) -> None:
-        books = self.books[investor]
-        books.close_positions(self.opens)
+        """A reserve or a later dividend below 1.00 is paid only if the manager closes the investor again."""
         self.stack.departed.add(investor)
-        payouts = self.pay(investor, f"investor close {investor} --yes --wait 0")
-        require(sum(payouts), books.leave(max(payouts), self.opens), f"the payouts to the leaver {investor}")
+        line = f"investor close {investor} --yes --wait 0"
+        paid = self.pay(investor, line)
+        if Decimal(self.read_statement()[investor]["reserve"]):  # this broker charges no borrow fee
+            self.type(f"investor release-reserve {investor}")
+            paid += self.pay(investor, line)
+        self.await_rest(own={investor: partial(check_leaver, paid=paid)})
 
-    def pay(self, investor: str, line: str) -> list[Decimal]:
-        """Runs a command that may return before its payout. Sends the amounts that the account then lists, and returns them."""
+    def pay(self, investor: str, line: str) -> Decimal:
+        """Runs a command that may return before its payout. Sends what the account then lists, and returns the sum."""
         self.stack.run_as_printed(["tally", *shlex.split(line), "--by", "ada", "--data", "node"])
-        self.await_rest("MONEY_TO_SEND", "RESERVE_HELD")
-        for task in Observation(self.stack, None).tasks:
-            if "release-reserve" in task["remedy"]:  # this broker charges no borrow fee
-                self.type(f"investor release-reserve {task['subject']}")
-                self.await_rest("MONEY_TO_SEND")
+        self.await_task("MONEY_TO_SEND")
         payouts = [row for row in json.loads(self.stack.operate("transfer", "list")) if row["kind"] == "withdrawal"]
-        amounts = [Decimal(row["amount"]) for row in payouts]
-        self.stack.pay(investor, -sum(amounts))
+        paid = total(Decimal(row["amount"]) for row in payouts)
+        self.stack.pay(investor, -paid)
+        self.payments[investor].append((self.broker.clock.now(), -paid))
         self.type("transfer confirm " + " ".join(str(row["number"]) for row in payouts))
-        self.await_rest()
-        return amounts
+        return paid
 
-    def hold(self, product: str) -> None:
-        file = self.stack.directory / "plan.json"
-        file.write_text(file.read_text().replace(f'"source": "{SOURCES[product]}", ', ""))
-        self.type("plan change main --file plan.json")
-        self.held = product
-
-    def rebalance(self) -> None:
+    def hold_long_position(self) -> None:
+        """Takes the long part's source away, so that the rebalance moves its lots into a held part."""
         if "SPY" in self.directions:
-            self.hold("SPY")
-        for books in filter(lambda books: books.is_invested, self.books.values()):
-            books.rebalance(self.directions, self.opens)
+            self.set_plan("change", "main", [LONG._replace(source=""), SHORT, ROTATION])
+            self.held = "SPY"
         self.arm_crash()
+        self.rebalance("main")
+
+    def rebalance(self, plan: str) -> None:
         fills = len(self.broker.fills)
-        for _ in range(2):  # the second is a retry
-            self.type("investor rebalance --plan main --yes --key rebalance")
-            self.await_rest()
-        self.compare()
+        followers = [name for name in FOLLOWERS if FOLLOWERS[name] == plan and name not in self.stack.departed]
+        for check in check_rebalance, check_bystander:  # the second is a retry
+            self.type(f"investor rebalance --plan {plan} --yes --key rebalance-{plan}")
+            self.await_rest(own=dict.fromkeys(followers, check))
         orders = Counter((fill.order.product, fill.quantity > 0) for fill in self.broker.fills[fills:])
         require(set(orders.values()), {1}, "the orders of the rebalance for each product and side")
 
@@ -281,62 +311,117 @@ class PlanRun:
             self.broker.hold_next_order = "" if self.crash == "timer" else self.crash
 
     def is_crash_due(self) -> bool:
-        """The timer starts when the deposit is divided, because a restart before that would change the prices for it."""
+        """The timer starts when the deposit is divided."""
         if self.crash != "timer":
             return self.broker.holds_order
-        waiting = self.stack.request("state", shard=ACCOUNT, entity=f"treasury/{ACCOUNT}")["state"]["plans"]["waiting"]
-        self.crash_after_ticks -= len(waiting) == len(self.arrivals)
+        self.crash_after_ticks -= self.has_caught_up()
         return self.crash_after_ticks < 0
+
+    def has_caught_up(self) -> bool:
+        """Whether every night is accrued, and only the deposits in transit wait for their investment."""
+        treasury = self.stack.request("state", shard=ACCOUNT, entity=f"treasury/{ACCOUNT}")["state"]
+        return len(treasury["plans"]["waiting"]) == len(self.arrivals) and not treasury["waiting"]["ends"]
 
     def restart(self) -> None:
         self.stack.kill()
         self.broker.release_order(lost=True)
         self.stack.start()
 
-    def await_rest(self, *expected_tasks: str) -> None:
-        """Lets time pass until the broker holds the calculated positions and stops, and the status needs no operator action."""
-        wanted = {product: sum(books.pockets[product].position for books in self.books.values()) for product in SOURCES}
-        stops = {product: (-position, self.levels[product]) for product, position in wanted.items()
-                 if position and product != self.held}
+    def wait(self, find_faults: Callable[[Observation], list[str]]) -> None:
+        """Lets time pass until nothing happens any more, and no fault is found."""
         self.stack.settle()
-        for tick in TICKS:
+        for tick in [*TICKS, HOUR, *TICKS[:10]]:  # if a fill crosses a reconciliation, the cash waits for the next one
             if self.is_crash_due():
                 self.counts["crashes"] += 1
                 self.crash = ""
                 self.restart()
-                return self.await_rest(*expected_tasks)
+                return self.wait(find_faults)
             journal_end = self.stack.journal_end()
             self.broker.advance_to(self.broker.clock.now() + tick)
             self.stack.settle()
             seen = Observation(self.stack, None)
-            faults = [row["text"] for row in seen.problems + seen.tasks
-                      if row["code"] not in ("PERIOD_TO_CLOSE", *expected_tasks)]
-            faults += [row["reason"] for row in seen.mismatches.values()
-                       if row["rule"] != "PROTECTIVE_STOP" and row["investor"] not in [*SAVERS, *LEAVERS]]
             with self.broker.lock:
-                faults += [row.text for row in check_resting_stops(seen, self.broker)]
-                resting = {order.product: (order.quantity, order.stop) for order in self.broker.open_orders()}
-                if (self.broker.positions, resting) != (wanted, stops):
-                    faults.append(f"the broker has {self.broker.positions} and {resting} instead of {wanted} and {stops}")
-                is_busy = self.broker.is_busy or self.broker.holds_order
-            if not faults and not is_busy and journal_end == seen.journal_end:
+                is_busy = self.broker.is_busy or self.broker.holds_order or self.broker.working_orders()
+            faults = ["it is still busy"] if is_busy or journal_end != seen.journal_end else find_faults(seen)
+            if not faults:
                 self.crash = self.broker.hold_next_order = ""
                 return
         raise RehearsalError(f"the account did not come to rest: {faults}")
 
-    def compare(self) -> None:
-        statement = {row["investor"]: row for row in json.loads(self.stack.operate("statement"))["investors"]}
-        for name, books in self.books.items():
-            held = {row["product"]: row for row in statement[name]["subscriptions"] if Decimal(row["position"])}
-            require({product: int(row["position"]) for product, row in held.items()},
-                    {product: pocket.position for product, pocket in books.pockets.items() if pocket.position},
-                    f"the positions of {name}")
-            costs = {row["key"]: -Decimal(row["amount"]) for row in statement[name]["income"]}
-            for fee, charged in books.charged.items():
-                require(costs.get(f"{fee}_fee", 0), charged + books.accrued(fee), f"the {fee} fees of {name}")
-            require(Decimal(statement[name]["payable"]), sum(map(books.accrued, books.charged)), f"the unpaid fees of {name}")
-            require(Decimal(statement[name]["fees"]), books.commissions, f"the commissions of {name}")
-            require(Decimal(statement[name]["virtual_capital"]), books.equity(self.opens), f"the equity of {name}")
+    def await_task(self, code: str) -> None:
+        self.wait(lambda seen: [] if any(task["code"] == code for task in seen.tasks) else [f"there is no task {code}"])
+
+    def await_rest(self, *expected_tasks: str, check: Check | None = None, own: dict[str, Check] | None = None) -> None:
+        """Waits until the status needs no operator, and the broker holds the signalled positions with their stops.
+
+        The change since the last check must also pass `check`. If some investors have their `own` check, the others look on.
+        """
+        def find_faults(seen: Observation) -> list[str]:
+            faults = [row["text"] for row in seen.problems + seen.tasks
+                      if row["code"] not in ("PERIOD_TO_CLOSE", *expected_tasks)]
+            faults += [row["reason"] for row in seen.mismatches.values()
+                       if row["rule"] != "PROTECTIVE_STOP" and row["investor"] not in [*SAVERS, *self.stack.departed]]
+            faults += self.check_positions(seen) + ["an investment or an accrual waits"] * (not self.has_caught_up())
+            return faults or (self.check_outcomes(check or check_bystander, own or {}) if check or own else [])
+        self.wait(find_faults)
+
+    def check_positions(self, seen: Observation) -> list[str]:
+        with self.broker.lock:
+            held = {product: self.broker.positions[product] for product in SOURCES if self.broker.positions[product]}
+            stops = {product: (-position, self.levels[product]) for product, position in held.items() if product != self.held}
+            resting = {order.product: (order.quantity, order.stop) for order in self.broker.open_orders()}
+            faults = [row.text for row in check_resting_stops(seen, self.broker)]
+        if ({product: position.compare(0) for product, position in held.items()}, resting) != (self.directions, stops):
+            faults.append(f"the broker has {held} and {resting} instead of {self.directions} and {stops}")
+        return faults
+
+    def read_statement(self) -> dict[str, Json]:
+        return {row["investor"]: row for row in json.loads(self.stack.operate("statement"))["investors"]}
+
+    def read_portfolios(self) -> dict[str, Portfolio]:
+        self.rows = self.read_statement()
+        return {name: Portfolio(row, PLANS[FOLLOWERS[name]], self.arrivals.get(name, (0, ZERO))[1])
+                for name, row in self.rows.items() if name in FOLLOWERS}
+
+    def prices_since(self, product: str, since: int) -> list[Decimal]:
+        """The lowest and highest price in the account's currency. A fill is one tick from the quote.
+
+        The node sees a session's close only on the next day, so the prices begin with the open.
+        """
+        market, tick, now = self.broker.markets[product], self.broker.plan.products[product].tick, self.broker.clock.now()
+        closes = [market.hours_of(bar.time).closes for bar in market.bars_between(since - DAY, now)]
+        quotes = [market.last_trade(time)[0] for time in (since, *closes, now) if since <= time <= now]
+        quotes += [self.levels[product]] if product in self.exits else []
+        rates = self.prices_since(PAIR, since) if product in self.broker.plan.pairs else [1, 1]
+        return [(min(quotes) - tick) * rates[0], (max(quotes) + tick) * rates[1]]
+
+    def check_outcomes(self, check: Check, own: dict[str, Check]) -> list[str]:
+        """If every investor passes, the next check starts from here."""
+        portfolios, faults = self.read_portfolios(), []
+        for name, after in portfolios.items():
+            parts = PLANS[FOLLOWERS[name]]
+            shown = {product: self.prices_since(product, self.checked_on + WAKE) for part in parts for product in part.products}
+            prices = {product: self.broker.value_of(product, Decimal(1)) for product in shown}
+            active = {product for product in shown if product in self.directions or product not in SOURCES}
+            change = Change(self.portfolios.get(name, after), after, prices, shown, active, self.exits & shown.keys())
+            faults += [f"{name}: {fault}" for fault in own.get(name, check)(change)]
+        if not faults:
+            self.portfolios, self.checked_on, self.exits = portfolios, self.broker.clock.now() // DAY * DAY, set()
+        return faults
+
+    def check_books(self, ledger: Ledger) -> None:
+        live = ledger.live
+        require(list(check_final_books(ledger)), [], "the violations")
+        for investor in FOLLOWERS:
+            faults = check_daily_books(ledger, investor, self.payments[investor], self.mornings[investor])
+            require(list(islice(faults, 3)), [], "the first differences from the ledger")
+        steps = Counter(body["step"] for _, body in live.events("InvestmentDue"))
+        require(steps["deposit"], self.counts["deposits"], "the investments")
+        self.counts.update({
+            "reinvestments": steps["reinvest"], "moves": len(list(live.events("LotsMoved"))),
+            "transfers of fractions": sum(body["kind"] == "cash_in_lieu" for _, body in live.events("PositionsConverted")),
+            "conversions": sum(fill.order.product == PAIR for fill in self.broker.fills),
+            "payers above the hurdle": sum(fee.kind == "performance_fee" and amount > 0 for fee, amount in ledger.fees.items())})
 
 
 def run_plan(seed: int, span: str = "weeks", has_crashes: bool = False) -> tuple[bool, str]:
@@ -354,12 +439,8 @@ def run_plan(seed: int, span: str = "weeks", has_crashes: bool = False) -> tuple
             run.play()
             live = AccountRecord(programs, stack.node_directory, stack.environment)
             require(stack.run_as_printed(["tally", "replay", "--verify", "--data", "node"]).returncode, 0, "the replay")
-        require(list(check_final_books(Ledger(live, stack))), [], "the violations")
-        require(sum(body["step"] == "deposit" for _, body in live.events("InvestmentDue")), run.counts["deposits"],
-                "the investments")
-        run.counts["payers above the hurdle"] = sum(books.charged["performance"] > 0 for books in run.books.values())
-        run.counts["moves"] = len(list(live.events("LotsMoved")))
-        cases = ["moves", "stops", "rotations", "payers above the hurdle"] + ["crashes"] * has_crashes
+        run.check_books(Ledger(live, stack))
+        cases = CASES + ["crashes"] * has_crashes + ["fee collections"] * (span == "year")  # spare cash pays ten days' fees
         require([case for case in cases if not run.counts[case]], [], "the cases that the run did not reach")
     except RehearsalError as error:
         return False, (f"seed {seed}: FAILED at {to_iso(broker.clock.now())}: {error}\n  Journals and logs: {directory}\n"

@@ -13,9 +13,10 @@ from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 from pathlib import Path
 
+from plan_market import SPANS
 from rehearsal_accounts import YEARS
 from rehearsal_parts import run_parts
-from rehearsal_plans import SPANS, run_plan
+from rehearsal_plans import run_plan
 from rehearsal_restore import run_lost_week
 from rehearsal_scenarios import Scenario
 from rehearsal_stops import EPISODES, run_episodes
@@ -122,7 +123,7 @@ def main():
                         help="run these episodes for protective stops instead (default: three for each seed)")
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
-    parser.add_argument("--plans", choices=list(SPANS), help="run three investors on a plan for this time instead")
+    parser.add_argument("--plans", choices=list(SPANS), help="run eight investors on two plans for this time instead")
     parser.add_argument("--lost-week", action="store_true", help="lose a week to a restored backup instead")
     options = parser.parse_args()
     if options.adapter:

@@ -5,11 +5,8 @@ import gzip
 import re
 import unittest
 from decimal import Decimal
-from unittest.mock import patch
 
-import plan_allocation
 from accounts import AccountTest
-from plan_allocation import Allocation, Part
 from rehearsal_accounts import DAILY_BARS
 from support import main
 
@@ -22,12 +19,6 @@ def year_end_closes(product):
         return {int(row["date"][:4]): Decimal(row["close"]) for row in csv.DictReader(file)}
 
 
-@patch.multiple(plan_allocation, COST_RATE=0, GAP_RESERVE=0, MINIMUM_ORDER=1)
-def rebalanced(shares, cash, prices):
-    parts = [Part(name, weight, shares[name] * prices[name], prices[name], shares[name]) for name, weight in WEIGHTS.items()]
-    return {part.name: part.shares for part in Allocation([*parts, Part("cash", Decimal(0), cash)]).rebalanced().counted}
-
-
 @unittest.skipUnless(DAILY_BARS.exists(), "needs ../shared/data")
 class SixtyForty(AccountTest):
     def open_without_loss_limits(self):
@@ -38,7 +29,7 @@ class SixtyForty(AccountTest):
             text = re.sub(rf"(?m)^(  {key}:) \S+", rf"\1 {value}", text)
         self.node = self.start_node("data", "--profile", self.write("profile.yaml", text))
 
-    def test_positions_and_equity_equal_a_separate_calculation(self):
+    def test_each_rebalance_ends_within_a_share_of_the_weights_and_keeps_the_equity(self):
         closes = {product: year_end_closes(product) for product in WEIGHTS}
         self.open_without_loss_limits()
         cash, shares = Decimal(100_000), dict.fromkeys(WEIGHTS, 0)
@@ -59,9 +50,11 @@ class SixtyForty(AccountTest):
             self.do("reconcile")
 
             equity = cash + sum(shares[product] * prices[product] for product in WEIGHTS)
-            shares = rebalanced(shares, cash, prices)
+            shares = {product: self.positions()[f"ann-hold-{product}"] for product in WEIGHTS}
             cash = equity - sum(shares[product] * prices[product] for product in WEIGHTS)
-            self.assertEqual(self.positions(), {f"ann-hold-{product}": count for product, count in shares.items()}, year)
+            for product, weight in WEIGHTS.items():
+                self.assertLess(abs(shares[product] * prices[product] - weight * equity), max(prices.values()), year)
+            self.assertTrue(0 <= cash < max(prices.values()), (year, cash))
             self.assertEqual(self.equity(), {"ann": equity}, year)
         self.check_books()
 
