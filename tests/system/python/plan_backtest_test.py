@@ -117,6 +117,14 @@ class Plans(PlanTest):
         self.assertEqual({name: round(count, 2) for name, count in result["held"].items()}, {"A": 288, "C": 100})
         self.assertAlmostEqual(result["statistics"]["total_return"], 0, 6)
 
+    def test_a_dividend_is_reinvested_on_its_pay_date_only_on_request(self) -> None:
+        self.closes(A=[100] * 10 + [90] * 20, C=[50] * 30)
+        self.write("facts.csv", f"date,product,kind,amount,pay_date\n{DAYS[10]},A,dividend,10,{DAYS[20]}\n")
+        for option, shares, day in ("", 60, DAYS[0]), ("--reinvest", Decimal("66.67"), DAYS[20]):
+            result = self.plan(f"{EXACT} --facts facts.csv {option}")
+            self.assertEqual({name: round(count, 2) for name, count in result["held"].items()}, {"A": shares, "C": 80})
+            self.assertEqual(result["last_fill"][:10], day)
+
     def test_a_plan_mixes_held_products_strategies_and_rotations(self) -> None:
         self.write("trend.yaml", TREND)
         self.write("best.yaml", "strategy: best\nuniverse: [x, v]\ntimeframes: {anchor: 1d}\nindicators: {rise: roc(5)}\n"
@@ -141,6 +149,7 @@ class Plans(PlanTest):
                                 "--plan desk.yaml": "--signals desk=FILE",
                                 "--plan sixty_forty": "--bars SPY=FILE --bars AGG=FILE",
                                 "--plan nothing": "cannot find file",
+                                "--strategy trend --reinvest": "Add --plan",
                                 "--strategy trend --deposit 500/month": "Add --plan"}.items():
             self.assertIn(remedy, self.refusal("--bars", "A=closes.csv", "--bars", "C=closes.csv", *options.split()))
 

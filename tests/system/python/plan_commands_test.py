@@ -5,10 +5,11 @@ from decimal import Decimal
 from typing import Any
 
 import console_api_test
-from accounts import AccountTest
+from accounts import AccountTest, date
 from service_rig import ServiceTest
 from setup_support import Terminal
-from support import main
+from support import free_port, main
+from tallystick.client import Client
 
 PRODUCTS = "".join(f"  - {{product: {name}, lot: 1, tick: 0.01, multiplier: 1}}\n" for name in "ABXYZ")
 FOREIGN = """  - {product: E, lot: 1, tick: 0.01, multiplier: 1, currency: EUR}
@@ -222,6 +223,11 @@ class Commands(PlanAccount):
     def test_init_accepts_a_full_name_as_its_operator(self) -> None:
         self.assertIn("The plan main", self.tally("init", "--yes", "--by=Ann Smith", "--data=data"))
 
+    def test_init_reinvests_only_on_request(self) -> None:
+        for folder, options, text in ("data", ["--reinvest"], "are reinvested"), ("plain", [], "stay cash"):
+            self.tally("init", "--yes", "--plan", self.write("weights.csv", "A,100%\n"), *options, "--data", folder)
+            self.assertIn(text, self.tally("plan", "show", "main", "--data", folder))
+
     def test_money_outside_the_plan_is_explained(self) -> None:
         self.prepare()
         self.hold("ann", "A", 10000, 10000)
@@ -360,6 +366,81 @@ class HeldParts(PlanAccount):
             self.assertIn(text, changed)
 
 
+class OtherCash(PlanAccount):
+    """Ann holds 60 A and 80 B, and has no cash."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.prepare()
+        self.do("investor add ann 10000")
+        self.do("reconcile")
+
+    def pay_dividend(self, day: int) -> None:
+        self.play(day, A=100, B=50)
+        self.do(f"fact dividend A 5 --date {date(day + 1)}")
+        self.do("reconcile")
+
+    def invested(self) -> Decimal:
+        held = self.held()
+        return 100 * held["ann-stocks-A"] + 50 * held["ann-bonds-B"]
+
+    def idle_income_is_listed(self) -> bool:
+        return "INCOME_IDLE" in self.run_tally("status", "--data", "data").stdout
+
+    def test_income_is_reinvested_once_always_or_never(self) -> None:
+        self.pay_dividend(2)
+        self.assertTrue(self.idle_income_is_listed())
+        self.fails("plan reinvest mian", 3, "UNKNOWN_PLAN")
+        self.fails("plan reinvest main --always --never", 2, "either --always or --never")
+        self.assertRegex(self.do("plan reinvest main --always --dry-run"), "(?s)buy . A.*Nothing was changed")
+        self.as_previewed("plan reinvest main")
+        self.assertEqual(self.invested(), 10300)
+        self.pay_dividend(9)
+        self.assertEqual((self.invested(), self.idle_income_is_listed()), (10300, True))
+        self.assertIn("keeps dividends and interest as cash", self.do("plan reinvest main --never"))
+        self.assertEqual((self.invested(), self.idle_income_is_listed()), (10300, False))
+        self.as_previewed("plan reinvest main --always")
+        self.assertEqual(self.invested(), 10600)
+        self.pay_dividend(16)
+        self.assertLess(self.equity()["ann"] - self.invested(), 50)
+        self.check_books()
+
+    def test_a_plan_is_created_or_changed_to_reinvest(self) -> None:
+        self.assertIn("reinvests dividends", self.set_plan("create other --reinvest", BALANCED))
+        self.assertIn("reinvest: true", self.do("plan show other --yaml"))
+        self.pay_dividend(2)
+        self.assertEqual(self.invested(), 10000)
+        self.set_plan("change main", "reinvest: true\n" + BALANCED)
+        self.do("reconcile")
+        self.assertEqual(self.invested(), 10300)
+        self.set_plan("change main", BALANCED)
+        self.assertIn("Dividends and interest are reinvested", self.do("plan show main"))
+
+    def test_closing_a_period_offers_to_collect_the_fees_by_a_small_sale(self) -> None:
+        self.do("fee set --performance 0.2 --to manager")
+        for day in 31, 32:
+            self.play(day, A=120, B=50)
+        self.assertRegex(self.do("period close 2026-03"), "cash of ann does not cover their fees.*`tally fee collect")
+        self.fails("fee collect ann --plan main", 2, "either an INVESTOR or --plan")
+        self.fails("fee collect anne", 3, "UNKNOWN_INVESTOR")
+        self.assertRegex(self.do("fee collect --plan main --dry-run"), "(?s)sell 2 A.*unpaid fees: 240.00 USD")
+        self.assertEqual(self.as_previewed("fee collect")["fees_paid"], "240")
+        self.assertEqual(self.held(), {"ann-stocks-A": 58, "ann-bonds-B": 80})
+        self.assertEqual([row["due"] for row in self.read("fee list")["balances"]], ["0"])
+        self.assertIn("No trades", self.do("fee collect"))
+
+    def test_a_payout_that_needs_a_fraction_of_a_lot_gives_notice(self) -> None:
+        self.write("opening.csv", "investor,cash,product,quantity,cost,date\n" + "".join(
+            f"{row},30,2020-01-02\n" for row in ("bob,0,Z,2.9", "cy,0,Z,3.5", "dee,99,Z,3.6")))
+        self.do("investor import opening.csv --yes")
+        self.assertNotIn("cannot sell", self.do("investor withdraw cy 40 --immediate"))
+        self.assertIn("The broker cannot sell 0.5 Z of cy.", self.do("investor withdraw cy 100 --immediate"))
+        self.assertIn("The broker cannot sell 0.4 Z of bob.", self.do("investor close bob --yes"))  # Cy took 0.5 to sell a lot
+        paid = {row["investor"]: row["withdrawals"] for row in self.read("statement")["investors"]}
+        self.assertEqual((paid["bob"], paid["cy"], self.equity()["dee"]), ("116", "140", 243))
+        self.check_books()
+
+
 class Routes(PlanAccount):
     serve, request, ok = console_api_test.Api.serve, console_api_test.Api.request, console_api_test.Api.ok
 
@@ -403,6 +484,26 @@ class Routes(PlanAccount):
         self.assertIn("only an operator can fund", self.request("anna", "commands", funding)[1])
         self.assertEqual(self.request("anna", "suggested-terms")[0], 404)
 
+    def test_only_operators_preview_fee_sales_and_reinvestments(self) -> None:
+        self.prepare()
+        for command in "investor add ann 10000", "reconcile", "fee set --performance 0.2 --to manager":
+            self.do(command)
+        self.serve("ada", "anna")
+
+        def assert_previews(path: str, command: str, quantity: str) -> None:
+            held, preview = self.held(), self.call("ada", path, {"plan": "main"})
+            self.assertEqual(([order["quantity"] for order in preview["orders"]], self.held()), ([quantity], held))
+            self.assertEqual(preview, self.read(command + " --dry-run")["preview"])
+            self.assertIn("UNKNOWN_PLAN", self.request("ada", path, {"plan": "mian"})[1])
+            self.assertEqual(self.request("anna", path, {"plan": "main"})[0], 403)
+        self.play(2, A=120, B=50)
+        self.do("fee charge")
+        assert_previews("fee-collections/preview", "fee collect --plan main", "-2")
+        for command in "fee collect", "fee set --performance 0 --to manager", f"fact dividend A 2 --date {date(3)}", "reconcile":
+            self.do(command)
+        assert_previews("reinvestments/preview", "plan reinvest main", "2")
+        self.assertEqual(self.request("anna", "broker/preview", {})[0], 403)
+
     def test_copying_a_plan_can_be_retried_after_a_price_move(self) -> None:
         self.prepare()
         self.as_previewed("investor add ann 10000")
@@ -440,6 +541,23 @@ class Cluster(ServiceTest):
         self.assertEqual(Decimal(self.fill()["size"]), Decimal(added["preview"]["orders"][0]["quantity"]))
         self.await_fills()
         self.assertIn("Rebalancing bob", self.do("investor rebalance --plan main --yes"))
+
+    def test_the_preview_of_an_approval_shows_the_purchase_that_waits_in_a_dry_run(self) -> None:
+        port = free_port()
+        self.use_real_money()
+        self.configure("{broker: broker.yaml}", f"console: {{listen: '127.0.0.1:{port}', names: []}}")
+        self.start_single()
+        self.await_broker()
+        self.do(f"plan create main --file {self.write('weights.csv', 'SPY,50%')}")
+        self.do("investor add ann 10000")
+        self.reconcile()
+        self.write("password", "correct horse battery staple")
+        self.do("user add ada --role operator --password-file password")
+        client = Client("demo", f"http://127.0.0.1:{port}", self.do("user token ada --description test").strip())
+        order, = self.eventually(lambda: client.post("broker/preview", {})["orders"])
+        self.assertEqual(self.broker.orders, [])
+        self.do("broker approve --by ada --reason test")
+        self.assertEqual(Decimal(self.fill()["size"]), Decimal(order["quantity"]))
 
     def test_a_pending_deposit_does_not_count_towards_the_cash_weight(self) -> None:
         self.configure("{broker: broker.yaml}")
