@@ -91,7 +91,7 @@ class Change:
         self.lots = total(smallest_order(prices[name]) for name in active)
         self.costs = total(self.cost_of(name, abs(value)) for name, value in traded.items() if value)
         self.costs += total(self.cost_of(name, abs(before.shares.get(name, ZERO)) * max(shown[name])) for name in exits)
-        self.slack = self.lots + self.costs
+        self.slack = self.lots + self.costs + CENT * len(after.parts)  # capital moves in whole cents
 
     def cost_of(self, product: str, value: Decimal) -> Decimal:
         order = value * (RESERVE + FEE_RATE + HALF_SPREAD) + MINIMUM_COMMISSION

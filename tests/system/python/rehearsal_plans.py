@@ -371,8 +371,12 @@ class PlanRun:
             stops = {product: (-position, self.levels[product]) for product, position in held.items() if product != self.held}
             resting = {order.product: (order.quantity, order.stop) for order in self.broker.open_orders()}
             faults = [row.text for row in check_resting_stops(seen, self.broker)]
-        if ({product: position.compare(0) for product, position in held.items()}, resting) != (self.directions, stops):
-            faults.append(f"the broker has {held} and {resting} instead of {self.directions} and {stops}")
+        # Until a large deposit has arrived, the plan cannot pay for every position.
+        is_funded = any(FOLLOWERS[name] == "main" and name not in SAVERS and len(payments) > (name in self.arrivals)
+                        for name, payments in self.payments.items())
+        wanted = {product: direction for product, direction in self.directions.items() if is_funded or product in held}
+        if ({product: position.compare(0) for product, position in held.items()}, resting) != (wanted, stops):
+            faults.append(f"the broker has {held} and {resting} instead of {wanted} and {stops}")
         return faults
 
     def read_statement(self) -> dict[str, Json]:
