@@ -160,7 +160,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   if (const auto kept = std::ranges::find(request.kept, own_row.subscription, &KeptPosition::subscription);
       kept != request.kept.end() && !(raises && works(state)))
     resize.size = kept->size;
-  resize.buys_afterwards = was_buying && own_row.kind == ResizeKind::release;
+  resize.buys_afterwards = was_buying && (raises || own_row.kind == ResizeKind::release);
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
   end_pending_entry(state, rules::withdrawal,
                     own_row.kind == ResizeKind::pause ? "a rebalance replaced it" : "its capital was reduced");

@@ -115,10 +115,7 @@ void record_fee_sale(TreasuryState& state, const InvestmentDue& due) {
   std::vector<InvestorId> investors;
   for (const InvestmentRow& row : due.rows) {
     investors.push_back(row.investor);
-    if (row.amount == Money{}) continue;
-    collection.investors.push_back(row.investor);
-    // The sale may replace a purchase that still waits.
-    if (reinvestment_of(plans, due.plan.name) == true) queue_income(plans, row.investor, due.number, due.at);
+    if (row.amount > Money{}) collection.investors.push_back(row.investor);
   }
   for (const auto& [number, open] : plans.rebalances)
     if (!investors.empty() && std::ranges::binary_search(open.investors, investors.front()))

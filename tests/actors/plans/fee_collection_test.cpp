@@ -119,3 +119,20 @@ TEST_CASE_METHOD(SavingAccount, "A short position above its leverage limit is no
   CHECK(holds() == "9 A, -90 B, 0 free");
   CHECK(unpaid_fees(treasury(), bob) == Money{});
 }
+
+TEST_CASE_METHOD(SavingAccount, "A collection does not cancel a purchase that waits for its market") {
+  change({foreign_part("1")});
+  rebalance();
+  set_fee();
+  reinvest(Reinvestment::always);
+  set_market("US", false);
+  dividend("US", "5");
+  submit(ChargeFees{key(), ada});
+  REQUIRE(unpaid_fees(treasury(), bob) == Money::whole(50));
+  collect();
+  CHECK(unpaid_fees(treasury(), bob) == Money{});
+  set_market("US", true);
+  pass(3'600);
+  CHECK(holds() == "208 US, 0 free");
+  check_settled();
+}

@@ -23,10 +23,7 @@ void PlanChecks::track_income(const Message& event) {
       if (row.cash <= Money{} || row.earned || !followers_.contains(row.investor)) continue;
       if (reinvesting_.contains(followers_.at(row.investor))) income_to_invest_.insert(row.investor);
     }
-  const auto* due = std::get_if<InvestmentDue>(&event);
-  if (due && due->step == InvestmentStep::fee_sale && reinvesting_.contains(due->plan.name))  // it may replace a purchase
-    for (const InvestmentRow& row : due->rows) income_to_invest_.insert(row.investor);
-  if (due && due->step == InvestmentStep::income)
+  if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::income)
     if (income_to_invest_.erase(due->rows.front().investor) == 0 && !entity_has_stopped_)
       violate("income is invested only by the plan's setting or by a command", due->rows.front().investor, due->key);
   if (const auto* intent = std::get_if<IntentCreated>(&event))
