@@ -68,10 +68,15 @@ Quantity affordable_entry_size(const State& state, const IntentCreated& intent, 
   cash -= abs(value_of(state.position + intent.close));
   if (intent.close != Quantity{})
     cash -= std::max(scaled(abs(value_of(intent.close)), entry_fee_rate(state), whole, Rounding::up), minimum_commission(state));
+  Money lot_cost = value_of(state.lot);
+  if (will_convert && state.costs.per_lot + state.costs.per_conversion > Money{}) {  // the conversion has a commission too
+    cash -= in_product_currency(state, state.costs.per_conversion);
+    lot_cost += in_product_currency(state, state.costs.per_lot);
+  }
   const Money minimum = minimum_commission(state);
   const Money budget = std::min(scaled(std::max(cash, Money{}), whole, whole + costs, Rounding::down),
                                 scaled(std::max(cash - minimum, Money{}), whole, whole + reserve, Rounding::down));
-  return Quantity::from_units(budget.units() / std::max<Int128>(value_of(state.lot).units(), 1) * state.lot.units());
+  return Quantity::from_units(budget.units() / std::max<Int128>(lot_cost.units(), 1) * state.lot.units());
 }
 
 // Defers an entry until the market opens. If the broker queues orders for the open, the wait may outlast the signal's expiry,

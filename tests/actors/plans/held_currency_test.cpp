@@ -78,3 +78,16 @@ TEST_CASE("A plan of rules 10 converts once the account has the pair, and its ne
   CHECK(account.dollars() == Money{});
   account.check_settled();
 }
+
+TEST_CASE("A held part keeps the cash for its conversion's commission") {
+  HeldAccount account;
+  const Ratio rate = Ratio::parse("0.002");
+  account.rig.venue = scenario::HandVenue(2'000);
+  account.connect(true);
+  account.submit(CommissionsReported{{{ProductId("US"), rate, Money{}}, {ProductId("USDEUR"), rate, Money{}}}, account.rig.now});
+  account.rig.market[ProductId("US")].quote = BrokerQuote{QuoteStatus::current, Price::whole(100), rate};
+  account.change({account.holding("US", "1")});
+  account.add("bob", 100'000);
+  CHECK(account.part_in("US").position > Quantity::whole(1'980));
+  CHECK(account.part_in("US").cash > -Money::whole(1));  // the conversion is rounded up to a dollar
+}
