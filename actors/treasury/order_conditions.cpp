@@ -131,7 +131,9 @@ void Treasury::evolve(State& state, const CommissionsReported& reported) {
 }
 
 void Treasury::evolve(State& state, const InstrumentReported& instrument) {
-  const auto market = state.markets.find(instrument.product);
+  // At the first start, the broker may report before the profile's products are recorded.
+  const auto market = counts_order_costs(state.rules) ? state.markets.try_emplace(instrument.product).first
+                                                      : state.markets.find(instrument.product);
   if (market == state.markets.end()) return;
   market->second.orders.quantity_min = instrument.quantity_min;
   market->second.orders.notional_min = instrument.notional_min;

@@ -91,3 +91,14 @@ TEST_CASE("A held part keeps the cash for its conversion's commission") {
   CHECK(account.part_in("US").position > Quantity::whole(1'980));
   CHECK(account.part_in("US").cash > -Money::whole(1));  // the conversion is rounded up to a dollar
 }
+
+TEST_CASE("The broker may list a product before the account has recorded it") {
+  HeldAccount account(false);
+  account.connect(true);
+  account.set_market("US", true);
+  InstrumentReported pair = account.rig.last<InstrumentReported>();
+  pair.product = ProductId("USDEUR");
+  account.submit(pair);
+  account.define_dollar_fund(true);
+  CHECK(account.change({account.holding("US", "1")}) == "");
+}
