@@ -157,6 +157,8 @@ void check_rebalance_orders(const AccountingWorld& world, Offset from) {
       if (const auto* due = std::get_if<InvestmentDue>(&event.body)) buys = due->step == InvestmentStep::purchase;
       if (const auto* ended = std::get_if<IntentsReturned>(&event.body); ended && ended->batch.product == euro_pair)
         ordered.erase({euro_share, true});  // the purchases that have waited for their currency share another order
+      if (const auto* pooled = std::get_if<PositionsConverted>(&event.body); pooled && pooled->kind == FactKind::cash_in_lieu)
+        ordered.erase({pooled->product, false});  // the fractions that the sales have left complete another lot
       if (const auto* exit = std::get_if<IntentCreated>(&event.body);
           exit && exit->product == fee_coin && exit->reason != IntentReason::rebalance && exit->open == Quantity{})
         ++repairs;
