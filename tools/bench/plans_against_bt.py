@@ -71,7 +71,8 @@ def income_bounds(case: IncomeCase, closes: dict[str, float], dividends: dict[st
 
     Shares earn the total return, and cash earns nothing. An amount that is idle from day a to day b therefore changes the equity
     on day t by amount * |1 / index[a] - 1 / index[b]| * index[t]. A dividend is idle until it is paid. After each purchase, less
-    than one lot and a cent stay idle until the next.
+    than one lot and a cent stay idle until the next. A reinvestment is sized at the close before its pay date, so that day's price
+    change also leaves a part of it idle, or overdrawn.
     """
     days, prices, index = list(closes), list(closes.values()), list(total_return_prices(closes, dividends))
     paid_on = {day: bisect_left(days, pay_date(day, case)) for day in dividends}
@@ -82,7 +83,11 @@ def income_bounds(case: IncomeCase, closes: dict[str, float], dividends: dict[st
     rounding = 0.0
     for t, day in enumerate(days):
         if day in dividends:
-            idle.append(((theirs[t - 1] + bounds[-1]) / prices[t - 1] * dividends[day], t, paid_on[day]))
+            amount, paid = (theirs[t - 1] + bounds[-1]) / prices[t - 1] * dividends[day], paid_on[day]
+            idle.append((amount, t, paid))
+            if paid < len(days):
+                change = abs(prices[paid] / prices[paid - 1] - 1)
+                idle.append(((amount + case.lot * prices[paid - 1]) * change, paid, purchases[purchases.index(paid) + 1]))
             rounding += CENT / index[t]
         missed = sum(amount * abs(1 / index[a] - 1 / index[min(b, t)]) for amount, a, b in idle if a < t)
         bounds.append((missed + rounding) * index[t] + CENT)
