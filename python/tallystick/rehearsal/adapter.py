@@ -101,7 +101,7 @@ def wire_fill(fill: Fill, broker: MockBroker) -> Json:
     return {**order_terms(fill.order), "id": fill.id, "quantity": plain(abs(fill.quantity)), "price": plain(fill.price),
             "time": to_iso(fill.time + broker.rules.clock_offset),
             "fees": [{"amount": plain(fill.coin_fee or fill.fee),
-                      "currency": fill.order.product if fill.coin_fee else broker.plan.currency_of(fill.order.product)}]}
+                      "currency": fill.order.product if fill.coin_fee else broker.currency_of(fill.order.product)}]}
 
 
 def wire_fact(posting: Posting) -> Json:
@@ -218,8 +218,8 @@ class Connection:
         row["min_commission"] = str(self.broker.plan.backtest["venue"]["per_order_min"])
         if self.broker.rules.stop_blocks_opposite:
             row["stop_blocks_opposite"] = True
-        if product in self.broker.plan.pairs:
-            row["currency"] = self.broker.plan.currency_of(product)
+        if product in self.broker.pairs:
+            row["currency"] = self.broker.currency_of(product)
         if self.broker.rules.has_coin_fees:
             row["base"] = product
         sizes = self.broker.rules.sizes.get(product, SizeLimits())
@@ -273,8 +273,9 @@ class Connection:
         return self.page("facts", [wire_fact(posting) for posting in self.broker.postings if posting.time >= since], params)
 
     def on_account(self, params: Json) -> Json:
-        plan, positions = self.broker.plan, dict(self.broker.positions)
-        balances = {plan.currency: self.broker.cash, **{code: positions.pop(pair) for pair, code in plan.base_currencies.items()}}
+        broker, positions = self.broker, dict(self.broker.positions)
+        balances = {broker.plan.currency: broker.cash,
+                    **{code: positions.pop(pair) for pair, code in broker.base_currencies.items()}}
         return {"balances": [{"currency": currency, "amount": plain(amount)} for currency, amount in balances.items()],
                 "positions": [{"symbol": symbol, "quantity": plain(held)} for symbol, held in positions.items()]}
 

@@ -10,7 +10,7 @@ from collections import Counter
 from contextlib import suppress
 from decimal import ROUND_CEILING, ROUND_HALF_UP, Decimal
 from functools import partial
-from typing import Callable
+from typing import Callable, Mapping
 
 from .broker_types import GRACE_TIME, BrokerError, BrokerRules, Event, Fill, Order, OrderName, Posting, PublishedBar
 from .clock import DAY, MINUTE, SECOND, ShiftedClock
@@ -48,6 +48,9 @@ class MockBroker:
 
     def __init__(self, plan: Plan, clock: ShiftedClock, rules: BrokerRules) -> None:
         self.plan, self.clock, self.rules = plan, clock, rules
+        # A caller's own plan object need not have these two.
+        self.pairs: Mapping[str, str] = getattr(plan, "pairs", {})
+        self.base_currencies: Mapping[str, str] = getattr(plan, "base_currencies", {})
         self.lock = threading.Condition()
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
         self.cash = ODD_BALANCE if rules.has_odd_amounts else Decimal(0)
@@ -144,15 +147,18 @@ class MockBroker:
     def cash_in_transit(self) -> Decimal:
         return sum((amount for _, amount in self.in_transit), Decimal(0))
 
+    def currency_of(self, product: str) -> str:
+        return self.base_currencies[self.pairs[product]] if product in self.pairs else self.plan.currency
+
     def exchange_rate(self, product: str, time: int) -> Decimal:
         """The value of one unit of the product's currency in the account's."""
-        trade = self.markets[self.plan.pairs[product]].last_trade(time) if product in self.plan.pairs else None
+        trade = self.markets[self.pairs[product]].last_trade(time) if product in self.pairs else None
         return trade[0] if trade else Decimal(1)
 
     def _credit(self, product: str, amount: Decimal) -> None:
         """Books an amount in the product's currency."""
-        if product in self.plan.pairs:
-            self.positions[self.plan.pairs[product]] += amount
+        if product in self.pairs:
+            self.positions[self.pairs[product]] += amount
         else:
             self.cash += amount
 

@@ -141,7 +141,7 @@ def check_account(live: AccountRecord, broker: MockBroker) -> Iterator[Violation
     if abs(Decimal(totals["account_cash"]) - cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
         yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(cash)}")
     booked = {row["currency"]: Decimal(row["account"]) for row in totals["currencies"]}
-    for pair, currency in broker.plan.base_currencies.items():
+    for pair, currency in broker.base_currencies.items():
         if (amount := booked.get(currency, ZERO)) != broker.positions[pair]:
             yield Violation("books", f"the account has {amount} {currency}, but the broker has {plain(broker.positions[pair])}")
     for drift in live.statement["drifts"]:

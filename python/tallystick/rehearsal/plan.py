@@ -106,9 +106,6 @@ class Plan:
             self.subscriptions.update(subscriptions_of(command))
         self._refuse_unsupported()
 
-    def currency_of(self, product: str) -> str:
-        return self.base_currencies[self.pairs[product]] if product in self.pairs else self.currency
-
     def _refuse_unsupported(self) -> None:
         venue = self.backtest["venue"]
         features = {

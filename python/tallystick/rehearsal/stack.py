@@ -105,8 +105,8 @@ class Stack:
         address = f"127.0.0.1:{self._cleanup.enter_context(reserve_port()).getsockname()[1]}"
         products = [{"product": name, **{key: plain(value) for key, value in terms._asdict().items()}}
                     for name, terms in plan.products.items()]
-        currencies = {**{name: {"currency": plan.currency_of(name)} for name in plan.pairs},
-                      **{pair: {"baseCurrency": code} for pair, code in plan.base_currencies.items()}}
+        currencies = {**{name: {"currency": self.broker.currency_of(name)} for name in self.broker.pairs},
+                      **{pair: {"baseCurrency": code} for pair, code in self.broker.base_currencies.items()}}
         venue = {key: value for key, value in plan.profile.get("venue", {}).items() if key != "address"}
         profile: Json = {
             **{section: plan.profile[section] for section in PROFILE_SECTIONS if section in plan.profile},
