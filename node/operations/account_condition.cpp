@@ -12,6 +12,7 @@
 #include "node/core/alert_causes.hpp"
 #include "node/operations/drift_problems.hpp"
 #include "node/operations/entry_probe.hpp"
+#include "node/operations/lot_fractions.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
@@ -24,7 +25,6 @@
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
 #include "node/operations/task_list.hpp"
-#include "node/views/lot_fractions.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {

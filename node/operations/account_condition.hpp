@@ -41,7 +41,7 @@ struct AccountCondition {
   std::map<ProductId, std::string> exits_needing_node{};
   std::vector<CrossedPosition> crossed{};
   std::vector<OpenResize> resizes{};
-  std::vector<MissedTrade> missed_trades{};
+  std::vector<TradeWithoutNode> missed_trades{};
 };
 
 // Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.

@@ -148,7 +148,7 @@ void add_stuck_products(const HealthObservations& observed, HostedHealth& health
 // The resizes that have no problem of their own. A dry run or a closed market explains a wait better than the last attempt does.
 std::vector<OpenResize> waiting_resizes(const HealthObservations& observed) {
   std::set<SubscriptionId> missed;
-  for (const MissedTrade& trade : observed.account.missed_trades) missed.insert(trade.subscription);
+  for (const TradeWithoutNode& trade : observed.account.missed_trades) missed.insert(trade.subscription);
   std::vector<OpenResize> resizes;
   for (OpenResize resize : observed.account.resizes) {
     const std::vector<MarketClosure> closures = expected_closures(observed, resize.product);

@@ -42,7 +42,7 @@ std::optional<Time> start_of_wait(const Subscription::State& state, const TradeA
 }
 
 // Lots with a protective stop move only while the broker takes orders.
-void add_missed_moves(const TreasuryState& treasury, const SessionLog& log, std::vector<MissedTrade>& trades) {
+void add_missed_moves(const TreasuryState& treasury, const SessionLog& log, std::vector<TradeWithoutNode>& trades) {
   for (const auto& [number, rebalance] : treasury.plans.rebalances) {
     if (rebalance.next != InvestmentStep::move || rebalance.open_sales > 0) continue;
     for (const InvestorId investor : rebalance.investors)
@@ -69,9 +69,9 @@ std::string local_minute_text(Time at, const std::string& time_zone) {
 
 }  // namespace
 
-std::vector<MissedTrade> missed_trades(ShardReading& reading, Symbol account, const StatusFacts& facts) {
+std::vector<TradeWithoutNode> missed_trades(ShardReading& reading, Symbol account, const StatusFacts& facts) {
   const SessionLog& log = facts.sessions;
-  std::vector<MissedTrade> trades;
+  std::vector<TradeWithoutNode> trades;
   if (log.closures.empty()) return trades;
   std::set<ProductId> drifted;  // the drift holds their exits, and is a problem of its own
   reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
@@ -94,11 +94,11 @@ std::vector<MissedTrade> missed_trades(ShardReading& reading, Symbol account, co
   return trades;
 }
 
-HealthProblem missed_session_problem(const std::vector<MissedTrade>& trades, const MarketView& market, Time now,
+HealthProblem missed_session_problem(const std::vector<TradeWithoutNode>& trades, const MarketView& market, Time now,
                                      const std::string& time_zone, const std::string& queue_setting) {
   std::vector<std::string> names;
   std::optional<Time> next_open;
-  for (const MissedTrade& trade : trades) {
+  for (const TradeWithoutNode& trade : trades) {
     names.push_back(
         fmt::format("{} of {} for {}", trade.buys ? "purchase" : "sale", trade.product.text(), trade.investor.text()));
     if (const auto closures = market.closures(trade.product); !closures.empty() && is_closed(closures.back(), now))

@@ -9,7 +9,7 @@
 
 namespace tally {
 
-struct MissedTrade {
+struct TradeWithoutNode {
   SubscriptionId subscription;
   InvestorId investor;
   ProductId product;  // the pair, if the trade waits for its conversion
@@ -17,10 +17,10 @@ struct MissedTrade {
 };
 
 // Of withdrawals, closings, other exits, resizes and moves of lots. A halted purchase has missed nothing.
-std::vector<MissedTrade> missed_trades(ShardReading& reading, Symbol account, const StatusFacts& facts);
+std::vector<TradeWithoutNode> missed_trades(ShardReading& reading, Symbol account, const StatusFacts& facts);
 
 // `trades` is not empty. `time_zone` is the account's, or empty for the machine's. `queue_setting` is as in HoursReply.
-HealthProblem missed_session_problem(const std::vector<MissedTrade>& trades, const MarketView& market, Time now,
+HealthProblem missed_session_problem(const std::vector<TradeWithoutNode>& trades, const MarketView& market, Time now,
                                      const std::string& time_zone, const std::string& queue_setting);
 
 }  // namespace tally

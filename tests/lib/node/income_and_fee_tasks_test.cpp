@@ -4,7 +4,7 @@
 #include "node/operations/plan_preview.hpp"
 #include "node/operations/plan_tasks.hpp"
 #include "node/views/intent_cause.hpp"
-#include "node/views/lot_fractions.hpp"
+#include "node/operations/lot_fractions.hpp"
 #include "tests/actors/plans/saving_account.hpp"
 #include "tests/support/catch.hpp"
 

@@ -98,7 +98,7 @@ TEST_CASE("A missed session raises an alert, and another when its trades have en
   ProblemTracker tracker;
   const auto alerts_at = [&](std::int64_t seconds, bool is_missed) {
     HostedHealth health;
-    if (is_missed) health.problems = {missed_session_problem({MissedTrade{}}, {}, {}, "", "")};
+    if (is_missed) health.problems = {missed_session_problem({TradeWithoutNode{}}, {}, {}, "", "")};
     return tracker.update(health, Time{seconds * ns_per_s});
   };
   alerts_at(1, true);

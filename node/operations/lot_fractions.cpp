@@ -1,5 +1,5 @@
 // Describes an investor's fractions of a lot to the operator.
-#include "node/views/lot_fractions.hpp"
+#include "node/operations/lot_fractions.hpp"
 
 #include <fmt/format.h>
 
