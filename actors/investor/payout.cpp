@@ -134,7 +134,8 @@ void alert_untracked_withdrawal(const Investor::State& state, const Investor::Wi
 }
 
 // Explains why a payout is less than requested although equity remains. Returns an empty string if no equity remains.
-std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back) {
+std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back,
+                           std::uint16_t rules) {
   // The free cash, the buffer and each subscription may keep a fraction of the minimum unit.
   const Money fractions = Money::from_units(pending.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
   Money rest = virtual_capital(state) - paid;
@@ -147,8 +148,11 @@ std::string shortage_cause(const Investor::State& state, const Investor::Withdra
   explain(held_back, "A part of the equity is held back.");
   explain(receivables(state), "A part of the equity is income that has not been paid yet.");
   explain(currency_reserve(state), "A part of the equity must cover a debt in another currency.");
+  const bool had_unsold = rest >= fractions;
   explain(rest, pending.immediate ? "A position could not be sold, or its proceeds could not be released."
                                   : "The free cash has fallen since the request.");
+  if (had_unsold && pending.immediate && settles_fractions(rules))
+    causes += " A fraction of a lot may need an operator's withdrawal.";
   return causes;
 }
 
@@ -158,14 +162,11 @@ void report_reduction(const Investor::State& state, const Investor::Withdrawal& 
   const bool closes = state.closing && state.closing->key == pending.key;
   if (!reports_reduced_payouts(moment.rules) || paid == pending.asked || closes || is_loss_limit_withdrawal(pending.key)) return;
   const std::string name(moment.self.text());
-  const std::string cause = shortage_cause(state, pending, paid, held_back);
-  const char* remedy = settles_fractions(moment.rules) && pending.immediate
-                           ? " The rest needs a new withdrawal. A fraction of a lot may need one by an operator."
-                           : " The rest needs a new withdrawal.";
+  const std::string cause = shortage_cause(state, pending, paid, held_back, moment.rules);
   out(AlertTriggered{Code::WITHDRAWAL_REDUCED, cause.empty() ? Severity::info : Severity::warning, name,
                      "A withdrawal by " + name + " paid " + recorded_money_text(paid) + " of the " +
                          recorded_money_text(pending.asked) + " requested." +
-                         (cause.empty() ? " No equity remains." : cause + remedy),
+                         (cause.empty() ? " No equity remains." : cause + " The rest needs a new withdrawal."),
                      moment.now});
 }
 
