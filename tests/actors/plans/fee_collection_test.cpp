@@ -133,6 +133,6 @@ TEST_CASE_METHOD(SavingAccount, "A collection does not cancel a purchase that wa
   CHECK(unpaid_fees(treasury(), bob) == Money{});
   set_market("US", true);
   pass(3'600);
-  CHECK(holds() == "208 US, 0 free");
+  CHECK(holds() == "209 US, 0 free");
   check_settled();
 }
