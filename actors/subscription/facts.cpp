@@ -152,10 +152,10 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : own_row.after;
   if (event.kind == FactKind::cash_in_lieu && wishes::closable(state, own_row.after)) state.dust = {};  // pooled fractions
   state.position = own_row.after;
-  // A completed lot becomes a part of the entry that is under way, and must not keep it from getting its stop.
-  const bool joins_entry =
-      event.kind == FactKind::cash_in_lieu && wishes::works(state) && sign(state.intent->open) == sign(state.position);
-  wishes::note_position(state, side, joins_entry ? state.intent->stop_loss_ratio : std::nullopt);
+  // A completed lot that follows the signal needs that signal's stop.
+  const bool follows_signal = event.kind == FactKind::cash_in_lieu && state.terms.active && state.heard &&
+                              sign(state.position) == state.heard->direction.value;
+  wishes::note_position(state, side, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
   if (!own_row.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, own_row, conversion));
   state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
   wishes::pnl_total_for(state, event) += conversion.realized;
