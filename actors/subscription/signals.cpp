@@ -54,6 +54,7 @@ std::string open_deadline_name(const State& state) { return std::string(open_dea
 const EntryObstacle* withdrawal_obstacle(const State& state, const RuleId& why, std::string_view reason, OrderCause cause,
                                          const Moment& moment) {
   if (!sells_at_next_open(moment.rules) || !state.withdrawal) return nullptr;
+  if (cause == OrderCause::dry_run) return temporary_obstacle(Code::MARKET_CLOSED);  // for the account, the market is closed
   const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause);
   if (!obstacle || obstacle->code == Code::INSUFFICIENT_FUNDS) return nullptr;
   return obstacle->code == Code::MARKET_CLOSED || state.withdrawal->awaits_open ? obstacle : nullptr;

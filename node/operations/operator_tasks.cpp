@@ -122,7 +122,7 @@ void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {
     tasks.add(Code::WITHDRAWAL_WAITING, investor,
               "A withdrawal of " + money_text(state.withdrawal->asked, state.withdrawal->minimum_unit) + " by " + investor +
                   " waits for the market to open.",
-              "It is paid when its sales are filled.");
+              "It is paid when its sales are filled. In a dry run, they also wait for `tally broker approve`.");
   });
 }
 

@@ -131,6 +131,8 @@ class PlanDryRun {
   PlanPreview run(const LiveModeSet&) {
     std::map<ProductId, BrokerQuote> quotes;  // for the cash cap
     reading_.for_each<Subscription>([&](Symbol name, const Subscription::State& waiting) {
+      if (waiting.withdrawal || (unwanted(waiting) && held(waiting) != Quantity{}))
+        note("Sold when the dry run ends, for a withdrawal or an exit", name);
       if (!is_resizing(waiting)) return;
       investors_.insert(waiting.investor);
       resized_.emplace(name);

@@ -107,7 +107,8 @@ boost::json::value confirm_waiting_trades(const CommandLine& line, bool is_confi
     std::cerr << "tally: the waiting trades cannot be previewed: " << error.what() << '\n';
     return nullptr;
   }
-  if (asks && !preview.trades.empty()) require_typed_yes("approve live trading, and make these trades");
+  if (asks && (!preview.trades.empty() || !preview.notes.empty()))
+    require_typed_yes("approve live trading, and make these trades");
   return state_json(preview);
 }
 

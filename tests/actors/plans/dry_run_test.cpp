@@ -56,3 +56,15 @@ TEST_CASE("Under rules 10, a dry run refuses a deposit's purchases for good") {
   CHECK(account.holds() == "0 free");
   CHECK_FALSE(resize_refusal(account.part_in("F")).empty());
 }
+
+TEST_CASE("A withdrawal during a dry run waits for the approval, and is paid in full") {
+  HeldAccount account;
+  account.add("bob", 10'000);
+  account.restart_broker(true);
+  account.take_out("8000");
+  account.pass(600);
+  CHECK(account.rig.all<WithdrawalSettled>().empty());
+  account.restart_broker(false);
+  account.pass(600);
+  CHECK(account.paid() == "8000");
+}
