@@ -49,6 +49,10 @@ bool exceeds_leverage(const PlanPortfolio::Member& member, Price mark) {
 // Dropped parts sell first. Subscriptions outside the plan sell only if the plan cannot raise the amount. So does a position
 // above its leverage limit, because it frees no cash until it is back at that limit.
 void PlanStep::sell_for_fees() {
+  request_.key = numbered_key(fee_sale_key_prefix, due_.number);
+  if (row_.amount <= Money{} && row_.reserved > Money{})  // a request to raise nothing replaces each sale that waits
+    for (const auto& [subscription, holding] : state_.holdings)
+      if (holding.stake.position != Quantity{}) request_.rows.push_back({subscription, holding.product, ResizeKind::raise});
   if (row_.amount <= Money{}) return;
   FeeSellers sellers;
   const auto add = [&](const Member& member, Ratio weight) {
@@ -72,7 +76,6 @@ void PlanStep::sell_for_fees() {
   const Money amount = round_down_cash(std::min(row_.amount, sellers.equity));
   allocate_by_weight(sellers.parts, {Flow::payout, due_.minimum_unit, amount});
 
-  request_.key = numbered_key(fee_sale_key_prefix, due_.number);
   for (std::size_t i = 0; i < sellers.parts.size(); ++i) {
     const AllocationPart& part = sellers.parts[i];
     const Member& member = *sellers.members[i];

@@ -5,26 +5,12 @@
 
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
-#include "actors/treasury/fees/fee_assessment.hpp"
+#include "actors/treasury/plans/fee_collection.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/task_text.hpp"
 #include "node/views/plan_rows.hpp"
 
 namespace tally {
-namespace {
-
-// The fees that would still be due after the next collection.
-Money uncollectable_fees(const TreasuryState& treasury, InvestorId investor) {
-  FeeAssessment collection(treasury, {.effective_at = {}, .collects = true, .doubted = {investor}});
-  collection.add(investor);
-  Money due = unpaid_fees(treasury, investor);
-  for (const FeeBalance& after : collection.balances())
-    for (const FeeLine& line : treasury.fees.balances.at(investor).lines)
-      if (line.balance.kind == after.kind && line.balance.source == after.source) due += after.due - line.balance.due;
-  return due;
-}
-
-}  // namespace
 
 bool is_cash_unsettled(const TreasuryState& treasury, InvestorId investor) {
   const auto index = treasury.account_index.find(investor);

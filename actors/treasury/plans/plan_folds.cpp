@@ -115,6 +115,7 @@ void record_fee_sale(TreasuryState& state, const InvestmentDue& due) {
   std::vector<InvestorId> investors;
   for (const InvestmentRow& row : due.rows) {
     investors.push_back(row.investor);
+    forget_open_sales(state, row.investor);
     if (row.amount > Money{}) collection.investors.push_back(row.investor);
   }
   for (const auto& [number, open] : plans.rebalances)

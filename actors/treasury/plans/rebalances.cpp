@@ -5,6 +5,7 @@
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/payouts/fractions.hpp"
+#include "actors/treasury/plans/fee_collection.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/valuation.hpp"
 
@@ -98,6 +99,10 @@ InvestmentDue first_rebalance_step(const TreasuryState& state, const std::vector
 
 std::vector<InvestorId> investors_ready_in(const TreasuryState& state, const OpenRebalance& rebalance, Time now) {
   std::vector<InvestorId> investors;
+  if (rebalance.collects_fees())
+    std::ranges::copy_if(rebalance.investors, std::back_inserter(investors),
+                         [&](InvestorId investor) { return has_needless_fee_sale(state, investor); });
+  if (!investors.empty()) return investors;
   if (now - rebalance.at < rebalance_timeout_ns && (rebalance.open_sales > 0 || moves_await_market(state, rebalance)))
     return investors;
   const auto is_selling = [&](SubscriptionId subscription) { return state.book_of(subscription).rebalance != 0; };

@@ -136,3 +136,23 @@ TEST_CASE_METHOD(SavingAccount, "A collection does not cancel a purchase that wa
   CHECK(holds() == "209 US, 0 free");
   check_settled();
 }
+
+TEST_CASE_METHOD(SavingAccount, "A sale that waits for its market is cancelled if the fee is undone, or if a deposit covers it") {
+  owe_fee();
+  set_market("A", false);
+  collect();
+  pass(60);
+  const bool deposits = GENERATE(false, true);
+  if (deposits) {
+    deposit(200);
+  } else {
+    const auto is_fee = [](const auto& kept) { return kept.second.id.kind == BookingKind::fee; };
+    const BookingId fee = std::ranges::find_if(treasury().bookings.kept, is_fee)->second.id;
+    REQUIRE(run(ReverseBooking{key(), ada, fee.kind, fee.number, "wrong rate"}) == "");
+  }
+  set_market("A", true);
+  pass(3'600);
+  CHECK(position("bob-hold-A") == "60");
+  CHECK(unpaid_fees(treasury(), bob) == Money{});
+  check_settled();
+}

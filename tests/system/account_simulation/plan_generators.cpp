@@ -202,6 +202,11 @@ void collect_fees(AccountingWorld& world, Random& random) {
   CollectFees command{world.next_key(), OperatorId("collector")};
   if (random.chance(30)) command.plan = some_plan(random);
   if (random.chance(command.plan.empty() ? 30 : 5)) command.investor = some_member(random);
+  if (random.chance(60) && !world.oracle().has_ended(acme)) {  // a gain, whose fee exceeds a follower's cash
+    world.fill_and_deliver();
+    const Price risen = fraction_of(world.broker().price(acme), 112, 100);
+    world.publish_price(acme, multiple_of(risen, accounting_universe().definition(acme).tick));
+  }
   if (random.chance(90)) publish_prices(world);
   if (random.chance(70))
     std::ranges::find(accounting_generators(), "charge fees", &AccountingGenerator::name)->generate(world, random);
