@@ -131,7 +131,10 @@ void PlanStep::recall_idle_cash() {
       for (const Member& member : part.members) {
         if (!member.holding) continue;
         const Stake& stake = member.holding->stake;
-        const Money idle = free_cash(stake, stake.position, mark_of(state_, member.product), member.holding->terms.leverage_max);
+        const Price mark = mark_of(state_, member.product);
+        Money idle = free_cash(stake, stake.position, mark, member.holding->terms.leverage_max);
+        if (stake.foreign && completes_plan_trades(moment_.rules))  // the purchase may have bought its currency already
+          idle = std::max(idle, std::min(stake.cash + converted(stake, convertible_cash(stake, mark)), member.equity));
         Money& recalled_so_far = recalled[member.subscription];
         const Money amount = std::min(missing, round_down_cash(std::min(idle, member.equity - target) - recalled_so_far));
         recalled_so_far += amount;

@@ -102,3 +102,18 @@ TEST_CASE("The broker may list a product before the account has recorded it") {
   account.define_dollar_fund(true);
   CHECK(account.change({account.holding("US", "1")}) == "");
 }
+
+TEST_CASE("An undone deposit cancels a purchase that has already bought its currency") {
+  HeldAccount account;
+  account.change({account.holding("US", "1")});
+  account.add("bob", 5'000);
+  const Quantity before = account.part_in("US").position;
+  account.set_market("US", false);
+  account.deposit(4'000);
+  REQUIRE(account.dollars() > Money::whole(7'000));
+  REQUIRE(account.undo_deposit(3) == "");
+  account.set_market("US", true);
+  account.pass(3'600);
+  CHECK(account.part_in("US").position == before);
+  CHECK(account.books().unallotted > -Money::whole(1));
+}
