@@ -180,7 +180,8 @@ void add_plan_commands(Command app, CommandLine& line) {
   reinvest.example("tally plan reinvest main").example("tally plan reinvest main --always");
   reinvest.add_option("NAME", options->name, "Plan name").required();
   reinvest.add_flag("--always", options->reinvest, "Also invest all later income, as soon as it buys a lot");
-  reinvest.add_flag("--never", options->never, "Invest nothing. Income stays cash, and the status does not list it");
+  reinvest.add_flag("--never", options->never,
+                    "Keep later income as cash, without a task. Purchases that already wait are still made");
   reinvest.add_flag("--yes", options->yes, "Do not ask for confirmation");
   reinvest.add_flag("--dry-run", options->dry_run, "Show the expected trades, and change nothing");
   add_key(reinvest, line, options->key);

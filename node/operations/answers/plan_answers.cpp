@@ -115,7 +115,7 @@ struct PlanSentence {
     const std::string plan = "plan " + std::string(chosen.plan.text());
     if (chosen.when == Reinvestment::never) return "The " + plan + " keeps dividends and interest as cash";
     if (chosen.when == Reinvestment::always) return "The " + plan + " reinvests dividends and interest as soon as they buy a lot";
-    return "Investing the idle income of the " + plan + ". A closed market or a halt delays the trades";
+    return "The idle income of the " + plan + " is invested where it buys a lot. A closed market or a halt delays the trades";
   }
 
   std::string fee_sentence(const InvestmentDue& due) const {
