@@ -315,6 +315,7 @@ class PlanDryRun {
 
   void list_trade(const IntentCreated& intent, Price price, Money value) {
     const Quantity quantity = intent.close + intent.open;
+    if (quantity == Quantity{}) return;  // too small for one lot
     const bool enters = intent.open != Quantity{};
     preview_.trades.push_back(
         {intent.investor, intent.intent.subscription, intent.product, quantity, price, value, intent.target});

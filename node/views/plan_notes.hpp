@@ -22,7 +22,13 @@ inline bool can_join_plan(ShardReading& reading, const PlanPortfolio& portfolio,
   if (!other.is_delivered() || !other.has_position()) return false;
   return std::ranges::any_of(portfolio.parts, [&](const PlanPortfolio::Part& part) {
     if (!part.is_active || std::ranges::count(part.planned->products, other.product) == 0) return false;
-    const auto signal = last_signal_of(reading.state<Signal>(other.product.symbol()), part.planned->source, reading.core().rules);
+    const Signal::State& product = reading.state<Signal>(other.product.symbol());
+    const auto holds_it = [&](const PlanPortfolio::Member& member) {
+      return member.product == other.product && member.has_position();
+    };
+    if (abs(other.holding->stake.position) < product.lot && std::ranges::none_of(part.members, holds_it))
+      return false;  // a fraction of a lot does not move to a flat part
+    const auto signal = last_signal_of(product, part.planned->source, reading.core().rules);
     return signal && signal->direction.value == sign(other.holding->stake.position);
   });
 }

@@ -110,3 +110,14 @@ TEST_CASE("A closed investor's fraction that nobody can take is a problem") {
   CHECK(account.paid() == "50");
   CHECK(account.status().empty());
 }
+
+TEST_CASE("An imported fraction that cannot join its plan gets no task to rebalance, and no previewed trade") {
+  WatchedSavings account;
+  const InvestorId di("di");
+  account.import_club({{"di", "A", "0.6", 20}, {"ed", "A", "0.4"}});
+  account.submit(FollowPlan{account.key(), account.ada, di, account.main});
+  const RebalanceInvestors command{account.key(), account.ada, di};
+  CHECK(account.preview(command).trades.empty());
+  account.run(command);
+  CHECK(account.status().find("PLAN_DIFFERS") == std::string::npos);
+}
