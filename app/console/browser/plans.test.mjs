@@ -212,3 +212,36 @@ test('A plan of held products starts from a table, and can be edited', limit, as
   await confirm(page, {});
   await shows(page.locator('.plans'), /60 % SPY held, 30 % BTC-USD held, 10 % cash/);
 });
+
+test('The tasks for idle income and unpaid fees each show their trades first', limit, async () => {
+  const weights = `${world.folder}/all.csv`;
+  writeFileSync(weights, 'product,weight\nSPY,1\n');
+  world.tally('plan', 'create', 'all', '--file', weights);
+  world.tally('investor', 'add', 'Max Dorn', '50000', '--plan', 'all');
+  const held = () => Number(statement('max-dorn').subscriptions[0]?.position ?? 0);
+  const decide = async (action, trade, has_fields) => {
+    await visit(page, '');
+    await press(page, action);
+    if (has_fields) await press(dialog, 'Review…');
+    await shows(dialog, trade);
+    await audit();
+    await dialog.getByRole('button', { name: /^Confirm/ }).click();
+    await finish();
+  };
+  await play_until(() => held() > 0, 'the first purchase');
+  const bought = held();
+  world.tally('fact', 'dividend', 'SPY', '20', '--yes');
+  play();
+  await decide('Invest now…', /Buy SPY/);
+  await play_until(() => held() > bought, 'the reinvestment');
+  const reinvested = held();
+  world.tally('fee', 'set', '--investor', 'max-dorn', '--performance', '0.5', '--to', 'manager');
+  world.tally('fact', 'dividend', 'SPY', '25', '--yes');
+  play();
+  world.tally('plan', 'reinvest', 'all');
+  await play_until(() => held() > reinvested, 'the second reinvestment');
+  world.tally('fee', 'charge');
+  const invested = held();
+  await decide('Collect fees…', /Sell SPY/, true);
+  await play_until(() => held() < invested, 'the sale for the fee');
+});
