@@ -26,7 +26,9 @@ struct FeeSellers {
       part.lot_capital = required_equity(stake, lot.lot, mark, member.holding->terms.leverage_max);
       set_order_terms(part, lot, fixed);
     }
-    const Money paid_equity = member.equity - receivables(stake) + stake.payable;
+    // The amount assumes that announced income repays an overdraft, so the sale need not.
+    const Money repaid = std::clamp(-stake.cash, Money{}, std::max(stake.receivable, Money{}));
+    const Money paid_equity = member.equity - receivables(stake) + stake.payable + repaid;
     part.equity = std::min(part.equity + part.capital_of(part.held), paid_equity);
     if (part.equity <= Money{}) return;
     parts.push_back(part);
