@@ -26,6 +26,7 @@ constexpr HistoryKind payments_kind{"The remedies*", payment_scenario_of};
 constexpr HistoryKind plans_with_faults_kind{"Plans invest*", plan_scenario_of};
 constexpr HistoryKind plans_with_accounting_kind{"Plans keep*", accounting_plan_scenario_of};
 constexpr HistoryKind lot_moves_kind{"Lots move*", moving_scenario_of};
+constexpr HistoryKind savings_kind{"Savings plans*", saving_scenario_of};
 
 Coverage check_seeds(const HistoryKind& kind, std::initializer_list<std::uint64_t> seeds) {
   const std::string program = TALLY_BINARY_DIR "/test_account_simulation '" + std::string(kind.test) + "'";
@@ -303,3 +304,7 @@ TEST_CASE("A rebalance moves lots to a held part whose flatten has left dust") {
 TEST_CASE("Fractions that complete a lot during an entry leave it its stop ratio") {
   check_seeds(plans_with_faults_kind, {1400019});
 }
+
+TEST_CASE("A rebalance may sell another holder's fraction, at no cost to them") { check_seeds(savings_kind, {1410131}); }
+
+TEST_CASE("A sale for a fee leaves an overdraft to the dividend that will repay it") { check_seeds(savings_kind, {1410562}); }

@@ -104,14 +104,20 @@ void check_weights(AccountingWorld& world, std::string_view invariant, InvestorI
   }
 }
 
-// The value of the coins that the broker has taken from this holder for commissions. The holder got cash for them.
-Money coins_taken_from(AccountingWorld& world, SubscriptionId subscription, Offset from) {
+// The quantity that this holder has lost, for cash, in bookings of this kind.
+Quantity taken_from(AccountingWorld& world, SubscriptionId subscription, FactKind kind, Offset from) {
   Quantity taken;
   for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
     for (const Event& event : entry->events)
-      if (const auto* fee = std::get_if<PositionsConverted>(&event.body); fee && fee->kind == FactKind::broker_fee)
-        for (const ConvertedRow& row : fee->rows) taken += row.subscription == subscription ? row.before - row.after : Quantity{};
-  return dollar_value(world, fee_coin, taken);
+      if (const auto* booked = std::get_if<PositionsConverted>(&event.body); booked && booked->kind == kind)
+        for (const ConvertedRow& row : booked->rows)
+          taken += row.subscription == subscription ? row.before - row.after : Quantity{};
+  return taken;
+}
+
+// The value of the coins that the broker has taken from this holder for commissions.
+Money coins_taken_from(AccountingWorld& world, SubscriptionId subscription, Offset from) {
+  return dollar_value(world, fee_coin, taken_from(world, subscription, FactKind::broker_fee, from));
 }
 
 // The tolerance is one lot plus the trading costs and the receivables, none of which a rebalance can move between parts.
@@ -185,8 +191,10 @@ std::vector<InvestorId> check_undisturbed_rebalance(AccountingWorld& world, Plan
   const auto takes_part = [&](InvestorId investor) { return followers.contains(investor) && followers.at(investor) == plan; };
   for (const auto& [subscription, earlier] : before.subscriptions()) {
     const AccountingOracle::Holding& current = world.oracle().subscriptions().at(subscription);
-    // The broker takes some commissions in the coin, whose holders are paid for it.
-    const bool is_same = earlier.product == fee_coin
+    // The broker takes some commissions in the coin, whose holders are paid for it. So is a holder whose fraction is crossed.
+    const Quantity crossed = taken_from(world, subscription, FactKind::cash_in_lieu, from);
+    const bool is_paid = crossed != Quantity{} && current.position == earlier.position - crossed;
+    const bool is_same = earlier.product == fee_coin || is_paid
                              ? world.oracle().equity(earlier.investor) > before.equity(earlier.investor) - one_cent
                              : current.position == earlier.position && current.euros == earlier.euros;
     if (!takes_part(earlier.investor) && !is_same) violate("a rebalance takes nothing from another investor", subscription);
