@@ -220,6 +220,8 @@ class Connection:
             row["stop_blocks_opposite"] = True
         if product in self.broker.pairs:
             row["currency"] = self.broker.currency_of(product)
+        if product in self.broker.base_currencies:
+            row["shortable"] = False  # the proceeds of a foreign fund must be converted all the same
         if self.broker.rules.has_coin_fees:
             row["base"] = product
         sizes = self.broker.rules.sizes.get(product, SizeLimits())
