@@ -71,8 +71,8 @@ def income_bounds(case: IncomeCase, closes: dict[str, float], dividends: dict[st
 
     Shares earn the total return, and cash earns nothing. An amount that is idle from day a to day b therefore changes the equity
     on day t by amount * |1 / index[a] - 1 / index[b]| * index[t]. A dividend is idle until it is paid. After each purchase, less
-    than one lot and a cent stay idle until the next. A reinvestment is sized at the close before its pay date, so that day's price
-    change also leaves a part of it idle, or overdrawn.
+    than one lot and a cent stay idle until the next. A reinvestment is sized at the close before its pay date, so that day's
+    price change also leaves a part of it idle, or overdrawn.
     """
     days, prices, index = list(closes), list(closes.values()), list(total_return_prices(closes, dividends))
     paid_on = {day: bisect_left(days, pay_date(day, case)) for day in dividends}

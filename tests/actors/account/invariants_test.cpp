@@ -98,7 +98,7 @@ TEST_CASE("Each wrong allocation in a netting book breaks an invariant") {
   const State& book = account.rig.state<NettingBook>("P");
   REQUIRE(book.open.at(0).filled == 30);
   check_corruptions<State>(book, {{"each fill", [](State& s) { s.undivided.emplace_back(); }},
-                                  {"one shared batch", [](State& s) { s.open.push_back(Batch(s.open[0])); }},
+                                  {"one shared batch", [](State& s) { s.open.resize(s.open.size() + 1, Batch(s.open[0])); }},
                                   {"has been counted", [](State& s) { --s.shared.formed; }},
                                   {"no more than its members", [](State& s) { s.open[0].filled = s.open[0].weight + 1; }},
                                   {"no more than its members", [](State& s) { s.ended.emplace_back().filled = 1; }},

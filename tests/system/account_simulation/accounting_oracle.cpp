@@ -86,7 +86,8 @@ Bounds<Money> AccountingOracle::total_equity(const PriceBounds& prices) const {
 
 // The proceeds of a short sale and the notional of a margined product are not part of a cash balance, and nor are receivables.
 Borrowed AccountingOracle::borrowed_max(InvestorId investor, PriceBounds prices) const {
-  for (auto& [product, price] : prices) price.include(marks_.at(product).first);  // a later input may record the day's last price
+  // A later input may record the day's last price.
+  for (auto& bounds : prices) bounds.second.include(marks_.at(bounds.first).first);
   Borrowed borrowed;
   Money dollars = investors_.at(investor).cash - investors_.at(investor).receivable;
   for (const auto& [id, holding] : subscriptions_) {
