@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/rules/capital.hpp"
+#include "actors/rules/proportion.hpp"
 #include "actors/rules/tables/exit_reason.hpp"
 #include "actors/treasury/fees/fee_register.hpp"
 #include "market/lots/position_reversal.hpp"
@@ -35,10 +36,13 @@ void split_logged_trade(LoggedTrade& trade, const PositionsConverted& split) {
 }  // namespace
 
 void AverageFill::add(Quantity filled, Price fill_price) {
-  const auto added = static_cast<double>(abs(filled).units());
-  if (added == 0) return;
-  quantity += added;
-  price += added / quantity * (static_cast<double>(fill_price.units()) - price);
+  add({static_cast<double>(abs(filled).units()), static_cast<double>(fill_price.units())});
+}
+
+void AverageFill::add(AverageFill other) {
+  if (other.quantity == 0) return;
+  quantity += other.quantity;
+  price += other.quantity / quantity * (other.price - price);
 }
 
 std::optional<statistics::TradeTotals> ClosedTrades::totals(Offset through) const {
@@ -60,6 +64,8 @@ void TradeLog::begin_event(const Message& event, const AccountBooks& books) {
     record_exit_reason(*intent);
   } else if (intent) {
     last_rules_.erase({intent->source, intent->product});
+  } else if (const auto* cross = std::get_if<InternalNettingSettled>(&event); cross && cross->batch.kind == BatchKind::move) {
+    take_moved_share(*cross);
   } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
     delivery_price_ = converted->price;
     if (books.products.contains(converted->into)) delivery_multiplier_ = multiplier_of(books.products.at(converted->into));
@@ -148,12 +154,55 @@ void TradeLog::apply_leg(Open& follower_trade, const LedgerChange& leg, const Ac
     logged.exit_reason = exit_reason(leg);
     return true;
   };
-  if (apply_and_close_if_flat(follower_trade, leg.subscription))
+  if (leg.is_move)
+    pass_on_trade(follower_trade, leg, is_long);
+  else if (apply_and_close_if_flat(follower_trade, leg.subscription))
     keep_closed_trade(by_investor_[leg.investor], follower_trade.trade, per_investor_max);
   const auto source_trade = open_by_source_.try_emplace({{source, leg.product}, is_long}).first;
   if (!apply_and_close_if_flat(source_trade->second, {})) return;
   keep_closed_trade(by_source_[source], source_trade->second.trade, per_source_max);
   open_by_source_.erase(source_trade);
+}
+
+void TradeLog::take_moved_share(const InternalNettingSettled& move) {
+  moved_ = {};
+  for (const SplitRow& row : move.rows) {
+    const auto giver = holdings_.find({row.intent.subscription, move.batch.product});
+    if (giver == holdings_.end() || sign(row.quantity) != -sign(giver->second.open.position)) continue;
+    Open& kept = giver->second.open;
+    const Int128 held = abs(kept.position).units(), moved = std::min(abs(row.quantity).units(), held);
+    const auto take = [&](Money& amount) {
+      const Money share = amount < Money{} ? -proportion_of(-amount, moved, held) : proportion_of(amount, moved, held);
+      amount -= share;
+      return share;
+    };
+    moved_ = kept;
+    moved_.cash = take(kept.cash);
+    moved_.trade.invested = take(kept.trade.invested);
+    moved_.trade.profit = take(kept.trade.profit);
+    for (AverageFill LoggedTrade::*side : {&LoggedTrade::entry, &LoggedTrade::exit}) {
+      (moved_.trade.*side).quantity *= static_cast<double>(moved) / static_cast<double>(held);
+      (kept.trade.*side).quantity -= (moved_.trade.*side).quantity;
+    }
+  }
+}
+
+void TradeLog::pass_on_trade(Open& follower_trade, const LedgerChange& leg, bool is_long) {
+  LoggedTrade& trade = follower_trade.trade;
+  if (follower_trade.position == Quantity{})
+    follower_trade = {{leg.subscription, followers_.at(leg.subscription).source, leg.product, is_long, leg.at}};
+  follower_trade.position += leg.quantity;
+  if ((leg.quantity > Quantity{}) != is_long) return;  // the giver
+  if (moved_.position == Quantity{}) {                 // only dust has moved, and completes a lot
+    follower_trade.cash += leg.cash;
+    return trade.entry.add(leg.quantity, leg.price);
+  }
+  follower_trade.cash += moved_.cash;
+  trade.invested += moved_.trade.invested;
+  trade.profit += moved_.trade.profit;
+  trade.opened_at = std::min(trade.opened_at, moved_.trade.opened_at);
+  trade.entry.add(moved_.trade.entry);
+  trade.exit.add(moved_.trade.exit);
 }
 
 // A late dividend or a corrected price belongs to the last trade that had begun by its effective time.

@@ -2,7 +2,8 @@
 //
 // As in a backtest, a trade runs from flat to flat, a reversal begins a new one, and the profit includes commissions and income.
 // A source's trade is the sum of its followers' trades, and lasts until the last of them has left. Less than one lot counts as
-// flat.
+// flat. A lot that moves between an investor's subscriptions takes its share of her trade along. For the sources, it is traded at
+// the mark.
 #pragma once
 
 #include <deque>
@@ -19,6 +20,7 @@ struct AverageFill {
   double price = 0;
 
   void add(Quantity filled, Price fill_price);
+  void add(AverageFill other);
 };
 BOOST_DESCRIBE_STRUCT(AverageFill, (), (quantity, price))
 
@@ -84,6 +86,8 @@ class TradeLog {
   void record_exit_reason(const IntentCreated& intent);
   Symbol exit_reason(const LedgerChange& change) const;
   void apply_leg(Open& follower_trade, const LedgerChange& part, const AccountBooks& books);
+  void take_moved_share(const InternalNettingSettled& move);
+  void pass_on_trade(Open& follower_trade, const LedgerChange& leg, bool is_long);
   void add_profit(const LedgerChange& change, Money amount);
 
   std::map<SubscriptionId, Follower> followers_;
@@ -95,6 +99,7 @@ class TradeLog {
 
   // Details of the current event.
   bool is_stop_fill_ = false;
+  Open moved_;  // the share of a trade that a move passes on
   Price delivery_price_;
   Multiplier delivery_multiplier_ = 1;
 

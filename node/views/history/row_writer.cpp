@@ -224,6 +224,7 @@ class HistoryRowWriter {
         pending_fill = new_fill(change.subscription, change.product, *kind);
         pending_fill->price = change.price;
         pending_fill->currency = change.currency;
+        pending_fill->moved = change.is_move;
         if (change.intent) pending_fill->intent = *change.intent;
       }
       pending_fill->quantity += change.quantity;

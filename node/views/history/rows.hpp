@@ -36,10 +36,11 @@ struct FillRow {
   std::optional<IntentId> intent;  // the intent that caused the trade
   std::string currency{};          // applies to price, fee and cash. Empty for the account's currency
   std::string cursor{};
+  bool moved = false;  // the lots passed between the investor's own subscriptions, without a trade
 };
 BOOST_DESCRIBE_STRUCT(FillRow, (),
                       (offset, number, at, subscription, investor, source, product, kind, quantity, price, fee, cash, intent,
-                       currency, cursor))
+                       currency, cursor, moved))
 
 // One subscription's or investor's part of a fact (a corporate action or non-trade payment), or of a fee payment.
 struct BookingRow {
