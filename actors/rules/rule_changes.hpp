@@ -394,9 +394,12 @@ constexpr bool records_broken_invariants(std::uint16_t rules) { return rules >= 
 constexpr bool reinvests_income(std::uint16_t rules) { return rules >= 11; }
 // A seller's fraction of a lot is settled with the product's other holders, and not only among leavers.
 constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
-// Sales and a plan's purchases are sized with all of the venue's known costs, including a minimum commission.
+// Sales and a plan's purchases are sized with all of the venue's known costs, including a minimum commission. The broker's terms
+// are kept even if they precede their product, and a booking does not count as borrowed on the days before it.
 constexpr bool counts_order_costs(std::uint16_t rules) { return rules >= 11; }
 // A plan's trade needs no further command. A held part buys its currency, and a trade that a dry run refused awaits the approval.
 constexpr bool completes_plan_trades(std::uint16_t rules) { return rules >= 11; }
+// A closed period's statements are sealed in layout 6.
+constexpr bool seals_sixth_layout(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally

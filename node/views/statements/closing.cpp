@@ -180,7 +180,8 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
         for (const Event& event : entry.events)
           if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
-  if (seals_fifth_layout(rules)) return statement_layout;
+  if (seals_sixth_layout(rules)) return statement_layout;
+  if (seals_fifth_layout(rules)) return 5;
   if (seals_fourth_layout(rules)) return 4;
   if (seals_third_layout(rules)) return 3;
   return seals_newest_layout(rules) ? 2 : 1;

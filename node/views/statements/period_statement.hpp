@@ -106,7 +106,7 @@ BOOST_DESCRIBE_STRUCT(LaterPayout, (), (at, amount))
 //   3  the reasons of corrections, reversed flows in the chart, paper accounts, and the status "final"
 //   4  fee income counts as a cash flow, the fills of the period's last bar belong to it, and the chart has the console's colours
 //   5  interest and charges that are posted in arrears are shown apart from corrections
-inline constexpr std::uint16_t statement_layout = 5;
+inline constexpr std::uint16_t statement_layout = 6;
 
 struct PeriodStatement {
   AccountId account;

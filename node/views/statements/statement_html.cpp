@@ -49,22 +49,42 @@ footer p{margin:2px 0;overflow-wrap:anywhere}
 </style>
 )";
 
+// Since layout 6, a phone shows each row of a wide table as a block, with the heading beside each cell.
+constexpr std::size_t narrow_columns_max = 3;
+constexpr std::string_view phone_style = R"(<style>
+@media screen and (max-width:700px){
+dl{flex:1 1 100%}.figures div{padding:8px 10px}.figures b{font-size:1.25em;white-space:normal;overflow-wrap:anywhere}
+svg text{font-size:20px}svg{overflow:visible}
+.wide thead{display:none}.wide,.wide tbody{display:block}
+.wide tr{display:grid;grid-template-columns:1fr 1fr;gap:0 12px;padding:5px 0;border-bottom:1px solid #e4e8ee}
+.wide td{display:flex;justify-content:space-between;gap:8px;padding:0;border:0;text-align:right;overflow-wrap:anywhere}
+.wide td:first-child{grid-column:1/-1;font-weight:600;white-space:normal;text-align:left}.wide td:empty{display:none}
+.wide td+td::before{content:attr(data-head);color:#566273;text-align:left;white-space:normal;overflow-wrap:normal}
+.wide .total,.wide .total td{background:none}
+}
+</style>
+)";
+
 std::string html_element(std::string_view tag, std::string_view text, std::string_view attributes = {}) {
   std::string html = "<";
   return html.append(tag).append(attributes).append(">").append(escaped(text)).append("</").append(tag).append(">");
 }
 
-void add_html_table(std::string& page, const StatementTable& table) {
+void add_html_table(std::string& page, const StatementTable& table, std::uint16_t layout) {
   page += html_element("h2", table.title);
   if (table.rows.empty()) return void(page += "<p class=\"none\">None</p>\n");
   const auto alignment = [&](std::size_t column) { return table.columns[column].right ? " class=\"n\"" : ""; };
-  page += "<table><thead><tr>";
+  const bool is_wide = layout >= 6 && table.columns.size() > narrow_columns_max;
+  const auto heading = [&](std::size_t column) {
+    return is_wide ? " data-head=\"" + escaped(table.columns[column].head) + '"' : "";
+  };
+  page += is_wide ? "<table class=\"wide\"><thead><tr>" : "<table><thead><tr>";
   for (std::size_t i = 0; i < table.columns.size(); ++i) page += html_element("th", table.columns[i].head, alignment(i));
   page += "</tr></thead><tbody>\n";
   constexpr std::string_view row_tags[] = {"<tr>", "<tr class=\"heading\">", "<tr class=\"total\">"};
   for (const StatementRow& row : table.rows) {
     page += row_tags[static_cast<std::size_t>(row.style)];
-    for (std::size_t i = 0; i < row.cells.size(); ++i) page += html_element("td", row.cells[i], alignment(i));
+    for (std::size_t i = 0; i < row.cells.size(); ++i) page += html_element("td", row.cells[i], alignment(i) + heading(i));
     page += "</tr>\n";
   }
   page += "</tbody></table>\n";
@@ -210,17 +230,18 @@ void add_equity_chart(std::string& page, const PeriodStatement& statement) {
 std::string statement_html(const PeriodStatement& statement) {
   const StatementTables tables = statement_tables(statement);
   std::string page(statement_page_head);
+  if (statement.layout >= 6) page += phone_style;
   page += html_element("title", "Statement " + statement.period + ", " + std::string(statement.investor.text()));
   page += "</head><body><main>\n";
   add_html_header(page, statement, tables);
   add_equity_chart(page, statement);
   page += "<div class=\"columns\"><div>";
-  add_html_table(page, tables.summary);
+  add_html_table(page, tables.summary, statement.layout);
   page += "</div><div>";
-  add_html_table(page, tables.holdings);
-  add_html_table(page, tables.returns);
+  add_html_table(page, tables.holdings, statement.layout);
+  add_html_table(page, tables.returns, statement.layout);
   page += "</div></div>\n<div class=\"detail\">";
-  for (const StatementTable& table : tables.details) add_html_table(page, table);
+  for (const StatementTable& table : tables.details) add_html_table(page, table, statement.layout);
   page += "</div><footer>\n";
   for (const std::string& note : tables.footnotes) page += html_element("p", note) + '\n';
   return page += "</footer></main></body></html>\n";
