@@ -154,4 +154,25 @@ std::vector<InvestorReturn> EquityHistory::investor_returns(std::optional<Time> 
   return rows;
 }
 
+std::optional<Ratio> EquityHistory::composite_return(const std::vector<InvestorId>& investors, std::optional<Time> to) const {
+  struct Step {
+    double gain = 0, equity = 0;
+  };
+  std::map<Time, Step> steps;
+  for (const InvestorId investor : investors) {
+    const std::vector<EquityChartPoint> curve = points({investor, {}, to});
+    for (std::size_t i = 1; i < curve.size(); ++i) {
+      const EquityChartPoint &before = curve[i - 1], &after = curve[i];
+      if (!before.time_weighted || !after.time_weighted || *before.time_weighted <= Ratio::whole(-1)) continue;
+      const double change = static_cast<double>((*after.time_weighted - *before.time_weighted).units()) /
+                            static_cast<double>((Ratio::whole(1) + *before.time_weighted).units());
+      steps[after.at].gain += change * sampled_units(before.equity);
+      steps[after.at].equity += sampled_units(before.equity);
+    }
+  }
+  double growth = 1;
+  for (const auto& [at, step] : steps) growth *= step.equity > 0 ? 1 + step.gain / step.equity : 1;
+  return steps.empty() ? std::nullopt : return_of_growth(growth);
+}
+
 }  // namespace tally

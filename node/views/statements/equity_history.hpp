@@ -88,6 +88,8 @@ class EquityHistory {
   PerformanceReport performance(const EquityQuery& query) const;
   std::vector<InvestorReturn> investor_returns(std::optional<Time> to) const;
   std::vector<SourceReturn> source_returns(std::optional<Time> to) const;
+  // The return of these investors together: between two samples, each counts with their equity at the first (a composite).
+  std::optional<Ratio> composite_return(const std::vector<InvestorId>& investors, std::optional<Time> to) const;
   bool knows(const EquityQuery& query) const { return index_of(query).has_value(); }
   const AccountBooks& books() const { return books_; }
   const TradeLog& trades() const { return trades_; }
