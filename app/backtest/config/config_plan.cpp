@@ -27,7 +27,11 @@ PlanFile read_named_plan(YamlSection& top, Config& config) {
   if (top.has("dataPlan")) return read_offered_plan(top, config);
   if (top.is_section("plan")) {
     YamlSection section = top.section("plan");
-    return read_plan(section);
+    const PlanId name =
+        section.has("name") ? read_at(section, "name", [](const std::string& text) { return PlanId(text); }) : PlanId();
+    PlanFile plan = read_plan(section);
+    plan.name = name;
+    return plan;
   }
   config.plan_file = file_beside(config, top.value<std::string>("plan"));
   return read_plan_file(config.plan_file);

@@ -257,15 +257,20 @@ class Page {
   }
 
   void books() {
-    table("Strategies", {"Strategy", "Product", "Fills", "Trades", "Win rate", "Gross P&amp;L", "Fees", "Net P&amp;L",
-                         "Unrealized P&amp;L", "Position"});
+    const auto columns = [&](std::vector<std::string> cells) {
+      if (lacks_trade_figures(summary_)) cells.erase(cells.begin() + 3, cells.begin() + 5);
+      return cells;
+    };
+    table("Strategies", columns({"Strategy", "Product", "Fills", "Trades", "Win rate", "Gross P&amp;L", "Fees", "Net P&amp;L",
+                                 "Unrealized P&amp;L", "Position"}));
     for (const auto& [key, book] : record_.books()) {
       const Rollup& total = book.total;
       const Money open = notional(run_.mark(ProductId(key.second)), total.position.value, total.multiplier) - total.cost.value;
       const double net = number_of(total.net().value);
-      row({escaped(key.first), product_cell(key.second), std::to_string(total.trades), std::to_string(book.meter.trades),
-           percent(figure_named(figures_of(book.meter), "trade_win_rate")), money(total.realized.value),
-           money(total.fees.value), toned(net, grouped(net, 2)), money(open), total.position.value.text()});
+      row(columns({key.first == holding_source().text() ? "held" : escaped(key.first), product_cell(key.second),
+                   std::to_string(total.trades), std::to_string(book.meter.trades),
+                   percent(figure_named(figures_of(book.meter), "trade_win_rate")), money(total.realized.value),
+                   money(total.fees.value), toned(net, grouped(net, 2)), money(open), total.position.value.text()}));
     }
     end_table();
   }
@@ -289,8 +294,9 @@ class Page {
     html_ += "<section><h2>Statistics</h2><div class=\"stats\">";
     const std::optional<EquityReport> equity = record_.drawdown_report();
     for (const Figure& one : equity ? with_drawdown_dates(summary_.figures, *equity) : summary_.figures)
-      html_ += "<div><span title=\"" + one.name + "\">" + escaped(per_period(statistic_label(one.name))) + "</span><span>" +
-               escaped(statistic_text(one, summary_.currency)) + "</span></div>";
+      if (!lacks_trade_figures(summary_) || !is_trade_figure(one.name))
+        html_ += "<div><span title=\"" + one.name + "\">" + escaped(per_period(statistic_label(one.name))) + "</span><span>" +
+                 escaped(statistic_text(one, summary_.currency)) + "</span></div>";
     html_ += "</div></section>";
   }
 

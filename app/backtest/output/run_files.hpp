@@ -59,6 +59,9 @@ struct Summary {
   std::vector<std::string> plan_notices;
 };
 
+// A plan that only holds closes no trade, so its reports leave out those statistics.
+inline bool lacks_trade_figures(const Summary& summary) { return summary.has_plans && figure_named(summary.figures, "trades") == 0; }
+
 class EntryFilesOut;
 
 class RunFiles {

@@ -146,8 +146,7 @@ void add_figure_rows(Table& table, const Summary& summary) {
                           "value_at_risk_95",
                           "expected_shortfall_95"}) {
     if (std::string_view(key).ends_with("cash_dividends") && !benchmark_has_dividends(summary.figures)) continue;
-    const bool is_about_trades = std::string_view(key).starts_with("trade") || std::string_view(key).ends_with("_moment");
-    if (is_about_trades && summary.has_plans && figure_named(summary.figures, "trades") == 0) continue;
+    if (lacks_trade_figures(summary) && is_trade_figure(key)) continue;
     const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
     if (figure != summary.figures.end())
       table.row({in_period_words(statistic_label(key), summary.period), statistic_text(*figure, summary.currency)});

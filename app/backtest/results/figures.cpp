@@ -53,6 +53,8 @@ std::vector<Figure> figures_of(const TradeMeter& meter) {
           {"average_worst_moment", ratio(meter.worst_moments, count(meter.trades))}};
 }
 
+bool is_trade_figure(std::string_view name) { return std::ranges::count(figures_of(TradeMeter{}), name, &Figure::name) > 0; }
+
 std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades,
                                Detail detail) {
   std::vector<Figure> all;

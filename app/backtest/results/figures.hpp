@@ -79,6 +79,7 @@ std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const 
 
 // The trade statistics only.
 std::vector<Figure> figures_of(const TradeMeter& meter);
+bool is_trade_figure(std::string_view name);
 
 // The value of a numeric statistic, or NaN if there is none with that name.
 double figure_named(const std::vector<Figure>& figures, const std::string& name);
