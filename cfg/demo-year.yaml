@@ -2,7 +2,8 @@
 account: {account: demo, currency: USD, reconcileEveryMs: 86400000, reconcileOverlapMs: 86400000}
 clock: bars  # the account's time stays at the last bar, so its prices never become stale
 
-venue: {venue: paper, slippageTicks: 1, takerFee: 0.0002, makerFee: 0.0001}
+# Orders fill at the last close, so that a visitor's deposit or withdrawal needs no further bar.
+venue: {venue: paper, fills: same_close, slippageTicks: 1, takerFee: 0.0002, makerFee: 0.0001}
 products:
   - {product: AGG, lot: 1, tick: 0.01}
   - {product: GLD, lot: 1, tick: 0.01}

@@ -99,7 +99,7 @@ void print_year_investors(const Where& where, const ClosingNote& note, bool bold
   table.print(std::cout, bold);
   std::cout << "Returns are time-weighted, after fees. The manager has earned " << money(manager_equity) << ' ' << report.currency
             << ".\nThe prices are synthetic and made to rise, so the returns say nothing about the plans.\n"
-               "The clock stays at 31 December 2024, so new orders remain open until you play more bars.\n\n";
+               "The clock stays at 31 December 2024, and new orders fill at once at its prices.\n\n";
 }
 
 void print_year_summary(const Where& where, const ClosingNote& note, bool verbose) {
