@@ -33,7 +33,7 @@ constexpr ProblemAlert no_alert{ProblemAlert::Kind::none}, own_alert{ProblemAler
 constexpr RefusalRow no_refusal = CodeRow{}.refusal;
 
 constexpr std::string_view exit_by_hand =
-    "See `tally order list`. The node keeps retrying, also after a cancel. Exit at the broker only while it refuses the node's "
+    "See {SEE_ORDERS}. The node keeps retrying, also after a cancel. Exit at the broker only while it refuses the node's "
     "orders or tallyd is stopped, and never while an order is open or in doubt. The status then shows how to assign that trade.";
 constexpr std::string_view set_the_clock =
     "Check this machine's date, and turn on its time service with `timedatectl set-ntp true`.";

@@ -51,7 +51,9 @@ constexpr bool applies(Blocks blocks, bool is_critical) {
 enum class RemedyNode : std::uint8_t { any, subject, leader };
 
 struct RemedyRow {
-  std::string_view text;     // {} is replaced by the subject. If empty, the health check supplies the text
+  // {} is replaced by the subject. {ACTION} is an action from actions.def, whose argument is the subject or follows its name. If
+  // it is empty, the health check supplies the text.
+  std::string_view text;
   std::string_view console;  // alternative text for the web console, if the remedy is available there
   RemedyNode node;
 };

@@ -21,7 +21,9 @@ constexpr auto allowed = [] {
 
 void refuse_foreign_characters(std::string_view text) {
   for (unsigned char c : text)
-    if (!allowed[c]) throw NameError("the name contains a character outside [A-Za-z0-9._:/@-]: '" + std::string(text) + "'");
+    if (!allowed[c])
+      throw NameError("'" + std::string(text) + "' is not a valid name. Use only letters from A to Z, digits and the signs ._:/@-, " +
+                      "without spaces");
 }
 
 template <class Word>

@@ -37,7 +37,7 @@ void add_plan_notes(CommandAnswer& answer, NodeAccess& node, const Message& mess
   const auto journal = node.journal();
   if (journal->committed(node.account()) < answer.cascade.back()->offset) return;
   ShardReading reading(*journal, node.account());
-  for (std::string& sentence : plan_sentences(reading, node.account(), message, answer)) {
+  for (std::string& sentence : terminal_lines(plan_sentences(reading, node.account(), message, answer))) {
     if (std::holds_alternative<AllotCapital>(message))  // scripts parse its output
       std::cerr << sentence << ".\n";
     else

@@ -130,9 +130,9 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
   report.problems.push_back(problem_of(
       Code::CONFIRMATION_NEEDED, text, "",
       broker.is_pinned_elsewhere
-          ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason 'node lost'`, and set the "
-            "sequence numbers as in `tally broker repair --help`."
-          : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason 'original stopped'`."));
+          ? phrase("Start that node. If it is lost, {}, and set the sequence numbers as in `tally broker repair --help`.",
+                   suggest(ActionKind::CONFIRM_TAKEOVER, "node lost"))
+          : phrase("Stop the original on every machine, then {}.", suggest(ActionKind::CONFIRM_TAKEOVER, "original stopped"))));
 }
 
 }  // namespace tally

@@ -65,7 +65,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
     return done(refused_with("", std::move(why)));
   if (set_plan && set_plan->action != PlanAction::remove)
     for (const PlanObstacle& obstacle : plan_obstacles(context.reading(), account(), set_plan->plan, strategy_bindings()))
-      context.notes.push_back("Warning: " + obstacle.text + ". " + obstacle.remedy);
+      context.notes.push_back("Warning: " + obstacle.text + ". " + obstacle.remedy.terminal);
   note_history_read(message, context);
   for (std::string& warning_text : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(warning_text));
   if (!context.notes.empty())

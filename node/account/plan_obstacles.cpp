@@ -34,7 +34,7 @@ void add_missing_budgets(const InvestmentPlan& plan, const RiskState& risk, std:
     if (const auto budget = risk.budgets.find(source); budget == risk.budgets.end() || budget->second == Ratio{})
       found.push_back(
           {fmt::format("The plan {} can never trade with {}, because that source has no budget", plan.name.text(), source.text()),
-           fmt::format("Run `tally risk budget {}=FRACTION`, or change the plan", source.text())});
+           sentence_case(suggest(ActionKind::SET_BUDGET, source)) + ", or change the plan"});
 }
 
 // The positions that share one limit.
@@ -76,7 +76,7 @@ void add_position_limit(const InvestmentPlan& plan, const PlanRegister& plans, c
     found.push_back(
         {fmt::format("With the plan {}, the account needs up to {} open positions, but the limit is {}. Some parts {}",
                      plan.name.text(), needed, limit, is_certain ? "can never trade" : "cannot enter while the others are open"),
-         fmt::format("Run `tally risk set maxOpenPositions={}`, or change the plan", needed), is_certain});
+         sentence_case(suggest(ActionKind::SET_LIMIT, "maxOpenPositions", needed)) + ", or change the plan", is_certain});
 }
 
 // A held part is not sold in a falling market, so the drawdown can reach the plan's whole invested share.
@@ -85,10 +85,12 @@ void add_drawdown_limit(const InvestmentPlan& plan, const RiskState& risk, std::
   Ratio invested;
   for (const PlanPart& part : plan.parts) invested += part.weight;
   if (*risk.limits.drawdown_max >= std::min(invested, Ratio::whole(1))) return;
-  found.push_back({fmt::format("The plan {} only holds its products, but the account halts when its drawdown exceeds "
-                               "drawdownMax={}. A falling market would then stop the purchases of deposits and rebalances",
-                               plan.name.text(), risk.limits.drawdown_max->text()),
-                   "To keep investing, run `tally risk set drawdownMax=1`. That limit applies to the whole account", false});
+  found.push_back(
+      {fmt::format("The plan {} only holds its products, but the account halts when its drawdown exceeds "
+                   "drawdownMax={}. A falling market would then stop the purchases of deposits and rebalances",
+                   plan.name.text(), risk.limits.drawdown_max->text()),
+       phrase("To keep investing, {}. That limit applies to the whole account", suggest(ActionKind::SET_LIMIT, "drawdownMax", 1)),
+       false});
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "node/core/phrase.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -11,8 +12,9 @@ namespace tally {
 using BindingsByStrategy = std::map<SignalSourceId, std::vector<StrategyBinding>>;
 
 struct PlanObstacle {
-  std::string text, remedy;  // sentences without their final period
-  bool is_certain = true;    // otherwise it depends on the signals or the prices
+  std::string text;  // this and the next are sentences without their final period
+  Phrase remedy;
+  bool is_certain = true;  // otherwise it depends on the signals or the prices
 };
 
 std::vector<PlanObstacle> plan_obstacles(ShardReading& reading, Symbol account, const InvestmentPlan& plan,

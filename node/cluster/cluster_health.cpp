@@ -13,6 +13,7 @@
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"
+#include "node/cluster/joining.hpp"
 #include "node/cluster/leader_calls.hpp"
 #include "node/cluster/node_calls.hpp"
 
@@ -36,7 +37,7 @@ bool is_current_replica(const std::optional<replication::ReplicaStatus>& replica
 std::string missing_nodes_text(const NodeHealth& cluster) {
   std::string names;
   for (const ClusterNodeRow& node : cluster.nodes)
-    if (!node.reachable) names.append(names.empty() ? "" : ", ").append(node.name);
+    if (node.is_lost()) names.append(names.empty() ? "" : ", ").append(node.name);
   if (names.empty()) return "The nodes are electing a leader.";
   return "Node " + cluster.node + " cannot reach " + names + ". A majority of the nodes must be running and connected.";
 }
@@ -101,12 +102,14 @@ NodeHealth ClusterHealth::report() {
   std::map<std::string, PeerReport> peers = peer_reports();
   NodeHealth health = own_report();
   const auto members = book_.members();
+  const auto replicas = journal_.replicas();
   for (const ClusterMember& member : members) {
     if (member.id == book_.self()) continue;
     const auto peer = peers.find(member.name);
     const bool has_report = peer != peers.end(), reachable = !member.gone && calls_.reaches(member.id);
     if (!member.gone)
-      health.nodes.push_back({member.name, false, reachable, has_report ? peer->second.health.nodes.at(0).console : ""});
+      health.nodes.push_back({member.name, false, reachable, has_report ? peer->second.health.nodes.at(0).console : "",
+                              is_joining(member, replicas)});
     if (member.gone &&
         std::ranges::any_of(members, [&](const ClusterMember& other) { return !other.gone && other.name == member.name; }))
       continue;  // the report belongs to a new node with the same name

@@ -16,6 +16,7 @@
 #include "node/cluster/common_format.hpp"
 #include "node/cluster/fitness.hpp"
 #include "node/cluster/hosted_account.hpp"
+#include "node/cluster/joining.hpp"
 #include "node/cluster/peer_clocks.hpp"
 #include "node/cluster/peer_links.hpp"
 
@@ -107,9 +108,14 @@ json::array certificates_json(const std::vector<CertificateExpiry>& expiries, co
 json::object ClusterView::status() const {
   json::array nodes, groups;
   const auto peers = transport.peers();
-  for (const ClusterMember& member : book.members()) nodes.push_back(node_json(member, member.id == book.self(), peers));
+  const auto replicas = journal.replicas();
+  for (const ClusterMember& member : book.members()) {
+    json::object row = node_json(member, member.id == book.self(), peers);
+    row["joining"] = is_joining(member, replicas);
+    nodes.push_back(std::move(row));
+  }
   bool majority_lost = false;
-  for (const replication::ReplicaStatus& replica : journal.replicas()) {
+  for (const replication::ReplicaStatus& replica : replicas) {
     groups.push_back(group_json(replica, accounts.find(replica.shard).get(), book));
     majority_lost = majority_lost || lacks_majority(replica, book.self(), peers);
   }

@@ -57,13 +57,12 @@ std::optional<HealthProblem> failover_problem(const NodeAlerts::View& view, cons
   if (replica.members.size() == 2)
     return problem_of(Code::NO_FAILOVER, Severity::info, "The cluster has two nodes, so trading stops if either one is down.",
                       std::string(replica.shard.text()), "Add a node with `tally cluster invite`.");
-  HealthProblem problem =
-      problem_of(Code::NO_FAILOVER, fmt::format("If it fails, no node can take over {}. ", replica.shard.text()),
-                 std::string(replica.shard.text()));
-  problem.text += behind.empty() ? "The others are witnesses." : "Not caught up: " + behind + '.';
-  problem.remedy = behind.empty() ? "Add a node with `tally cluster invite`."
-                                  : "Wait. If the lag does not shrink, check that node's log, disk and network.";
-  return problem;
+  return problem_of(Code::NO_FAILOVER,
+                    fmt::format("If it fails, no node can take over {}. {}", replica.shard.text(),
+                                behind.empty() ? "The others are witnesses." : "Not caught up: " + behind + '.'),
+                    std::string(replica.shard.text()),
+                    behind.empty() ? "Add a node with `tally cluster invite`."
+                                   : "Wait. If the lag does not shrink, check that node's log, disk and network.");
 }
 
 }  // namespace

@@ -75,24 +75,34 @@ std::vector<HealthProblem> account_problems(const AccountHealth& account) {
 
 std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
   for (HealthProblem& problem : problems)
-    if (problem.remedy.empty()) problem.remedy = remedy_for(problem.code, problem.subject);
+    if (problem.remedy.empty()) problem.set_remedy(remedy_for(problem.code, problem.subject));
   return problems;
 }
 
 }  // namespace
 
-HealthProblem problem_of(ProblemCode code, std::string text, std::string subject, std::string remedy) {
+Phrase HealthProblem::remedy_phrase() const {
+  Phrase words = either(remedy, plain_remedy.empty() && actions.empty() ? remedy : plain_remedy);
+  words.actions = actions;
+  return words;
+}
+
+void HealthProblem::set_remedy(Phrase words) {
+  remedy = std::move(words.terminal);
+  plain_remedy = std::move(words.plain);
+  actions = std::move(words.actions);
+}
+
+HealthProblem problem_of(ProblemCode code, Phrase text, std::string subject, Phrase remedy) {
   return problem_of(code, row_of_code(code.code).problem.severity, std::move(text), std::move(subject), std::move(remedy));
 }
 
-HealthProblem problem_of(ProblemCode code, Severity severity, std::string text, std::string subject, std::string remedy) {
-  if (remedy.empty()) remedy = remedy_for(text_of(code.code), subject);
-  return {std::string(text_of(code.code)),
-          boost::describe::enum_to_string(severity, ""),
-          std::move(text),
-          std::move(subject),
-          0,
-          std::move(remedy)};
+HealthProblem problem_of(ProblemCode code, Severity severity, Phrase text, std::string subject, Phrase remedy) {
+  HealthProblem problem{std::string(text_of(code.code)), boost::describe::enum_to_string(severity, ""), std::move(text.terminal),
+                        std::move(subject)};
+  if (text.plain != problem.text) problem.plain_text = std::move(text.plain);
+  problem.set_remedy(remedy.empty() ? remedy_for(problem.code, problem.subject) : std::move(remedy));
+  return problem;
 }
 
 const AccountHealth* NodeHealth::find(std::string_view account) const {
@@ -113,7 +123,7 @@ std::vector<HealthProblem> problems_of(const AccountHealth& account) { return wi
 std::vector<HealthProblem> problems_of(const NodeHealth& health) {
   std::vector<HealthProblem> problems;
   for (const ClusterNodeRow& node : health.nodes)
-    if (!node.reachable)
+    if (node.is_lost())
       problems.push_back(
           problem_of(Code::NODE_LOST, "Node " + node.name + " is unreachable, so it cannot take over.", node.name));
   problems.insert(problems.end(), health.problems.begin(), health.problems.end());

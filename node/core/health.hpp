@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "messages/codes.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
@@ -34,18 +35,25 @@ struct HealthProblem {
   std::vector<std::string> subscriptions{};  // the first few subscriptions that missed an entry
   std::vector<std::string> commands{};       // only in `tally status`; see remedy_commands()
   bool is_early = false;                     // a task on which nobody can act yet, so the phone does not get it
+  std::string plain_text{};                  // this and the next two complete `text` and `remedy` to phrases
+  std::string plain_remedy{};
+  std::vector<SuggestedAction> actions{};
 
+  // A node of an earlier release sends no plain form.
+  Phrase text_phrase() const { return either(text, plain_text.empty() ? text : plain_text); }
+  Phrase remedy_phrase() const;
+  void set_remedy(Phrase words);
   bool is_critical() const { return severity == "critical"; }
   const ProblemRow& row() const { return row_of_code(code).problem; }
   bool blocks_exits() const { return applies(row().exits, is_critical()); }
 };
 BOOST_DESCRIBE_STRUCT(HealthProblem, (),
-                      (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands, is_early))
+                      (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands, is_early,
+                       plain_text, plain_remedy, actions))
 
 // Creates a problem or an operator task. The first overload uses the code's default severity.
-HealthProblem problem_of(ProblemCode code, std::string text, std::string subject = {}, std::string remedy = {});
-HealthProblem problem_of(ProblemCode code, Severity severity, std::string text, std::string subject = {},
-                         std::string remedy = {});
+HealthProblem problem_of(ProblemCode code, Phrase text, std::string subject = {}, Phrase remedy = {});
+HealthProblem problem_of(ProblemCode code, Severity severity, Phrase text, std::string subject = {}, Phrase remedy = {});
 constexpr Severity critical_if(bool is_critical) { return is_critical ? Severity::critical : Severity::warning; }
 
 // A condition that raises an alert and is still present, but is neither a problem nor a task.
@@ -166,8 +174,11 @@ struct ClusterNodeRow {
   bool self = false;
   bool reachable = false;
   std::string console{};  // the URL that its console last announced
+  bool joining = false;   // it has been admitted, but has no vote yet
+
+  bool is_lost() const { return !reachable && !joining; }
 };
-BOOST_DESCRIBE_STRUCT(ClusterNodeRow, (), (name, self, reachable, console))
+BOOST_DESCRIBE_STRUCT(ClusterNodeRow, (), (name, self, reachable, console, joining))
 
 // A child process of tallyd.
 struct ProcessHealth {

@@ -74,10 +74,17 @@ std::vector<std::string> remedy_commands(std::string_view remedy) {
   return commands;
 }
 
-std::string remedy_for(std::string_view code, std::string_view subject) {
-  std::string text(row_of_code(code).problem.remedy.text);
-  if (const std::size_t at = text.find("{}"); at != std::string::npos) text.replace(at, 2, subject);
-  return text;
+Phrase remedy_for(std::string_view code, std::string_view subject) {
+  const RemedyRow& row = row_of_code(code).problem.remedy;
+  const Phrase remedy = filled_pattern(row.text, [&](std::string_view field) {
+    const std::string_view name = field.substr(0, field.find(' '));
+    const auto* action = std::ranges::find(action_rows, name, &ActionRow::name);
+    if (action == std::end(action_rows)) return Phrase(subject);
+    const auto kind = static_cast<ActionKind>(action - action_rows);
+    if (action->command.find('{') == std::string_view::npos) return mention(kind);
+    return mention(kind, name == field ? subject : field.substr(name.size() + 1));
+  });
+  return row.console.empty() ? remedy : either(remedy, row.console);
 }
 
 }  // namespace tally

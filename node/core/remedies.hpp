@@ -5,10 +5,12 @@
 #include <string_view>
 #include <vector>
 
+#include "node/core/phrase.hpp"
+
 namespace tally {
 
 // Returns the default remedy for a problem code. It is empty if the health check supplies its own.
-std::string remedy_for(std::string_view code, std::string_view subject);
+Phrase remedy_for(std::string_view code, std::string_view subject);
 
 // The command-line options that the operator needs to run a suggested command. Empty ones are omitted.
 struct RemedyOptions {

@@ -43,11 +43,13 @@ void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& proble
 }
 
 HealthProblem halt_problem(const TradingScope& scope, const Halt& halt, bool resets_peak) {
-  const std::string option = scope.kind == ScopeKind::account ? "" : " --" + text_of(scope);
-  const std::string remedy =
-      resets_peak ? "To accept the loss and measure the drawdown from the present equity, run `tally risk resume --yes "
-                    "--reset-peak --reason 'loss reviewed'`."
-                  : "When the cause is gone, run `tally risk resume --yes" + option + " --reason 'cause resolved'`.";
+  using enum ActionKind;
+  const Phrase resume = scope.kind == ScopeKind::account ? suggest(RESUME, "cause resolved")
+                                                         : suggest(RESUME_SCOPE, shape::enumerator_name(scope.kind), scope.name);
+  const Phrase remedy = resets_peak
+                            ? phrase("To accept the loss{}, {}.",
+                                     in_terminal(" and measure the drawdown from the present equity"), suggest(RESET_PEAK))
+                            : phrase("When the cause is gone, {}.", resume);
   return problem_of(Code::TRADING_HALTED, halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope), remedy);
 }
 
@@ -159,9 +161,9 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
   add_incomplete_payouts(reading.state<Treasury>(account), condition.problems);
   if (const auto& stopped = reading.core().stopped; !stopped.empty())
-    condition.problems.push_back(
-        problem_of(Code::ACTOR_STOPPED, stopped_actors_text(stopped.size()), "",
-                   "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."));
+    condition.problems.push_back(problem_of(
+        Code::ACTOR_STOPPED, stopped_actors_text(stopped.size()), "",
+        offer("", ActionKind::RESUME_ACTOR, text_of(stopped.begin()->first)) + in_terminal(" `tally tree` lists them all.")));
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches, now);

@@ -16,6 +16,7 @@
 #include "actors/treasury/bookings/reversal.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/task_text.hpp"
+#include "node/operations/transfer_phrase.hpp"
 #include "node/views/paper_payer.hpp"
 #include "node/operations/paper_returns.hpp"
 
@@ -25,8 +26,8 @@ namespace {
 constexpr std::size_t named_suspects_max = 3;
 constexpr int transit_working_days = 5;
 constexpr Int128 transfer_to_fee_ratio_min = 10;  // a likely bank fee is at most 1/10 of the transfer; affects only wording
-constexpr const char* outdated_cash_remedy =
-    "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
+
+using enum ActionKind;
 
 struct CashView {
   const TreasuryState& treasury;
@@ -42,11 +43,13 @@ struct CashView {
   bool may_hide_loss() const { return suspense_of(treasury) > missing_cash(treasury); }
 };
 
-std::string pending_text(const CashView& cash, const PendingTransfer& transfer) {
-  return "transfer " + std::to_string(transfer.number) + " (" +
-         (transfer.kind == PendingKind::payout ? "a withdrawal of " : "a deposit of ") +
-         money_text(transfer.amount, cash.treasury.minimum_unit) + " by " + std::string(transfer.investor.text()) + ')';
+Phrase pending_text(const CashView& cash, const PendingTransfer& transfer) {
+  const Phrase payment = phrase("{} of {} by {}", transfer.kind == PendingKind::payout ? "withdrawal" : "deposit",
+                                money_text(transfer.amount, cash.treasury.minimum_unit), transfer.investor);
+  return either(phrase("transfer {} (a {})", transfer.number, payment), "the " + payment);
 }
+
+Phrase otherwise_see(const char* section) { return in_terminal(phrase(" Otherwise see docs/operations.md#{}.", section)); }
 
 // A transfer is overdue after transit_working_days, or after account.cashTransitMs if that is configured.
 bool is_overdue(const CashView& cash, Time recorded) {
@@ -71,26 +74,23 @@ const PendingTransfer* transfer_with_fee(const CashView& cash) {
   return is_likely && !awaited_cash_check(cash.treasury, 0) ? moved[0] : nullptr;
 }
 
-std::string fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
+Phrase fee_remedy(const CashView& cash, const PendingTransfer& transfer) {
   const Money fee = -cash.range.residual;
-  const std::string command =
-      transfer.kind == PendingKind::announcement && cash.transfers.open.contains(transfer.number)
-          ? "transfer confirm " + std::to_string(transfer.number) + " --amount " + cash.command_argument(transfer.amount - fee)
-          : "fact charge " + cash.command_argument(fee) + " --investor " + std::string(transfer.investor.text());
-  return "If the bank took a fee of " + cash.display_amount(fee) + " for " + pending_text(cash, transfer) + ", run `tally " +
-         command + "`." +
-         (cash.treasury.leavers.contains(transfer.investor)
-              ? " The closed investor then owes it. To bear it yourself, name your own investor instead."
-              : "");
+  const Phrase step = transfer.kind == PendingKind::announcement && cash.transfers.open.contains(transfer.number)
+                          ? suggest(CONFIRM_AMOUNT, transfer.number, cash.command_argument(transfer.amount - fee))
+                          : suggest(BOOK_CHARGE, cash.command_argument(fee), transfer.investor);
+  return phrase("If the bank took a fee of {} for {}, {}.{}", cash.display_amount(fee), pending_text(cash, transfer), step,
+                cash.treasury.leavers.contains(transfer.investor)
+                    ? " The closed investor then owes it. To bear it yourself, name your own investor instead."
+                    : "");
 }
 
-// Returns the command that reverses a deposit. `undo` is preferred because it also reverses interest and fees, but it requires
-// the money to be uninvested.
-std::string deposit_reversal_command(const CashView& cash, std::uint64_t transfer, const std::string& reason = "did not arrive") {
+// `undo` is preferred because it also reverses interest and fees, but it requires the money to be uninvested.
+Phrase deposit_reversal_step(const CashView& cash, std::uint64_t transfer, const char* reason = "did not arrive") {
   for (const auto& [serial, booking] : std::views::reverse(cash.treasury.bookings.kept))
     if (booking.transfer == transfer && !check_booking_reversal(cash.treasury, booking.id))
-      return "`tally undo deposit " + std::to_string(booking.id.number) + " --reason '" + reason + "'`";
-  return "`tally transfer reverse " + std::to_string(transfer) + " --reason '" + reason + "'`";
+      return suggest(UNDO, "deposit", booking.id.number, reason);
+  return suggest(REVERSE_TRANSFER, transfer, reason);
 }
 
 std::string ambiguous_balance_text(const CashView& cash) {
@@ -101,11 +101,11 @@ std::string ambiguous_balance_text(const CashView& cash) {
 }
 
 // The step that gives a paper account's payout to another investor. It is empty for real money, or if there is nobody else.
-std::string paper_payout_step(const CashView& cash, const Transfer& payout) {
+Phrase paper_payout_step(const CashView& cash, const Transfer& payout) {
   if (!cash.transfers.is_paper || cash.treasury.restore.active) return "";
   for (const auto& [number, deposit] : cash.transfers.open)
     if (can_offset(payout, deposit))
-      return offset_step(payout, deposit) + ". That pays the pending deposit of " + std::string(deposit.investor.text()) + '.';
+      return phrase("{}. That pays the pending deposit of {}.", offset_step(payout, deposit), deposit.investor);
   const auto receiver = first_investor_with(cash.treasury, Money{}, payout.investor);
   if (!receiver) return "";
   return "give it to another investor: " + paper_return_step(cash.treasury, *receiver, payout.amount) +
@@ -113,10 +113,10 @@ std::string paper_payout_step(const CashView& cash, const Transfer& payout) {
 }
 
 // Advises against sending a payout that is no longer covered, for example because income was reversed after it was booked.
-std::string sending_remedy(const CashView& cash, const Transfer& payout) {
+Phrase sending_remedy(const CashView& cash, const Transfer& payout) {
   const TreasuryState& treasury = cash.treasury;
   const auto index = treasury.account_index.find(payout.investor);
-  const std::string sent = "run `tally transfer sent " + std::to_string(payout.number) + "`.";
+  const Phrase sent = suggest(MARK_SENT, payout.number) + ".";
   if (treasury.proof.awaits_review)
     return "Do not order the payment until you have checked the books. If you already have, " + sent;
   const bool is_uncovered = index != treasury.account_index.end() && treasury.insolvent.contains(index->second) &&
@@ -125,17 +125,15 @@ std::string sending_remedy(const CashView& cash, const Transfer& payout) {
   if (is_uncovered || is_unused_funding)
     for (const auto& [serial, booking] : std::views::reverse(treasury.bookings.kept)) {
       if (booking.transfer != payout.number) continue;
-      const std::string undo = "`tally undo withdrawal " + std::to_string(booking.id.number);
       if (is_unused_funding)
-        return "No pending deposit has this amount, so nothing was funded. Give it back with " + undo +
-               " --reason 'not funded'`.";
-      return ("The investor's equity is negative now. If you have not ordered the payment, run " + undo)
-          .append(" --reason 'not covered'`. Otherwise ")
-          .append(sent);
+        return "No pending deposit has this amount, so nothing was funded." +
+               in_terminal(phrase(" Give it back with {}.", mention(UNDO, "withdrawal", booking.id.number, "not funded")));
+      return phrase("The investor's equity is negative now{} you have not ordered the payment, {}. Otherwise {}",
+                    either(". If", ", so if"), suggest(UNDO, "withdrawal", booking.id.number, "not covered"), sent);
     }
-  if (const std::string step = paper_payout_step(cash, payout); !step.empty())
+  if (const Phrase step = paper_payout_step(cash, payout); !step.empty())
     return "If you cannot withdraw paper money at the broker, " + step + " Otherwise order the payment, and " + sent;
-  return "Order the payment at your broker, unless you already have. Then " + sent;
+  return "Order the payment at your broker, unless you already have." + in_terminal(" Then " + sent);
 }
 
 // A plan would otherwise wait for days, without a word, for money that a paper account cannot receive.
@@ -145,24 +143,25 @@ void add_paper_deposit_task(const CashView& cash, const Transfer& deposit, TaskL
   if (!cash.transfers.is_paper || std::ranges::any_of(cash.transfers.open, pays_it)) return;  // the payout's task has the step
   if (const auto payer = paper_payer(cash.transfers, cash.treasury, deposit))
     tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
-                         "Transfer " + std::to_string(deposit.number) + ", " + transfer_text(deposit) +
-                             ", is not invested until the paper account shows it.",
+                         transfer_subject(deposit) + " is not invested until the paper account shows it.",
                          std::string(deposit.investor.text()), paper_funding_advice(deposit, *payer)));
 }
 
 // `compared` is this transfer's row in the last cash reconciliation, or null.
 void add_transfer_task(const CashView& cash, const Transfer& transfer, const PendingTransfer* compared,
                        const PendingTransfer* fee_candidate, TaskList& tasks) {
-  const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
+  const std::string number = std::to_string(transfer.number);
+  const Phrase name = transfer_subject(transfer);
   if (transfer.awaits_approval())
-    return tasks.add(Code::APPROVAL_PENDING, number, name + ", waits for a second operator.",
-                     "Run `tally transfer approve " + number +
-                         (transfer.status == TransferStatus::requested ? "` or `tally transfer reject " + number : "") + "`.");
+    return tasks.add(
+        Code::APPROVAL_PENDING, number, name + " waits for a second operator.",
+        in_terminal(phrase("Run {}{}.", mention(APPROVE_TRANSFER, number),
+                           transfer.status == TransferStatus::requested ? " or " + mention(REJECT_TRANSFER, number) : "")));
   if (transfer.status == TransferStatus::approved) return;
   const bool is_ambiguous = compared && cash.range.match != BalanceMatch::one && cash.was_compared();
   if (transfer.status == TransferStatus::collected)
     return tasks.add(Code::MONEY_TO_SEND, number,
-                     name + ", is not marked as sent yet." + (is_ambiguous ? ambiguous_balance_text(cash) : ""),
+                     name + " is not marked as sent yet." + (is_ambiguous ? ambiguous_balance_text(cash) : ""),
                      sending_remedy(cash, transfer));
 
   const bool has_arrived = compared && compared->moved && !is_ambiguous;
@@ -173,35 +172,36 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   const bool posts_by_itself = !is_ambiguous && (transfer.is_recorded_deposit() || (is_sent_payout && cash.was_compared()));
   if (posts_by_itself && !is_overdue(cash, since)) return;
   if (tasks.is_full(Code::TRANSFER_OPEN)) return tasks.add(Code::TRANSFER_OPEN, number, "", "");  // counted, but not listed
-  std::string text = name + ", is not confirmed yet.";
-  std::string remedy = "When the broker shows it, run `tally transfer confirm " + number + "`.";
+  Phrase text = name + " is not confirmed yet.";
+  Phrase remedy = phrase("When the broker shows it, {}.", suggest(CONFIRM_TRANSFER, number));
   if (has_arrived) text += " The broker's balance has risen by that amount.";
   if (is_ambiguous) text += ambiguous_balance_text(cash);
   const bool is_announced = transfer.status == TransferStatus::announced;
   const bool is_late = transfer.kind == TransferKind::deposit && !has_arrived && is_overdue(cash, transfer.requested_at);
-  const auto cancel_command = [&] {
-    return is_announced ? "`tally transfer cancel " + number + '`' : deposit_reversal_command(cash, transfer.number);
+  const auto cancel_step = [&] {
+    return is_announced ? suggest(CANCEL_TRANSFER, number) : deposit_reversal_step(cash, transfer.number);
   };
   const bool may_be_duplicate = is_announced && !has_arrived && may_be_recorded(cash.transfers, transfer);
   if (fee_candidate && is_ambiguous && (compared == fee_candidate || fee_candidate == cash.range.confirmed.data())) {
-    remedy = fee_remedy(cash, *fee_candidate) + " Otherwise, when the broker shows " +
-             (compared == fee_candidate ? "it" : "transfer " + number) + ", run `tally transfer confirm " + number + "`.";
+    remedy = phrase("{} Otherwise, when the broker shows {}, {}.", fee_remedy(cash, *fee_candidate),
+                    compared == fee_candidate ? "it" : either("transfer " + number, "this payment"),
+                    suggest(CONFIRM_TRANSFER, number));
   } else if (may_be_duplicate) {
-    text = name + ", resembles a deposit that is recorded already.";
-    remedy = "If both are one payment, run " + cancel_command() +
-             ". Otherwise, when the broker shows it, run `tally transfer confirm " + number + " --another`.";
+    text = name + " resembles a deposit that is recorded already.";
+    remedy = phrase("If both are one payment, {}. Otherwise, when the broker shows it, {}.", cancel_step(),
+                    suggest(CONFIRM_ANOTHER, number));
   } else if (transfer.is_recorded_deposit() && !is_ambiguous) {
-    text = name + ", has not arrived since " + local_date_text(cash.treasury, transfer.requested_at) + '.';
+    text = phrase("{} has not arrived since {}.", name, local_date_text(cash.treasury, transfer.requested_at));
     remedy = "Ask the investor.";
   } else if (posts_by_itself) {
-    text = name + ", was sent on " + local_date_text(cash.treasury, since) + ", but the broker's balance does not show it.";
+    text = phrase("{} was sent on {}, but the broker's balance does not show it.", name, local_date_text(cash.treasury, since));
   }
   if (transfer.is_recorded_deposit() && is_ambiguous)
-    remedy += " If you recorded a wrong amount, run " + deposit_reversal_command(cash, transfer.number, "wrong amount") +
-              ", and record it again.";
-  if (is_late || (is_announced && is_ambiguous)) remedy += " If it will not arrive, run " + cancel_command() + '.';
+    remedy += phrase(" If you recorded a wrong amount, {}, and record it again.",
+                     deposit_reversal_step(cash, transfer.number, "wrong amount"));
+  if (is_late || (is_announced && is_ambiguous)) remedy += phrase(" If it will not arrive, {}.", cancel_step());
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
-    remedy += " Also book what only the broker's statement lists (see docs/operations.md#cash-drift).";
+    remedy += phrase(" Also book what only the broker's statement lists{}.", in_terminal(" (see docs/operations.md#cash-drift)"));
   HealthProblem task = problem_of(Code::TRANSFER_OPEN, std::move(text), number, std::move(remedy));
   task.is_early = !has_arrived && !is_ambiguous && !may_be_duplicate && !is_overdue(cash, since);
   tasks.add(std::move(task));
@@ -251,30 +251,28 @@ std::string cash_drift_owner(const TreasuryState& treasury, const UnassignedDrif
 
 // The state does not show whether the drift came from a manual trade that has no owner, for which `--pro-rata` is denied. So
 // that case is left to the operator.
-std::string cash_drift_assignment(const TreasuryState& treasury, std::uint64_t number, const UnassignedDrift& drift) {
-  const auto run_with = [&](const std::string& owner) {
-    return "run `tally drift resolve " + std::to_string(number) + ' ' + owner + " --reason 'booked by the broker'`.";
+Phrase cash_drift_assignment(const TreasuryState& treasury, std::uint64_t number, const UnassignedDrift& drift) {
+  const auto assign_to = [&](const std::string& owner) {
+    return suggest(ASSIGN_DRIFT, number, owner, "booked by the broker") + ".";
   };
   const std::string owner = cash_drift_owner(treasury, drift);
-  if (treasury.restore.active || !may_have_had_holders(treasury, drift)) return run_with(owner);
-  return run_with("--pro-rata") +
-         " If all of it came from a manual trade that you reversed at the broker, replace `--pro-rata` with `" + owner + "`.";
+  if (treasury.restore.active || !may_have_had_holders(treasury, drift)) return assign_to(owner);
+  return phrase("{} If all of it came from a manual trade that you reversed at the broker, {}.", assign_to("--pro-rata"),
+                either("replace `--pro-rata` with `" + owner + '`', "assign it to the owner of that trade"));
 }
 
-std::string backdated_withdrawal_command(const CashView& cash, std::string_view investor, Money amount,
-                                         const UnassignedDrift& drift) {
-  return "`tally investor withdraw " + std::string(investor) + ' ' + cash.command_argument(amount) + " --date " +
-         local_date_text(cash.treasury, drift.origin.last_at) + '`';
+Phrase backdated_withdrawal(const CashView& cash, const Phrase& investor, Money amount, const UnassignedDrift& drift) {
+  return mention(RECORD_WITHDRAWAL, investor, cash.command_argument(amount),
+                 local_date_text(cash.treasury, drift.origin.last_at));
 }
 
 // The remedy if the missing cash may be a withdrawal that was sent before it was booked. Otherwise it is empty.
-std::string unbooked_withdrawal_remedy(const CashView& cash, const UnassignedDrift& drift) {
+Phrase unbooked_withdrawal_remedy(const CashView& cash, const UnassignedDrift& drift) {
   const auto matches_drift = [&](Money amount) { return may_differ_by_fee(-drift.origin.unexplained, amount); };
   const auto completion = [&](InvestorId investor, Money amount, bool awaits_sales) {
-    return "If you have already sent the waiting withdrawal of " + cash.display_amount(amount) +
-           (awaits_sales ? ", wait for its sales, and then run " : ", run ") +
-           backdated_withdrawal_command(cash, investor.text(), amount, drift) +
-           ". That completes it. Otherwise see docs/operations.md#missing-cash.";
+    return phrase("If you have already sent the waiting withdrawal of {}, {}{}{}. That completes it.{}",
+                  cash.display_amount(amount), awaits_sales ? "wait for its sales, and then " : "", in_terminal("run "),
+                  backdated_withdrawal(cash, investor, amount, drift), otherwise_see("missing-cash"));
   };
   for (const auto& [investor, payout] : cash.treasury.payouts)
     if (matches_drift(payout.request.amount)) return completion(investor, payout.request.amount, !payout.due);
@@ -284,54 +282,57 @@ std::string unbooked_withdrawal_remedy(const CashView& cash, const UnassignedDri
       return completion(transfer.investor, transfer.amount, false);
   for (const PendingTransfer& transfer : cash.range.pending)
     if (transfer.kind == PendingKind::payout && matches_drift(transfer.amount))
-      return "If the broker shows " + pending_text(cash, transfer) + ", run `tally transfer confirm " +
-             std::to_string(transfer.number) + "`. Otherwise see docs/operations.md#missing-cash.";
+      return phrase("If the broker shows {}, {}.{}", pending_text(cash, transfer), suggest(CONFIRM_TRANSFER, transfer.number),
+                    otherwise_see("missing-cash"));
   return "";
 }
 
 // Returns the remedy if the difference equals the amount of a transfer that was assumed to be posted. Otherwise it is empty.
-std::string unposted_transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
+Phrase unposted_transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
   const std::vector<PendingTransfer>& suspects = cash.range.suspects;
-  std::string remedy;
+  Phrase remedy;
   for (std::size_t i = suspects.size(); i-- > suspects.size() - std::min(suspects.size(), named_suspects_max);)
-    remedy += "If the broker does not show " + pending_text(cash, suspects[i]) + ", or the bank has returned it, " +
-              (suspects[i].kind == PendingKind::payout
-                   ? "make sure that the payment is ordered. "
-                   : "and it will not arrive, run " + deposit_reversal_command(cash, suspects[i].number) + ". ");
-  return remedy.empty()
-             ? ""
-             : remedy + "Otherwise see docs/operations.md#" + (drift.amount < Money{} ? "missing-cash." : "cash-drift.");
+    remedy += phrase("{}If the broker does not show {}, or the bank has returned it, {}.", remedy.empty() ? "" : " ",
+                     pending_text(cash, suspects[i]),
+                     suspects[i].kind == PendingKind::payout
+                         ? "make sure that the payment is ordered"
+                         : "and it will not arrive, " + deposit_reversal_step(cash, suspects[i].number));
+  return remedy.empty() ? "" : remedy + otherwise_see(drift.amount < Money{} ? "missing-cash" : "cash-drift");
 }
 
 // The remedy if a transfer may explain the difference from the broker's balance. Otherwise it is empty.
-std::string transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
-  if (cash.is_outdated()) return outdated_cash_remedy;
+Phrase transfer_remedy(const CashView& cash, const UnassignedDrift& drift) {
+  if (cash.is_outdated())
+    return phrase("The books have changed since this was found{}{} before you book anything else.", either(". Run ", ", so "),
+                  mention(RECONCILE));
   if (const Transfer* funding = unreturned_funding(cash.transfers, drift.origin.unexplained))
-    return "A paper deposit was undone after " + std::string(funding->investor.text()) +
-           " had funded it. To give the money back, " + paper_return_step(cash.treasury, funding->investor, funding->amount) +
-           '.';
-  if (std::string remedy = unbooked_withdrawal_remedy(cash, drift); !remedy.empty()) return remedy;
-  if (std::string remedy = unposted_transfer_remedy(cash, drift); !remedy.empty()) return remedy;
+    return phrase("A paper deposit was undone after {} had funded it. To give the money back, {}.", funding->investor,
+                  paper_return_step(cash.treasury, funding->investor, funding->amount));
+  if (Phrase remedy = unbooked_withdrawal_remedy(cash, drift); !remedy.empty()) return remedy;
+  if (Phrase remedy = unposted_transfer_remedy(cash, drift); !remedy.empty()) return remedy;
   if (const PendingTransfer* transfer = transfer_with_fee(cash))
-    return fee_remedy(cash, *transfer) + " Otherwise see docs/operations.md#missing-cash.";
+    return fee_remedy(cash, *transfer) + otherwise_see("missing-cash");
   if (cash.range.match != BalanceMatch::none || cash.range.pending.empty()) return "";
   const auto moved = std::ranges::find(cash.range.pending, true, &PendingTransfer::moved);
   const PendingTransfer& first = moved == cash.range.pending.end() ? cash.range.pending.front() : *moved;
-  return "The exact amount depends on the pending transfers. If the broker shows " + pending_text(cash, first) +
-         ", run `tally transfer confirm " + std::to_string(first.number) +
-         "`. Then book what only the broker's statement lists (see docs/operations.md#cash-drift).";
+  return phrase("{}If the broker shows {}, {}. Then book what only the broker's statement lists{}.",
+                in_terminal("The exact amount depends on the pending transfers. "), pending_text(cash, first),
+                suggest(CONFIRM_TRANSFER, first.number), in_terminal(" (see docs/operations.md#cash-drift)"));
 }
 
-std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const UnassignedDrift& drift) {
+Phrase cash_drift_remedy(const CashView& cash, std::uint64_t number, const UnassignedDrift& drift) {
   const auto is_related_position_drift = [&](const auto& other) {
     return other.second.kind == DriftKind::position && other.second.product == drift.product;
   };
   if (std::ranges::any_of(cash.treasury.drifts, is_related_position_drift))
     return "Assign the product's position first, because this may be that trade's fee.";
   const bool is_outflow = drift.amount < Money{};
-  std::string remedy = std::string("Reverse a wrong booking with `tally undo`. Book ") + (is_outflow ? "a charge" : "income") +
-                       " with `tally fact`";
-  if (!drift.currency.empty()) return remedy + ". Otherwise assign it as `tally drift resolve --help` describes.";
+  const char* const fact = is_outflow ? "a charge" : "income";
+  Phrase remedy = either(phrase("Reverse a wrong booking with {}. Book {} with `tally fact`", mention(SEE_BOOKINGS), fact),
+                         phrase("Undo a wrong booking, or book {} or a payment that is missing", fact));
+  if (!drift.currency.empty())
+    return remedy + ". Otherwise " +
+           either("assign it as `tally drift resolve --help` describes.", cash_drift_assignment(cash.treasury, number, drift));
   const std::string investor = investor_of_drift(cash.treasury, drift);
   // The broker has reported this payment, so booking it by hand would count it twice.
   if (drift.origin.unexplained == Money{} && drift.product.empty())
@@ -339,37 +340,39 @@ std::string cash_drift_remedy(const CashView& cash, std::uint64_t number, const 
   if (drift.origin.unexplained != Money{}) {
     const CashCheck& check = cash.treasury.cash_check;
     if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
-      return "This may be a transfer in transit, so do not assign it. When the broker shows it, run `tally reconcile`.";
-    if (std::string specific = transfer_remedy(cash, drift); !specific.empty()) return specific;
+      return phrase("This may be a transfer in transit, so do not assign it. When the broker shows it, {}.", suggest(RECONCILE));
+    if (Phrase specific = transfer_remedy(cash, drift); !specific.empty()) return specific;
     if (!cash.range.confirmed.empty())
-      remedy.insert(0, "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. ");
+      remedy = "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. " + remedy;
     if (!cash.range.pending.empty())  // a transfer may have been posted before it was recorded
-      remedy.insert(0, "First confirm each pending transfer that the broker shows. ");
-    remedy += is_outflow
-                  ? ", and an unrecorded withdrawal with " + backdated_withdrawal_command(cash, investor, drift.amount, drift)
-                  : ", and an unrecorded deposit with `tally investor deposit " + investor + ' ' +
-                        cash.command_argument(drift.amount) + '`';
+      remedy = "First confirm each pending transfer that the broker shows. " + remedy;
+    remedy += in_terminal(is_outflow
+                              ? ", and an unrecorded withdrawal with " + backdated_withdrawal(cash, investor, drift.amount, drift)
+                              : ", and an unrecorded deposit with " +
+                                    mention(RECORD_DEPOSIT, investor, cash.command_argument(drift.amount)));
   }
   return remedy + ". Otherwise " + cash_drift_assignment(cash.treasury, number, drift);
 }
 
 void add_unknown_pnl_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
-  tasks.add(Code::CASH_UNASSIGNED, number,
-            "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
-                ". Their P&L is unknown, so the possible loss is held back.",
-            "Find the P&L in the broker's statement. Unless it is already in the books, book it with `tally fact charge AMOUNT "
-            "--investor INVESTOR` (a gain is negative). Then run `tally drift resolve " +
-                number + " --investor INVESTOR --reason booked`, which assigns the reported cash difference of " +
-                drift.amount.text() + '.');
+  tasks.add(
+      Code::CASH_UNASSIGNED, number,
+      phrase(
+          "A trade without a price offset the broker's own trade in {}. Their P&L is unknown, so the possible loss is held back.",
+          drift.product),
+      phrase("Find the P&L in the broker's statement. Unless it is already in the books, book it {} (a gain is negative). Then "
+             "{}, which assigns the reported cash difference of {}.",
+             either("with " + mention(BOOK_CHARGE, "AMOUNT", "INVESTOR"), "as a charge"),
+             suggest(ASSIGN_DRIFT, number, "--investor INVESTOR", "booked"), drift.amount));
 }
 
 // Reports cash that may be missing, unless the tasks of the pending transfers do that.
-void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& tasks) {
+void add_possible_loss_task(const CashView& cash, Phrase remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
   if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
     tasks.add(Code::CASH_MISSING, treasury.currency,
               "Up to " + cash.display_amount(hidden) + " may be missing behind the transfers in transit.",
-              "Confirm each transfer that the broker shows, and run `tally reconcile`.");
+              phrase("Confirm each transfer that the broker shows, and {}.", suggest(RECONCILE)));
   else if (const auto since = treasury.proof.doubt ? treasury.proof.doubt->unexplained_since : std::nullopt;
            since && cash.may_hide_loss() && is_overdue(cash, *since))
     tasks.add(problem_of(Code::CASH_MISSING, Severity::warning,
@@ -383,7 +386,7 @@ void add_possible_loss_task(const CashView& cash, std::string remedy, TaskList& 
                          treasury.currency, std::move(remedy)));
 }
 
-void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& tasks) {
+void add_missing_cash_task(const CashView& cash, Phrase remedy, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
   const Money missing = missing_cash(treasury);
   if (missing == Money{}) return add_possible_loss_task(cash, std::move(remedy), tasks);
@@ -396,11 +399,12 @@ void add_missing_cash_task(const CashView& cash, std::string remedy, TaskList& t
 
 void add_difference_tasks(const CashView& cash, TaskList& tasks) {
   const TreasuryState& treasury = cash.treasury;
-  std::string missing_remedy = "Run `tally reconcile`.";
+  Phrase missing_remedy = offer("", RECONCILE);
   for (const auto& [number, drift] : treasury.drifts) {
     const bool is_missing = drift.currency.empty() && drift.origin.unexplained < Money{} && missing_cash(treasury) > Money{};
     if (drift.kind == DriftKind::position)
-      missing_remedy = "The exact amount is known when the position drifts are resolved (see `tally drift list`).";
+      missing_remedy = phrase("The exact amount is known when the position drifts are resolved{}.",
+                              in_terminal(phrase(" (see {})", mention(SEE_DRIFTS))));
     else if (drift.quantity != Quantity{})
       add_unknown_pnl_task(std::to_string(number), drift, tasks);
     else if (is_missing)

@@ -118,19 +118,21 @@ void add_drift_problems(ShardReading& reading, Symbol account, Time now, Account
       remedy = untraded_drift_remedy(split_command(reading.state<Treasury>(account), drift.product, book), assignment);
     else if (blocks_exit && knows_investors)
       remedy = held_exit_remedy(reading, book, drift, now);
+    Phrase advice = remedy;  // the console has the catalogue's text, and a dialog for the owners and the price
+    advice.actions = mention(ActionKind::ASSIGN_DRIFT, number, owners, "traded at the broker").actions;
     if (blocks_exit) {
       condition.problems.push_back(problem_of(
           Code::EXIT_HELD,
           fmt::format("An exit in {} is held back, because the broker's position differs by {}.", name, drift.difference.text()),
-          name, remedy));
+          name, advice));
       condition.failed_exits.erase(drift.product);
       for (PositionGap& gap : condition.gaps)
-        if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;
+        if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = advice;
     }
     condition.problems.push_back(problem_of(
         Code::DRIFT_OPEN,
         "The broker's position in " + name + " differs from the books, so its entries are denied and its exits may wait.", name,
-        remedy));
+        advice));
   }
 }
 

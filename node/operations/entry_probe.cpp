@@ -110,14 +110,13 @@ void add_entry_capacity_problems(ShardReading& reading, Symbol account, const Ma
   if (std::ranges::all_of(denials, [&](const ProbeDenial& denial) { return needs_higher_limit(denial, risk); }))
     condition.problems.push_back(problem_of(Code::ENTRIES_DENIED, text));
   else if (std::ranges::all_of(denials, is_off))
-    condition.tasks.push_back(problem_of(Code::STRATEGIES_OFF,
-                                         "Every followed strategy is switched off, so no position is opened.", "",
-                                         "To trade again, run `tally strategy switch " +
-                                             std::string(condition.followed.followers.begin()->first.first.text()) + " on`."));
+    condition.tasks.push_back(
+        problem_of(Code::STRATEGIES_OFF, "Every followed strategy is switched off, so no position is opened.", "",
+                   offer("To trade again", ActionKind::SWITCH_ON, condition.followed.followers.begin()->first.first)));
   else if (awaits_entry || is_exposure_above_limit(condition))  // otherwise the account is just fully invested
     condition.tasks.push_back(
         problem_of(Code::NO_ENTRY_POSSIBLE, text, "",
-                   "Wait for an exit, allot more capital, or raise the limit. See `tally risk set --help`."));
+                   "Wait for an exit, allot more capital, or raise the limit." + in_terminal(" See `tally risk set --help`.")));
 }
 
 }  // namespace tally

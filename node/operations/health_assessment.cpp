@@ -121,7 +121,9 @@ HealthProblem missing_strategy_problem(const std::string& name) {
 
 HealthProblem unprotected_position_problem(const std::string& name) {
   return problem_of(Code::POSITION_UNPROTECTED,
-                    "Subscription " + name + " holds a position that its source does not, so no stop-loss protects it.", name);
+                    phrase("{}{} holds a position that its source does not, so no stop-loss protects it.",
+                           in_terminal("Subscription "), SubscriptionId(name)),
+                    name);
 }
 
 void add_stuck_products(const HealthObservations& observed, HostedHealth& health) {
@@ -316,9 +318,9 @@ HostedHealth assess_health(const HealthObservations& observed) {
   if (!health.stale_products.empty()) health.problems.push_back(problem_of(Code::PRICES_STALE, stale_prices_text(health)));
   if (!observed.live_clock || health.catch_up.step.empty()) add_rate_problems(observed, health);
   if (!observed.live_clock && replay_omits_followed_products(observed))
-    health.tasks.push_back(problem_of(Code::PRICES_NOT_PLAYED,
-                                      "No followed product has a current price, so every entry is denied.", "",
-                                      "Include their bars in `tally play`."));
+    health.tasks.push_back(
+        problem_of(Code::PRICES_NOT_PLAYED, "No followed product has a current price, so every entry is denied.", "",
+                   either("Include their bars in `tally play`.", "Play their prices on the Products screen.")));
   health.problems.insert(health.problems.end(), observed.account.problems.begin(), observed.account.problems.end());
   if (observed.live_clock) add_position_problems(observed, health);  // after their causes, whose remedies must come first
   const auto open_ns = [&](ProductId product, Time since) {

@@ -28,8 +28,9 @@ bool resembles_a_strategy(SignalSourceId source, const std::vector<StrategyProgr
 
 HealthProblem idle_problem(SubscriptionId subscription, const std::string& cause, const std::string& remedy) {
   const std::string name(subscription.text());
-  return problem_of(Code::SUBSCRIPTION_IDLE, "Subscription " + name + " does not trade, because " + cause + '.', name,
-                    remedy + ". If the subscription is a mistake, run `tally subscription change " + name + " --active false`.");
+  return problem_of(Code::SUBSCRIPTION_IDLE,
+                    phrase("{}{} does not trade, because {}.", in_terminal("Subscription "), subscription, cause), name,
+                    phrase("{}. If the subscription is a mistake, {}.", remedy, suggest(ActionKind::DISABLE, subscription)));
 }
 
 }  // namespace

@@ -1,8 +1,6 @@
 // Operator tasks for fees that no cash covers, and for income that is not invested.
 #include "node/operations/income_and_fee_tasks.hpp"
 
-#include <fmt/format.h>
-
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/plans/fee_collection.hpp"
@@ -36,22 +34,24 @@ std::string fee_collection_scope(const InvestorAmounts& uncovered) {
 }
 
 void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  using enum ActionKind;
   const InvestorAmounts uncovered = uncovered_fees(treasury);
   for (const auto& [investor, due] : uncovered)
     tasks.add(Code::FEES_UNPAID, investor.text(),
-              fmt::format("{} owes {} in fees, and has no free cash for them.", investor.text(), task_amount(treasury, due)),
-              reinvests_income(treasury.rules)
-                  ? fmt::format("To sell just enough, run `tally fee collect{}`.", fee_collection_scope(uncovered))
-                  : fmt::format("To sell enough, run `tally investor rebalance {}`.", investor.text()));
+              phrase("{} owes {} in fees, and has no free cash for them.", investor, task_amount(treasury, due)),
+              !reinvests_income(treasury.rules) ? offer("To sell enough", REBALANCE, investor)
+              : uncovered.size() == 1           ? offer("To sell just enough", COLLECT_FEES, investor)
+                                                : offer("To sell just enough", COLLECT_ALL_FEES));
 }
 
 void add_idle_income_tasks(ShardReading& reading, Symbol account, TaskList& tasks) {
+  using enum ActionKind;
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (!reinvests_income(treasury.rules)) return;  // the remedies would be denied
   std::set<InvestorId> investing;
   for (const WaitingInvestment& waiting : treasury.plans.waiting)
     if (waiting.step == InvestmentStep::reinvest) investing.insert(waiting.investor);
-  std::map<PlanId, std::pair<Money, std::vector<std::string>>> idle;
+  std::map<PlanId, std::pair<Money, std::vector<Phrase>>> idle;
   for (const auto& [investor, follower] : treasury.plans.followers) {
     if (reinvestment_of(treasury.plans, follower.plan).has_value() || investing.contains(investor) ||
         is_cash_unsettled(treasury, investor))
@@ -59,15 +59,14 @@ void add_idle_income_tasks(ShardReading& reading, Symbol account, TaskList& task
     const Money income = large_idle_income(reading, account, investor);
     if (income == Money{}) continue;
     idle[follower.plan].first += income;
-    idle[follower.plan].second.emplace_back(investor.text());
+    idle[follower.plan].second.emplace_back(investor);
   }
   for (const auto& [plan, owners] : idle)
     tasks.add(Code::INCOME_IDLE, plan.text(),
-              fmt::format("{} of dividends and interest is not invested in the plan {}. It belongs to {}.",
-                          task_amount(treasury, owners.first), plan.text(), first_names(owners.second)),
-              fmt::format("To invest it, run `tally plan reinvest {0}`. To reinvest from now on, run `tally plan reinvest {0} "
-                          "--always`. To keep income as cash, run `tally plan reinvest {0} --never`.",
-                          plan.text()));
+              phrase("{} of dividends and interest is not invested in the plan {}. It belongs to {}.",
+                     task_amount(treasury, owners.first), plan, first_names(owners.second)),
+              phrase("{} {} {}", offer("To invest it", REINVEST, plan), offer("To reinvest from now on", REINVEST_ALWAYS, plan),
+                     offer("To keep income as cash", REINVEST_NEVER, plan)));
 }
 
 }  // namespace tally

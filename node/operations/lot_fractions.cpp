@@ -15,7 +15,7 @@ namespace {
 constexpr Int128 dust_in_small_balances = 10;
 
 struct LotFractions {
-  std::vector<std::string> names;  // such as "0.9 SPY"
+  std::vector<Phrase> names;  // such as "0.9 SPY"
   Money value;
   bool has_other_holders = true;  // in each of the products
   bool has_whole_lots = false;
@@ -35,7 +35,7 @@ LotFractions lot_fractions_of(const TreasuryState& treasury, InvestorIndex inves
     const Money value = converted(stake, abs(market_value(market, fraction)));
     fractions.has_whole_lots = fractions.has_whole_lots || fraction != stake.position;
     if (value < dust) continue;
-    fractions.names.push_back(fraction.text() + ' ' + std::string(book.product.text()));
+    fractions.names.push_back(phrase("{} {}", fraction, book.product));
     fractions.value += value;
     fractions.has_other_holders = fractions.has_other_holders && market.open > 1;
   }
@@ -52,7 +52,7 @@ std::string lot_fraction_notice(const TreasuryState& treasury, InvestorId invest
   return fmt::format(
       "The broker cannot sell {0} of {1}. The other holders buy these fractions at the current price, without a cost. If they "
       "lack the cash, their own fractions are sold with them, and {1} bears the cost",
-      first_names(fractions.names), investor.text());
+      first_names(fractions.names).terminal, investor.text());
 }
 
 void add_incomplete_payouts(const TreasuryState& treasury, std::vector<HealthProblem>& problems) {
@@ -61,18 +61,16 @@ void add_incomplete_payouts(const TreasuryState& treasury, std::vector<HealthPro
     if (!is_closed || treasury.payouts.contains(investor) || treasury.plans.followers.contains(investor)) continue;
     const LotFractions fractions = lot_fractions_of(treasury, treasury.account_index.at(investor));
     if (fractions.names.empty() || fractions.has_whole_lots) continue;  // a cancelled closing has its own task
-    const std::string name(investor.text());
+    const Phrase assignment = "assign that trade" + in_terminal(" as `tally status` then describes");
     problems.push_back(problem_of(
         Code::PAYOUT_INCOMPLETE,
-        fmt::format("{} is closed, but still holds {}, worth {}.", name, first_names(fractions.names),
-                    task_amount(treasury, fractions.value)),
-        name,
+        phrase("{} is closed, but still holds {}, worth {}.", investor, first_names(fractions.names),
+               task_amount(treasury, fractions.value)),
+        std::string(investor.text()),
         fractions.has_other_holders
-            ? fmt::format(
-                  "While the market is open, run `tally investor close {}`. If a fraction remains, sell it at the broker, and "
-                  "assign that trade as `tally status` then describes.",
-                  name)
-            : "Sell the fraction at the broker. Then run `tally reconcile`, and assign that trade as `tally status` describes."));
+            ? phrase("While the market is open, {}. If a fraction remains, sell it at the broker, and {}.",
+                     suggest(ActionKind::CLOSE_INVESTOR, investor), assignment)
+            : phrase("Sell the fraction at the broker. Then {}, and {}.", suggest(ActionKind::RECONCILE), assignment)));
   }
 }
 

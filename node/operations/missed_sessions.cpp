@@ -96,22 +96,20 @@ std::vector<TradeWithoutNode> missed_trades(ShardReading& reading, Symbol accoun
 
 HealthProblem missed_session_problem(const std::vector<TradeWithoutNode>& trades, const MarketView& market, Time now,
                                      const std::string& time_zone, const std::string& queue_setting) {
-  std::vector<std::string> names;
+  std::vector<Phrase> names;
   std::optional<Time> next_open;
   for (const TradeWithoutNode& trade : trades) {
-    names.push_back(
-        fmt::format("{} of {} for {}", trade.buys ? "purchase" : "sale", trade.product.text(), trade.investor.text()));
+    names.push_back(phrase("{} of {} for {}", trade.buys ? "purchase" : "sale", trade.product, trade.investor));
     if (const auto closures = market.closures(trade.product); !closures.empty() && is_closed(closures.back(), now))
       next_open = std::min(next_open.value_or(closures.back().opens_at), closures.back().opens_at);
   }
-  const std::string text =
-      fmt::format("The {} missed a whole session, because no node ran while the market was open.", first_names(names));
+  const Phrase text = phrase("The {} missed a whole session, because no node ran while the market was open.", first_names(names));
   if (!next_open) return problem_of(Code::SESSION_MISSED, text, "", "Keep the node running until the orders are filled.");
   std::string remedy = "Run the node during that session, or move it to a machine that is always on.";
   if (!queue_setting.empty())
     remedy += fmt::format(" With `{}: true` among the settings in the broker's file, the broker holds orders for the open.",
                           queue_setting);
-  return problem_of(Code::SESSION_MISSED, text + " It opens next on " + local_minute_text(*next_open, time_zone) + '.', "",
+  return problem_of(Code::SESSION_MISSED, text + " It opens next on " + local_minute_text(*next_open, time_zone) + ".", "",
                     remedy);
 }
 

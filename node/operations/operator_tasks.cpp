@@ -1,6 +1,8 @@
 // Builds the status report's operator tasks, which are items that need attention but do not prevent trading.
 #include "node/operations/operator_tasks.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
@@ -25,27 +27,30 @@
 namespace tally {
 namespace {
 
-void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) {
-  tasks.add(Code::WITHDRAWAL_WAITING, investor, "A withdrawal of " + investor + " is held: " + std::string(hold.text()) + '.',
-            hold == payout_rule::reconciliation_pending ? "When the broker is reachable, run `tally reconcile`."
-            : hold == Code::CASH_NOT_AT_BROKER
-                ? "It continues when the pending deposits have arrived (see `tally transfer list`)."
-                : "`tally alert list --all` shows the reason and how to release it.");
+using enum ActionKind;
+
+void add_payout_task(InvestorId investor, RuleId hold, TaskList& tasks) {
+  tasks.add(Code::WITHDRAWAL_WAITING, investor.text(),
+            phrase("A withdrawal of {} is held{}.", investor, either(phrase(": {}", hold), ", because " + cause_of_rule(hold))),
+            hold == payout_rule::reconciliation_pending ? phrase("When the broker is reachable, {}.", suggest(RECONCILE))
+            : hold == Code::CASH_NOT_AT_BROKER          ? phrase("It continues when the pending deposits have arrived{}.",
+                                                                 in_terminal(phrase(" (see {})", mention(SEE_TRANSFERS))))
+                                               : phrase("{} shows the reason and how to release it.", mention(SEE_ALERTS)));
 }
 
-void add_shortfall_task(const std::string& investor, Money shortfall, Money unit, bool is_small, TaskList& tasks) {
+void add_shortfall_task(InvestorId investor, Money shortfall, Money unit, bool is_small, TaskList& tasks) {
   const auto parts = whole_units(shortfall, unit);
   const Money amount = parts.whole == shortfall && shortfall > Money{} ? shortfall : parts.whole + unit;
   tasks.add(problem_of(Code::NEGATIVE_EQUITY, is_small ? Severity::info : Severity::critical,
-                       "The equity of " + investor + " is below zero.", investor,
-                       "Collect the shortfall, and record it with `tally investor deposit " + investor + ' ' + amount.text() +
-                           "`. If it cannot be collected, see `tally investor write-off --help`."));
+                       phrase("The equity of {} is below zero.", investor), std::string(investor.text()),
+                       phrase("Collect the shortfall, and {}{}. If it cannot be collected, {}.", in_terminal("record it with "),
+                              mention(RECORD_DEPOSIT, investor, amount),
+                              either("see `tally investor write-off --help`", "write it off on their page"))));
 }
 
-void add_reserve_task(const std::string& investor, const std::string& text, TaskList& tasks) {
-  tasks.add(Code::RESERVE_HELD, investor, text,
-            "It is paid out after the broker's next posting. If none will come, run `tally investor release-reserve " + investor +
-                "`.");
+void add_reserve_task(InvestorId investor, const Phrase& text, TaskList& tasks) {
+  tasks.add(Code::RESERVE_HELD, investor.text(), text,
+            phrase("It is paid out after the broker's next posting. If none will come, {}.", suggest(RELEASE_RESERVE, investor)));
 }
 
 // Adds the tasks for investors whose accounts are closing or closed (leavers). If an investor cannot cover their own reserve for
@@ -66,7 +71,7 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     if (treasury.payouts.contains(investor)) continue;
     if (!closed && !treasury.accounts[index].positions.empty())
       tasks.add(Code::WITHDRAWAL_WAITING, investor.text(),
-                "The closing of " + std::string(investor.text()) + " waits for their positions to be sold.",
+                phrase("The closing of {} waits for their positions to be sold.", investor),
                 "It is paid when its sales are filled.");
     if (!closed) continue;
     const InvestorSolvency& investor_solvency = solvency[index];
@@ -75,8 +80,8 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     const std::string name(investor.text());
     if (plan_of(treasury, investor) && !is_automatic) {  // the closing had ended their plan, so they are staying after all
       if (!has_open_rebalance(treasury, investor))
-        tasks.add(Code::PLAN_DIFFERS, name, name + " was closed and follows a plan again, but is not invested.",
-                  "To invest their money, run `tally investor rebalance " + name + "`.");
+        tasks.add(Code::PLAN_DIFFERS, name, phrase("{} was closed and follows a plan again, but is not invested.", investor),
+                  offer("To invest their money", REBALANCE, investor));
       continue;
     }
     const Money withheld_share = std::min(total, investor_solvency.held_back() - investor_solvency.shortfall_share -
@@ -84,23 +89,24 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     delays_leaver = delays_leaver || withheld_share > Money{};
     if (const Money amount = payable_to_leaver(treasury, index, investor_solvency.held_back());
         amount > withheld_share && amount >= minimum_amount && may_pay && !is_automatic)
-      tasks.add(Code::LEAVER_TO_PAY, name, name + " is closed, and " + amount_text(amount) + " can now be paid out.",
-                "Run `tally investor close " + name + "`.");
+      tasks.add(Code::LEAVER_TO_PAY, name, phrase("{} is closed, and {} can now be paid out.", investor, amount_text(amount)),
+                offer("", CLOSE_INVESTOR, investor));
     else if (investor_solvency.reserve > Money{} && uncovered.contains(investor))
       delays_leaver = true;
     else if (investor_solvency.reserve > Money{})
-      add_reserve_task(
-          name, name + " is closed, and " + amount_text(investor_solvency.reserve) + " is reserved for borrow fees and interest.",
-          tasks);
+      add_reserve_task(investor,
+                       phrase("{} is closed, and {} is reserved for borrow fees and interest.", investor,
+                              amount_text(investor_solvency.reserve)),
+                       tasks);
   }
   if (!delays_leaver) return;
-  for (const auto& [debtor, amount] : uncovered) {
-    const std::string name(debtor.text());
-    add_reserve_task(name,
-                     "A closed investor's payout waits for the reserve for " + name + "'s borrow fees and interest, of which " +
-                         amount_text(amount) + " is held back from the other investors.",
-                     tasks);
-  }
+  for (const auto& [debtor, amount] : uncovered)
+    add_reserve_task(
+        debtor,
+        phrase("A closed investor's payout waits for the reserve for {}'s borrow fees and interest, of which {} is held "
+               "back from the other investors.",
+               debtor, amount_text(amount)),
+        tasks);
 }
 
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
@@ -108,21 +114,19 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
       treasury.insolvent.empty() && treasury.leavers.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
   add_leaver_tasks(treasury, solvency, tasks);
   for (const InvestorIndex index : treasury.insolvent)
-    add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
+    add_shortfall_task(treasury.accounts[index].investor, solvency[index].shortfall(), treasury.minimum_unit,
                        is_small_debt(treasury, index, solvency[index].shortfall()), tasks);
   for (const auto& [investor, payout] : treasury.payouts)
-    if (!payout.hold.empty() && payout.hold != Code::FEES_PENDING)
-      add_payout_task(std::string(investor.text()), payout.hold, tasks);
+    if (!payout.hold.empty() && payout.hold != Code::FEES_PENDING) add_payout_task(investor, payout.hold, tasks);
 }
 
 void add_closed_market_tasks(ShardReading& reading, TaskList& tasks) {
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
     if (!state.withdrawal || !state.withdrawal->awaits_open) return;
-    const std::string investor(key.text());
-    tasks.add(Code::WITHDRAWAL_WAITING, investor,
-              "A withdrawal of " + money_text(state.withdrawal->asked, state.withdrawal->minimum_unit) + " by " + investor +
-                  " waits for the market to open.",
-              "It is paid when its sales are filled. In a dry run, they also wait for `tally broker approve`.");
+    tasks.add(Code::WITHDRAWAL_WAITING, key.text(),
+              phrase("A withdrawal of {} by {} waits for the market to open.",
+                     money_text(state.withdrawal->asked, state.withdrawal->minimum_unit), InvestorId(key)),
+              "It is paid when its sales are filled, which in a dry run needs the approval of live trading.");
   });
 }
 
@@ -130,11 +134,11 @@ void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
   const RefusalKind kind = row_of_code(mismatch.rule.text()).refusal.kind;
   const bool retry_would_be_denied =
       kind == RefusalKind::by_design || kind == RefusalKind::terms || mismatch.rule == Code::INACTIVE;
-  const std::string name(mismatch.subscription.text());
-  tasks.add(Code::POSITIONS_DIFFER, name, "The position of " + name + " differs from its source: " + mismatch.reason,
+  tasks.add(Code::POSITIONS_DIFFER, mismatch.subscription.text(),
+            phrase("The position of {} differs from its source: {}", mismatch.subscription, mismatch.reason),
             mismatch.source_direction.value == 0 || retry_would_be_denied
-                ? "See `tally subscription mismatches`."
-                : "To enter late, run `tally subscription enter " + name + "`.");
+                ? in_terminal(phrase("See {}.", mention(SEE_MISMATCHES)))
+                : offer("To enter late", ENTER, mismatch.subscription));
 }
 
 // Whether the mismatch needs no task, because the plan waits for a signal or more money, or plan_tasks() reports it.
@@ -185,13 +189,16 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
     const auto& [rule, subject] = key;
     if (is_cause_listed(health, rule, subject) || is_cause_absent(health, rule, subject, group.newest.at.ns)) continue;
     // If no health check covers the alert's cause, the cause may still be present.
-    tasks.add({.code = rule,
-               .severity = "warning",
-               .text = "An earlier alert about " + subject + " is not acknowledged: " + first_and_last_line(group.newest.text),
-               .subject = subject,
-               .since = group.newest.at.ns,
-               .remedy = "When you have dealt with it, run `tally alert ack " + rule + "`.",
-               .is_alert = true});
+    const std::string cause = first_and_last_line(group.newest.text);
+    HealthProblem task{.code = rule,
+                       .severity = "warning",
+                       .text = fmt::format("An earlier alert about {} is not acknowledged: {}", subject, cause),
+                       .subject = subject,
+                       .since = group.newest.at.ns,
+                       .is_alert = true,
+                       .plain_text = cause};
+    task.set_remedy(offer("When you have dealt with it", ACKNOWLEDGE, rule));
+    tasks.add(std::move(task));
   }
   tasks.append_to(health.tasks);
 }
@@ -229,7 +236,7 @@ void add_period_task(const std::string& last_closed, Time open_since, const std:
   if (period == period_label_at(now, last_closed, zone)) return;
   health.tasks.push_back(problem_of(Code::PERIOD_TO_CLOSE,
                                     "The period " + period + " has ended, and its statements are provisional.", period,
-                                    "Run `tally period close " + period + "`."));
+                                    offer("", CLOSE_PERIOD, period)));
 }
 
 }  // namespace tally

@@ -1,6 +1,4 @@
 // Operator tasks for investors whose free cash is overdrawn, so that they trade with other investors' cash.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -21,9 +19,15 @@
 namespace tally {
 namespace {
 
+using enum ActionKind;
+
 // Whether the overdraft exceeds 1 % of the investor's equity. Smaller ones are normal after fees.
 bool is_large_overdraft(const TreasuryState& treasury, InvestorIndex investor, Money overdraft) {
   return overdraft.units() > std::max(equity_of(treasury, investor), Money{}).units() / 100;
+}
+
+Phrase overdraft_text(const TreasuryState& treasury, InvestorId investor, Money overdraft) {
+  return phrase("The subscriptions of {} use {} of other investors' cash.", investor, task_amount(treasury, overdraft));
 }
 
 // Whether capital is being released from the investor's subscriptions, or is about to be.
@@ -38,24 +42,24 @@ bool is_releasing_capital(ShardReading& reading, const TreasuryState& treasury, 
          });
 }
 
-std::string plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
+Phrase plan_overdraft_remedy(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   if (has_open_rebalance(treasury, investor)) return "Wait for the sales of the open rebalance.";
   if (treasury.payouts.contains(investor))
     return "Wait until their withdrawal is booked, because a rebalance is denied until then.";
   if (is_releasing_capital(reading, treasury, treasury.accounts[treasury.account_index.at(investor)]))
-    return "Wait until their idle cash is released. If a rebalance must sell for the rest, `tally status` then shows it.";
-  const std::string command = fmt::format("Run `tally investor rebalance {}`", investor.text());
-  std::vector<std::string> sales;
+    return "Wait until their idle cash is released. If a rebalance must sell for the rest, the status then shows it.";
+  const Phrase command = sentence_case(suggest(REBALANCE, investor));
+  std::vector<Phrase> sales;
   try {
     for (const PreviewedTrade& trade : preview_plan(reading, account, RebalanceInvestors{{}, {}, investor}, {}, now).trades)
       if (abs(trade.position) < abs(trade.position - trade.quantity))
-        sales.push_back(fmt::format("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity).text(),
-                                    trade.product.text()));
+        sales.push_back(
+            phrase("{} {} {}", trade.quantity < Quantity{} ? "sells" : "buys back", abs(trade.quantity), trade.product));
   } catch (const Denied&) {  // the command itself uses newer prices, or reports why it is denied
     return command + ", which first shows what it must sell.";
   }
-  return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + '.');
+  return command + (sales.empty() ? "." : ", which at the last prices " + first_names(sales) + ".");
 }
 
 // Reversing a deposit may overdraw the investor's free cash.
@@ -77,12 +81,9 @@ void add_overdraft_tasks_without_plans(const TreasuryState& treasury, const Tran
     const bool can_release =
         std::min(free, overdraft) >= treasury.minimum_unit && (free >= overdraft || account.positions.empty());
     if (!can_release && account.positions.empty()) continue;
-    const std::string name(investor.text());
-    tasks.add(Code::CASH_OVERDRAWN, name,
-              "The subscriptions of " + name + " use " + task_amount(treasury, overdraft) + " of other investors' cash.",
-              can_release ? "Run `tally subscription release " + std::string(richest.text()) + ' ' +
-                                task_argument(treasury, std::min(free, overdraft)) + "`."
-                          : "Run `tally flatten --investor " + name + "`. This task then names the cash to release.");
+    tasks.add(Code::CASH_OVERDRAWN, investor.text(), overdraft_text(treasury, investor, overdraft),
+              sentence_case(can_release ? suggest(RELEASE, richest, task_argument(treasury, std::min(free, overdraft))) + "."
+                                        : suggest(FLATTEN_INVESTOR, investor) + ". This task then names the cash to release."));
   }
 }
 
@@ -138,10 +139,9 @@ std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol a
   const Money overdraft = -(unallotted_cash(treasury, books) + books.payable);
   const bool has_nothing_left = books.subscriptions.empty() || (books.positions.empty() && treasury.insolvent.contains(index));
   if (overdraft < small_balance_limit(treasury.minimum_unit) || has_nothing_left) return std::nullopt;
-  return problem_of(
-      Code::CASH_OVERDRAWN, is_large_overdraft(treasury, index, overdraft) ? Severity::warning : Severity::info,
-      fmt::format("The subscriptions of {} use {} of other investors' cash.", investor.text(), task_amount(treasury, overdraft)),
-      std::string(investor.text()), plan_overdraft_remedy(reading, account, investor, now));
+  return problem_of(Code::CASH_OVERDRAWN, is_large_overdraft(treasury, index, overdraft) ? Severity::warning : Severity::info,
+                    overdraft_text(treasury, investor, overdraft), std::string(investor.text()),
+                    plan_overdraft_remedy(reading, account, investor, now));
 }
 
 void add_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {

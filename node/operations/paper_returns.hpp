@@ -34,8 +34,8 @@ inline const Transfer* unreturned_funding(const TransfersState& transfers, Money
   return owed.empty() ? nullptr : owed.front();
 }
 
-inline std::string paper_return_step(const TreasuryState& treasury, InvestorId receiver, Money amount) {
-  return "run `tally investor deposit " + std::string(receiver.text()) + ' ' + task_argument(treasury, amount) + '`';
+inline Phrase paper_return_step(const TreasuryState& treasury, InvestorId receiver, Money amount) {
+  return suggest(ActionKind::RECORD_DEPOSIT, receiver, task_argument(treasury, amount));
 }
 
 // Whether confirming both transfers gives a payout that is booked already to the depositor.
@@ -45,8 +45,8 @@ inline bool can_offset(const Transfer& payout, const Transfer& deposit) {
          deposit.investor != payout.investor;
 }
 
-inline std::string offset_step(const Transfer& payout, const Transfer& deposit) {
-  return "run `tally transfer confirm " + std::to_string(payout.number) + ' ' + std::to_string(deposit.number) + '`';
+inline Phrase offset_step(const Transfer& payout, const Transfer& deposit) {
+  return suggest(ActionKind::OFFSET_TRANSFERS, payout.number, deposit.number);
 }
 
 }  // namespace tally

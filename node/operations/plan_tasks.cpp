@@ -24,6 +24,8 @@
 namespace tally {
 namespace {
 
+using enum ActionKind;
+
 constexpr std::int64_t resize_tolerated_ns = 1'200 * ns_per_s;  // longer than the pause between two attempts
 
 // The part of `cash` needed to bring the plan's active subscriptions up to their target weights.
@@ -40,19 +42,17 @@ Money cash_needed_for_targets(const Investor::State& state, const InvestmentPlan
 }
 
 // The advice to invest `amount` in the investor's largest active subscription. Empty if none is active.
-std::string allotment_remedy(const Investor::State& state, InvestorId investor, Money amount) {
+Phrase allotment_remedy(const Investor::State& state, InvestorId investor, Money amount) {
   const auto rank = [](const auto& entry) {
     return std::pair(entry.second.terms.active && entry.second.source != delivery_source(), entry.second.allotted);
   };
   const auto largest = std::ranges::max_element(state.holdings, {}, rank);
   if (largest == state.holdings.end() || !rank(*largest).first) return "";
   const auto& [subscription, holding] = *largest;
-  if (holding.group)
-    return fmt::format("To invest it, run `tally group change {} --investor {} --capital {}`.", holding.group->text(),
-                       investor.text(), amount.text());
-  return fmt::format(
-      "To invest it, run `tally subscription allot {} {}`{}.", subscription.text(), amount.text(),
-      holding.stake.position == Quantity{} ? "" : fmt::format(" and then `tally subscription enter {}`", subscription.text()));
+  if (holding.group) return phrase("To invest it, {}.", suggest(ADD_TO_GROUP, *holding.group, investor, amount));
+  const Phrase entry = either("`tally subscription enter " + std::string(subscription.text()) + '`', "rebalance");
+  return phrase("To invest it, {}{}.", suggest(ALLOT, subscription, amount),
+                holding.stake.position == Quantity{} ? "" : " and then " + entry);
 }
 
 bool is_spent_by_lost_node(const TreasuryState& treasury, InvestorId investor, const IdempotencyKey& deposit) {
@@ -86,16 +86,15 @@ void add_idle_deposit_tasks(ShardReading& reading, Symbol account, const IdleDep
     amount =
         whole_units(std::min(amount, plan ? cash_needed_for_targets(state, *plan, cash) : cash), treasury.minimum_unit).whole;
     if (amount < small_balance_limit(treasury.minimum_unit)) continue;
-    const std::string_view name = investor.text();
-    std::string remedy =
-        plan ? fmt::format("To invest it, run `tally investor rebalance {}`.", name) : allotment_remedy(state, investor, amount);
+    Phrase remedy = plan ? offer("To invest it", REBALANCE, investor) : allotment_remedy(state, investor, amount);
     if (const auto& offered = treasury.plans.offered; remedy.empty() && !offered.empty())  // as for a leaver who has returned
-      remedy = fmt::format("To invest it, run `tally investor plan {0} {1}` and then `tally investor rebalance {0}`.", name,
-                           offered.size() == 1 ? offered.begin()->first.text() : "PLAN");
+      remedy = phrase("To invest it, {} and then {}.",
+                      suggest(CHOOSE_PLAN, investor, offered.size() == 1 ? offered.begin()->first.text() : "PLAN"),
+                      mention(REBALANCE, investor));
     if (!remedy.empty())
-      tasks.add(Code::DEPOSIT_IDLE, name,
-                fmt::format("{} that {} deposited is not invested.", task_amount(treasury, amount), name),
-                fmt::format("{} To leave it as cash, run `tally investor keep-cash {}`.", remedy, name));
+      tasks.add(Code::DEPOSIT_IDLE, investor.text(),
+                phrase("{} that {} deposited is not invested.", task_amount(treasury, amount), investor),
+                remedy + " " + offer("To leave it as cash", KEEP_CASH, investor));
   }
 }
 
@@ -111,19 +110,18 @@ void add_changed_plan_tasks(ShardReading& reading, const TreasuryState& treasury
     if (rebalance.next == InvestmentStep::move) waiting.insert(rebalance.investors.begin(), rebalance.investors.end());
   for (const InvestorId investor : waiting)
     tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
-                         fmt::format("The rebalance of {} waits for an open order or a closed market.", investor.text()),
+                         phrase("The rebalance of {} waits for an open order or a closed market.", investor),
                          std::string(investor.text()), "It continues by itself. Keep the node running when the market opens."));
-  std::map<PlanId, std::vector<std::string>> differing;
+  std::map<PlanId, std::vector<Phrase>> differing;
   for (const auto& [investor, follower] : plans.followers)
     if (!waiting.contains(investor) && !treasury.payouts.contains(investor) &&  // a withdrawal would deny the rebalance
         (follower.differs || has_lots_to_adopt(reading, investor, plans.offered.at(follower.plan))))
-      differing[follower.plan].emplace_back(investor.text());
+      differing[follower.plan].emplace_back(investor);
   for (const auto& [plan, names] : differing)
     tasks.add(Code::PLAN_DIFFERS, plan.text(),
-              fmt::format("The plan {} has changed for {} since their last rebalance, or that rebalance was cancelled.",
-                          plan.text(), first_names(names)),
-              fmt::format("To apply it, run `tally investor rebalance {}`.",
-                          names.size() == 1 ? names.front() : "--plan " + std::string(plan.text())));
+              phrase("The plan {} has changed for {} since their last rebalance, or that rebalance was cancelled.", plan,
+                     first_names(names)),
+              names.size() == 1 ? offer("To apply it", REBALANCE, names.front()) : offer("To apply it", REBALANCE_PLAN, plan));
 }
 
 void add_blocked_part_tasks(ShardReading& reading, Symbol account, const BindingsByStrategy& strategies, TaskList& tasks) {
@@ -132,12 +130,12 @@ void add_blocked_part_tasks(ShardReading& reading, Symbol account, const Binding
   for (const auto& [investor, follower] : plans.followers) followed.insert(follower.plan);
   for (const PlanId plan : followed)
     for (const PlanObstacle& obstacle : plan_obstacles(reading, account, plans.offered.at(plan), strategies))
-      if (obstacle.is_certain) tasks.add(Code::PLAN_PART_BLOCKED, plan.text(), obstacle.text + '.', obstacle.remedy + '.');
+      if (obstacle.is_certain) tasks.add(Code::PLAN_PART_BLOCKED, plan.text(), obstacle.text + '.', obstacle.remedy + ".");
 }
 
 // Accepting the missed entry does not end this task, because later deposits still reach the part.
 void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury, TaskList& tasks) {
-  std::map<InvestorId, std::pair<Money, std::vector<std::string>>> idle;
+  std::map<InvestorId, std::pair<Money, std::vector<Phrase>>> idle;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     if (!is_flat_holding(state) || !state.terms.active || state.ended || has_refused_purchase(state)) return;
     if (is_resizing(state) || state.pending || wishes::is_busy(state) || is_cash_unsettled(treasury, state.investor)) return;
@@ -145,17 +143,16 @@ void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury
     if (amount < small_balance_limit(treasury.minimum_unit) || is_below_smallest_order(treasury, state)) return;
     if (state.missed && is_saving_for_order(treasury, state, state.missed->rule)) return;
     idle[state.investor].first += amount;
-    idle[state.investor].second.emplace_back(name.text());
+    idle[state.investor].second.emplace_back(SubscriptionId(name));
   });
   for (const auto& [investor, parts] : idle)
     tasks.add(Code::HELD_PART_IDLE, investor.text(),
-              fmt::format("{} is not invested in {}. A held part gets no signal, so it does not enter by itself.",
-                          task_amount(treasury, parts.first), first_names(parts.second)),
-              fmt::format("{} one part, run `tally subscription enter {}`. If it should stay cash, deactivate the subscription.",
-                          plan_of(treasury, investor)
-                              ? fmt::format("To invest it, run `tally investor rebalance {}`. To buy only", investor.text())
-                              : "To buy",
-                          parts.second.front()));
+              phrase("{} is not invested in {}. A held part gets no signal, so it does not enter by itself.",
+                     task_amount(treasury, parts.first), first_names(parts.second)),
+              (plan_of(treasury, investor)
+                   ? offer("To invest it", REBALANCE, investor) + " " + offer("To buy only one part", ENTER, parts.second.front())
+                   : offer("To buy one part", ENTER, parts.second.front())) +
+                  " If it should stay cash, deactivate the subscription.");
 }
 
 // A converting part owes a little if the price has risen between its conversion and its fill.
@@ -171,13 +168,13 @@ void add_currency_loan_tasks(ShardReading& reading, const TreasuryState& treasur
     if (!has_currency_loan(treasury, state) || borrows_by_choice(treasury, treasury.book_of(SubscriptionId(name)))) return;
     const ProductDefined& product = treasury.markets.at(state.product).terms;
     const std::string obstacle = conversion_obstacle(treasury, product);
-    tasks.add(
-        Code::CURRENCY_LOAN, name.text(),
-        fmt::format("{} holds {} on a loan of {} {}. It may cost interest, and it offsets the exchange rate's gains and losses.",
-                    name.text(), state.product.text(), money_text(-state.foreign->cash, product.minimum_unit), state.currency),
-        fmt::format("{} `tally subscription convert {}`. To keep the loan, write `autoConvert: false` in the plan.",
-                    obstacle.empty() ? "To repay it, run" : "It cannot be repaid yet, because " + obstacle + ". Then run",
-                    name.text()));
+    tasks.add(Code::CURRENCY_LOAN, name.text(),
+              phrase("{} {} on a loan of {} {}. It may cost interest, and it offsets the exchange rate's gains and losses.",
+                     SubscriptionId(name), either(phrase("holds {}", state.product), "was bought"),
+                     money_text(-state.foreign->cash, product.minimum_unit), state.currency),
+              phrase("{} {}.{}", obstacle.empty() ? "To repay it," : "It cannot be repaid yet, because " + obstacle + ". Then",
+                     suggest(CONVERT, SubscriptionId(name)),
+                     in_terminal(" To keep the loan, write `autoConvert: false` in the plan.")));
   });
 }
 
@@ -190,10 +187,11 @@ void add_leftover_tasks(ShardReading& reading, const TreasuryState& treasury, Ta
       if (!wishes::closable(state, held(state)) || wishes::is_busy(state) || !resize_refusal(state).empty() ||
           is_cash_unsettled(treasury, investor))
         continue;
-      tasks.add(problem_of(Code::PLAN_DIFFERS, Severity::warning,
-                           fmt::format("{} has left the plan of {}, but holds {} {}.", name.text(), investor.text(),
-                                       state.position.text(), state.product.text()),
-                           std::string(name.text()), fmt::format("Run `tally investor rebalance {}`.", investor.text())));
+      tasks.add(
+          problem_of(Code::PLAN_DIFFERS, Severity::warning,
+                     either(phrase("{} has left the plan of {}, but holds {} {}.", name, investor, state.position, state.product),
+                            phrase("{} still holds {} {}, which has left the plan.", investor, state.position, state.product)),
+                     std::string(name.text()), offer("", REBALANCE, investor)));
     }
 }
 
@@ -223,8 +221,8 @@ void add_name_collision_tasks(ShardReading& reading, const TreasuryState& treasu
       if (holding.plan && holding.terms.active && treasury.subscription_index.contains(name) &&
           treasury.accounts[treasury.book_of(name).investor].investor != investor)
         tasks.add(Code::RESIZE_REFUSED, investor.text(),
-                  fmt::format("Nothing is invested in {} for {}, because another investor has a subscription named {}.",
-                              holding.product.text(), investor.text(), name.text()),
+                  phrase("Nothing is invested in {} for {}, because another investor has a subscription {}.", holding.product,
+                         investor, either(phrase("named {}", name), "of the same name")),
                   name_collision_remedy(treasury, investor, holding));
 }
 
@@ -237,7 +235,7 @@ void add_payout_wait_tasks(const TreasuryState& treasury, TaskList& tasks) {
     };
     if (has_open_rebalance(treasury, investor) || std::ranges::any_of(treasury.plans.waiting, is_posted))
       tasks.add(problem_of(Code::INVESTMENT_DELAYED, Severity::info,
-                           fmt::format("Nothing is invested for {} while their withdrawal is open.", investor.text()),
+                           phrase("Nothing is invested for {} while their withdrawal is open.", investor),
                            std::string(investor.text()), "It continues when the withdrawal is booked or cancelled."));
   }
 }
@@ -248,10 +246,10 @@ void add_moved_deposit_tasks(const TreasuryState& treasury, TaskList& tasks) {
     if (const auto holder = holder_of_moved_deposit(treasury, waiting))
       tasks.add(problem_of(
           Code::INVESTMENT_DELAYED, has_open_rebalance(treasury, *holder) ? Severity::info : Severity::warning,
-          fmt::format("The deposit that was moved to {} waits, because the cash of {} is overdrawn.", waiting.investor.text(),
-                      holder->text()),
+          phrase("The deposit that was moved to {} waits, because the cash of {} is overdrawn.", waiting.investor, *holder),
           std::string(waiting.investor.text()),
-          fmt::format("It continues when a posted deposit or `tally investor rebalance {}` has repaid that.", holder->text())));
+          phrase("It continues when a posted deposit or {} has repaid that.",
+                 either(mention(REBALANCE, *holder), "a rebalance"))));
   }
 }
 
@@ -268,24 +266,28 @@ std::optional<Severity> resize_refusal_severity(const Subscription::State& state
   return is_expected ? Severity::info : Severity::warning;
 }
 
-HealthProblem refused_resize_task(std::string_view name, const Subscription::State& state, Severity severity) {
+// "ann-spy could not reduce its position in SPY, because ...". The console's title of a subscription has the product already.
+Phrase resize_text(SubscriptionId name, const char* verb, bool buys, ProductId product, const std::string& cause, RuleId rule) {
+  return phrase("{} {} {}{}, because {}{}.", name, verb, buys ? "invest its new money" : "reduce its position",
+                in_terminal(phrase(" in {}", product)), cause, in_terminal(phrase(" ({})", rule)));
+}
+
+Phrase retried_orders_remedy() { return phrase("The node keeps trying. {} shows the broker's responses.", mention(SEE_ORDERS)); }
+
+HealthProblem refused_resize_task(SubscriptionId name, const Subscription::State& state, Severity severity) {
   if (retries_refused_sale(state))
     return problem_of(Code::RESIZE_REFUSED, severity,
-                      fmt::format("The orders of {} to reduce its position in {} were not filled.", name, state.product.text()),
-                      std::string(name), "The node keeps trying. `tally order list` shows the broker's responses.");
+                      phrase("The orders of {} to reduce its position in {} were not filled.", name, state.product),
+                      std::string(name.text()), retried_orders_remedy());
   const RuleId rule = resize_refusal(state);
   const bool buys = is_purchase(state.resize->kind);
   const std::string cause =
       !buys && rule == Code::STALE ? "its sale has waited for more than 12 days, and was dropped" : cause_of_rule(rule);
-  const std::string retry =
-      buys ? fmt::format("When the cause is gone, run `tally subscription enter {}`.", name)
-           : fmt::format("When the cause is gone, run `tally {} {}`.",
-                         state.resize->kind == ResizeKind::raise ? "fee collect" : "investor rebalance", state.investor.text());
-  return problem_of(
-      Code::RESIZE_REFUSED, severity,
-      fmt::format("{} could not {} {}, because {} ({}).", name, buys ? "invest its new money in" : "reduce its position in",
-                  state.product.text(), cause, rule.text()),
-      std::string(name), fmt::format("{} To accept this, run `tally subscription accept {}`.", retry, name));
+  const Phrase retry =
+      buys ? suggest(ENTER, name) : suggest(state.resize->kind == ResizeKind::raise ? COLLECT_FEES : REBALANCE, state.investor);
+  return problem_of(Code::RESIZE_REFUSED, severity, resize_text(name, "could not", buys, state.product, cause, rule),
+                    std::string(name.text()),
+                    phrase("When the cause is gone, {}. {}", retry, offer("To accept this", ACCEPT, name)));
 }
 
 }  // namespace
@@ -298,7 +300,7 @@ std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, con
   add_name_collision_tasks(reading, treasury, tasks);
   for (const Severity severity : {Severity::warning, Severity::info})  // warnings first, so the row limit hides none
     reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-      if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(name.text(), state, severity));
+      if (resize_refusal_severity(state) == severity) tasks.add(refused_resize_task(SubscriptionId(name), state, severity));
     });
   add_idle_deposit_tasks(reading, account, idle, tasks);
   add_blocked_part_tasks(reading, account, strategies, tasks);
@@ -340,14 +342,12 @@ void add_delayed_resizes(const std::vector<OpenResize>& resizes, const std::func
       const bool is_overdue = !is_halted && open_ns(product, since) >= resize_tolerated_ns;
       const bool awaits_open = !buys && obstacle == Code::MARKET_CLOSED;
       if (severity == Severity::warning ? !is_overdue : is_overdue || !(is_halted || awaits_open)) continue;
-      const char* remedy = is_overdue                  ? "The node keeps trying. `tally order list` shows the broker's responses."
-                           : obstacle == Code::DRY_RUN ? "It continues when live trading is approved."
-                           : is_halted                 ? "It continues when trading resumes."
-                                                       : "It continues by itself. Keep the node running when the market opens.";
+      const Phrase remedy = is_overdue                  ? retried_orders_remedy()
+                            : obstacle == Code::DRY_RUN ? "It continues when live trading is approved."
+                            : is_halted                 ? "It continues when trading resumes."
+                                                        : "It continues by itself. Keep the node running when the market opens.";
       tasks.add(problem_of(Code::INVESTMENT_DELAYED, severity,
-                           fmt::format("{} still waits to {} {}, because {} ({}).", subscription.text(),
-                                       buys ? "invest its new money in" : "reduce its position in", product.text(),
-                                       cause_of_rule(obstacle), obstacle.text()),
+                           resize_text(subscription, "still waits to", buys, product, cause_of_rule(obstacle), obstacle),
                            std::string(subscription.text()), remedy));
     }
   tasks.append_to(rows);

@@ -51,29 +51,27 @@ bool is_intended_gap(const Subscription::State& state, const PositionMismatch& r
   return attempt.dry_run || kind == RefusalKind::chosen || kind == RefusalKind::by_design;
 }
 
-std::string gap_names(const std::vector<const PositionGap*>& group) {
-  std::string names;
-  for (std::size_t i = 0; i < std::min(group.size(), gap_names_max); ++i)
-    names.append(i == 0 ? "" : ", ").append(group[i]->row.subscription.text());
-  return group.size() > gap_names_max ? fmt::format("{} and {} more", names, group.size() - gap_names_max) : names;
+Phrase gap_names(const std::vector<const PositionGap*>& group) {
+  std::vector<Phrase> names;
+  names.reserve(group.size());
+  for (const PositionGap* gap : group) names.push_back(either(gap->row.subscription, gap->row.investor));
+  return abridged(names, gap_names_max);
 }
 
 // If a limit denied the entry, a retry would be denied too, so `accept` is suggested first.
-std::string missed_entry_remedy(const PositionMismatch& row, bool is_single_subscription) {
-  const std::string selector = is_single_subscription
-                                   ? std::string(row.subscription.text())
-                                   : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
+Phrase missed_entry_remedy(const PositionMismatch& row, bool is_single_subscription) {
+  using enum ActionKind;
+  const Phrase enter = is_single_subscription ? suggest(ENTER, row.subscription) : suggest(ENTER_ALL, row.source, row.product);
+  const Phrase accept = is_single_subscription ? suggest(ACCEPT, row.subscription) : suggest(ACCEPT_ALL, row.source, row.product);
   if (const RefusalKind kind = row_of_code(row.rule.text()).refusal.kind;
       kind == RefusalKind::limit || kind == RefusalKind::terms)
-    return fmt::format(
-        "To accept this, run `tally subscription accept {0}`. Or remove the cause, and run `tally subscription enter {0}`.",
-        selector);
-  return fmt::format("To enter now, run `tally subscription enter {0}`. To accept this, run `tally subscription accept {0}`.",
-                     selector);
+    return either(phrase("To accept this, {}. Or remove the cause, and {}.", accept, enter),
+                  "Accept this, or remove the cause and enter.");
+  return in_terminal(phrase("To enter now, {}. To accept this, {}.", enter, accept));
 }
 
 // A spot venue sells only what the account holds, and a short subscription lowers that. A sale by hand would fail too.
-std::string uncovered_exit_remedy(ShardReading& reading, ProductId product) {
+Phrase uncovered_exit_remedy(ShardReading& reading, ProductId product) {
   Quantity owed;
   std::vector<std::pair<Quantity, Symbol>> shorts;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
@@ -82,15 +80,15 @@ std::string uncovered_exit_remedy(ShardReading& reading, ProductId product) {
     shorts.emplace_back(state.position, name);
   });
   if (shorts.empty()) return "";
-  return fmt::format(
-      "The account holds too little, because other subscriptions are short by {0} in total. To close the largest short position, "
-      "run `tally flatten --subscription {1}`. If it is too small for an order, buy at least {0} at the broker, and assign "
-      "that drift to the short subscriptions. `tally subscription list` shows them.",
-      owed.text(), std::ranges::min(shorts).second.text());
+  return phrase(
+      "The account holds too little, because other subscriptions are short by {} in total. To close the largest short position, "
+      "{}. If it is too small for an order, buy at least {} at the broker, and assign that drift to the short subscriptions.{}",
+      owed, suggest(ActionKind::FLATTEN_SUBSCRIPTION, SubscriptionId(std::ranges::min(shorts).second)), owed,
+      in_terminal(" `tally subscription list` shows them."));
 }
 
 void explain_uncovered_exits(ShardReading& reading, std::vector<PositionGap>& gaps) {
-  std::map<ProductId, std::string> remedies;
+  std::map<ProductId, Phrase> remedies;
   for (PositionGap& gap : gaps) {
     const ProductId product = gap.row.product;
     if (gap.exit >= Quantity{} || reading.state<Subscription>(gap.row.subscription.symbol()).allows_short) continue;
@@ -106,8 +104,9 @@ HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
   const PositionMismatch& first = group.front()->row;
   const std::string subject = fmt::format("{} {}", first.source.text(), first.product.text());
   const auto text = [&](const char* trade, const char* state) {
-    return fmt::format("The {} of {} in {} {} for {} ({}): {}", trade, first.source.text(), first.product.text(), state,
-                       gap_names(group), first.rule.text(), first.reason);
+    const Phrase source = phrase(" of {}", first.source);
+    return phrase("The {}{} in {} {} for {}{}: {}", trade, first.source == holding_source() ? in_terminal(source) : source,
+                  first.product, state, gap_names(group), in_terminal(phrase(" ({})", first.rule)), first.reason);
   };
   constexpr const char* overdue = "is incomplete after 5 minutes of open market";
   if (kind == GapKind::exit) return problem_of(Code::EXIT_OVERDUE, text("exit", overdue), subject, group.front()->remedy);

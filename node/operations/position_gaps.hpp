@@ -17,8 +17,8 @@ struct PositionGap {
   GapKind kind = GapKind::exit;
   PositionMismatch row{};
   Time since{};
-  Quantity exit{};       // the signed quantity that an exit still has to trade
-  std::string remedy{};  // advice specific to the cause of an overdue exit, if any
+  Quantity exit{};  // the signed quantity that an exit still has to trade
+  Phrase remedy{};  // advice specific to the cause of an overdue exit, if any
 };
 
 // Returns nullopt if the difference is deliberate (a user's choice or the strategy's design). `has_position` is false if the

@@ -36,8 +36,9 @@ void add_margin_health(const ProtectionView& protection, HostedHealth& health) {
     if (row.status != MarginStatus::low || ++tasks > rows_per_code_max) continue;
     const bool is_on = protection.instructions.close_out.enabled;
     health.tasks.push_back(problem_of(Code::EQUITY_LOW, is_on ? Severity::warning : Severity::info, row.text, name,
-                                      is_on ? "Ask the investor for a deposit, or reduce their positions."
-                                            : "To close such positions in time, run `tally protection close-out`."));
+                                      is_on
+                                          ? "Ask the investor for a deposit, or reduce their positions."
+                                          : phrase("To close such positions in time, {}.", suggest(ActionKind::SET_CLOSE_OUT))));
   }
 }
 

@@ -129,7 +129,7 @@ std::string protection_text(const LostProtection& protection) {
 }
 
 // A problem of its own reaches the phone also if the protection is lost during the hold, and silences the dead man's switch.
-void add_missing_stops(const TreasuryState& treasury, const LostProtection& protection, const std::string& remedy,
+void add_missing_stops(const TreasuryState& treasury, const LostProtection& protection, const Phrase& remedy,
                        AccountCondition& condition) {
   std::set<ProductId> instructed;
   for (const SubscriptionBook& book : treasury.subscriptions)
@@ -141,7 +141,7 @@ void add_missing_stops(const TreasuryState& treasury, const LostProtection& prot
 }
 
 // Once the fills have their owners, the usual advice on cash applies again.
-void withdraw_advice(bool has_open_fills, const std::string& remedy, AccountCondition& condition) {
+void withdraw_advice(bool has_open_fills, const Phrase& remedy, AccountCondition& condition) {
   const auto is_among = [](const HealthProblem& row, std::initializer_list<Code> codes) {
     return std::ranges::any_of(codes, [&](Code code) { return row.code == code; });
   };
@@ -152,7 +152,7 @@ void withdraw_advice(bool has_open_fills, const std::string& remedy, AccountCond
            (has_open_fills && task.code == CASH_UNASSIGNED);
   });
   for (HealthProblem& task : condition.tasks)
-    if (has_open_fills && is_among(task, {CASH_MISSING, NEGATIVE_EQUITY, TRANSFER_OPEN})) task.remedy = remedy;
+    if (has_open_fills && is_among(task, {CASH_MISSING, NEGATIVE_EQUITY, TRANSFER_OPEN})) task.set_remedy(remedy);
   std::erase_if(condition.gaps, [](const PositionGap& gap) { return gap.kind != GapKind::exit; });
   condition.resizes.clear();
 }
@@ -188,7 +188,7 @@ void add_restore_problem(ShardReading& reading, Symbol account, Time now, Accoun
   const ReconciliationState& state = reading.state<Reconciliation>(account);
   if (!state.is_restoring()) return;
   const auto fills = std::ranges::count(state.restore->fills, true, &LostFill::open);
-  const std::string remedy = remedy_for(text_of(Code::RESTORE_INCOMPLETE), "");
+  const Phrase remedy = remedy_for(text_of(Code::RESTORE_INCOMPLETE), "");
   withdraw_advice(fills > 0, remedy, condition);
   std::erase_if(condition.unprotected, [&](const std::string& name) {
     return reconciling::oldest_open_fill(state, reading.state<Subscription>(Symbol(name)).product) != nullptr;

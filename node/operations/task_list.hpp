@@ -16,7 +16,7 @@ class TaskList {
     tasks_.push_back(std::move(task));
   }
 
-  void add(ProblemCode code, std::string_view subject, std::string text, std::string remedy) {
+  void add(ProblemCode code, std::string_view subject, Phrase text, Phrase remedy) {
     add(problem_of(code, std::move(text), std::string(subject), std::move(remedy)));
   }
 

@@ -3,23 +3,18 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "actors/treasury/state.hpp"
 #include "messages/money_text.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
 inline constexpr std::size_t task_names_max = 5;
 
-inline std::string first_names(const std::vector<std::string>& names) {
-  const std::size_t shown = std::min(names.size(), task_names_max);
-  return fmt::format("{}{}", fmt::join(std::span(names).first(shown), ", "),
-                     shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
-}
+inline Phrase first_names(const std::vector<Phrase>& names) { return abridged(names, task_names_max); }
 
 inline std::string task_amount(const TreasuryState& treasury, Money amount) {
   return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency;

@@ -45,6 +45,14 @@ bool may_invest_deposit(const IntentCreated& intent) {
   return intent.reason == IntentReason::signal && intent.close == Quantity{} && intent.report_end && intent.by.empty();
 }
 
+std::string investment_trigger(const IntentCreated& intent, const TracedDeposits& deposits) {
+  if (intent.reason == IntentReason::signal && intent.close == Quantity{} && !intent.by.empty()) return "A rebalance";
+  const auto found = deposits.find({intent.investor, intent.signal});
+  if (found == deposits.end() || !may_invest_deposit(intent)) return "";
+  return (found->second.amount > Money{} ? "The deposit of " : "The reversal of a deposit of ") +
+         abs(found->second.amount).text();
+}
+
 RedactableText intent_cause(const IntentCreated& intent, const TracedDeposits& deposits) {
   const auto found = deposits.find({intent.investor, intent.signal});
   if (found == deposits.end() || !may_invest_deposit(intent)) return intent_cause_words(intent);

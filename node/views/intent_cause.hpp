@@ -20,6 +20,9 @@ void add_traced_deposits(const Entry& entry, TracedDeposits& deposits);
 // Whether a deposit may have caused the intent. If false, intent_cause() does not need the deposits.
 bool may_invest_deposit(const IntentCreated& intent);
 
+// "The deposit of 500" or "A rebalance", if one of those caused an intent whose reason is a signal. Otherwise it is empty.
+std::string investment_trigger(const IntentCreated& intent, const TracedDeposits& deposits);
+
 // For example "caused by a rebalance". It names no operator and no other investor.
 RedactableText intent_cause(const IntentCreated& intent, const TracedDeposits& deposits);
 

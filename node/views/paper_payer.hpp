@@ -3,6 +3,7 @@
 
 #include "actors/transfers/paper_deposits.hpp"
 #include "actors/treasury/valuation.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
@@ -13,10 +14,9 @@ inline std::optional<InvestorId> paper_payer(const TransfersState& transfers, co
   return can_be_funded(transfers, deposit) ? first_investor_with(treasury, deposit.amount, deposit.investor) : std::nullopt;
 }
 
-inline std::string paper_funding_advice(const Transfer& deposit, InvestorId payer, const std::string& options = "") {
-  const std::string name(payer.text());
-  return "If you cannot add paper money at the broker, take it from " + name + " with `tally transfer fund " +
-         std::to_string(deposit.number) + " --from " + name + options + "`.";
+inline Phrase paper_funding_advice(const Transfer& deposit, InvestorId payer) {
+  return phrase("If you cannot add paper money at the broker, take it from {}{}.", payer,
+                in_terminal(" with " + mention(ActionKind::FUND_DEPOSIT, deposit.number, payer)));
 }
 
 }  // namespace tally

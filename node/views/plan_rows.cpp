@@ -13,13 +13,13 @@
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/held_currencies.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "node/core/phrase.hpp"
 #include "node/views/plan_notes.hpp"
 
 namespace tally {
 namespace {
 
 constexpr int shown_deviation_points = 5;
-constexpr std::size_t abridged_names_max = 8;
 constexpr std::int64_t copied_weight_step = 1'000;  // in units of a Ratio, so six decimals
 
 Money present_equity(const TreasuryState& treasury, const Investor::Holding& holding, std::span<const MarkCaptured> marks) {
@@ -266,9 +266,7 @@ std::map<SignalSourceId, SuggestedTerms> suggested_terms(ShardReading& reading, 
 }
 
 std::string abridged_names(const std::vector<std::string>& names) {
-  std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), abridged_names_max); ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
-  return names.size() > abridged_names_max ? text + " and " + std::to_string(names.size() - abridged_names_max) + " more" : text;
+  return abridged(std::vector<Phrase>(names.begin(), names.end()), abridged_names_max).terminal;
 }
 
 }  // namespace tally

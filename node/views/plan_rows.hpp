@@ -42,6 +42,7 @@ BOOST_DESCRIBE_STRUCT(SuggestedTerms, (), (source, terms, followers))
 std::map<SignalSourceId, SuggestedTerms> suggested_terms(ShardReading& reading, SubscriptionId except = {});
 
 // Joins names and shortens a long list, as in "ann, bob and 12 more".
+inline constexpr std::size_t abridged_names_max = 8;
 std::string abridged_names(const std::vector<std::string>& names);
 
 }  // namespace tally

@@ -110,7 +110,7 @@ std::vector<SupervisionRow> supervision_tree(const NodeHealth& health, const std
   const AccountHealth* found = health.find(account);
   const AccountHealth& status = found ? *found : unknown;
   const std::string root = health.cluster.empty() ? "standalone" : health.cluster;
-  const bool complete = std::ranges::all_of(health.nodes, &ClusterNodeRow::reachable);
+  const bool complete = std::ranges::none_of(health.nodes, &ClusterNodeRow::is_lost);
   std::vector<SupervisionRow> tree{{root, "", "cluster", root,
                                     status.leader.empty() ? "no leader"
                                     : complete            ? "ok"
@@ -119,7 +119,7 @@ std::vector<SupervisionRow> supervision_tree(const NodeHealth& health, const std
   for (const ReplicaHealth& replica : status.replicas) newest = std::max(newest, replica.committed);
   for (const ClusterNodeRow& node : health.nodes) {
     const std::string id = child_id(root, node.name);
-    tree.push_back({id, root, "node", node.name, node.reachable ? "up" : "unreachable"});
+    tree.push_back({id, root, "node", node.name, node.reachable ? "up" : node.joining ? "joining" : "unreachable"});
     for (const ProcessHealth& process : health.processes) {
       if (process.node != node.name || (!process.account.empty() && process.account != account)) continue;
       const SupervisionRow row{

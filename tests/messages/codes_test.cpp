@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "messages/actions.hpp"
 #include "tests/support/generated_page.hpp"
 
 using namespace tally;
@@ -51,8 +52,8 @@ std::string with_table(std::string page, bool of_tasks) {
 
 std::string typescript_of(const ProblemRow& row) {
   const auto field = [](const char* name, std::string_view text) { return name + (": \"" + std::string(text) + '"'); };
-  return "{ " + field("label", row.label) + field(", screen", row.screen) + field(", remedy", row.remedy.console) +
-         field(", obstacle", public_text_of(row, false)) + field(", critical_obstacle", public_text_of(row, true)) + " }";
+  return "{ " + field("label", row.label) + field(", screen", row.screen) + field(", obstacle", public_text_of(row, false)) +
+         field(", critical_obstacle", public_text_of(row, true)) + " }";
 }
 
 }  // namespace
@@ -64,11 +65,20 @@ TEST_CASE("The tables of problems in the manual and in the console are those of 
 
   std::string source =
       "// Generated from messages/codes.def by tools/regenerate. An obstacle is empty if the problem blocks no order.\n"
-      "export type ProblemRow = { label: string; screen: string; remedy: string; obstacle: string; critical_obstacle: string };\n"
+      "export type ProblemRow = { label: string; screen: string; obstacle: string; critical_obstacle: string };\n"
       "export const unknown_problem: ProblemRow = " +
       typescript_of(row_of_code("").problem) + ";\nexport const problem_rows: Record<string, ProblemRow> = {\n";
   for (const CodeRow& row : code_rows())
     if (is_in_status(row)) source.append("  ").append(row.text).append(": " + typescript_of(row.problem) + ",\n");
+  source += "};\n// From messages/actions.def.\nexport const action_rows = {\n";
+  for (const ActionRow& row : std::span(action_rows).subspan(1))
+    source.append("  ")
+        .append(row.name)
+        .append(": { label: \"")
+        .append(row.label)
+        .append("\", screen: \"")
+        .append(row.screen)
+        .append("\" },\n");
   check_generated_page("app/console/src/codes.ts", source + "};\n");
 }
 

@@ -359,7 +359,7 @@ void print_fact_dry_run(const CommandLine& line, const AccountFact& fact) {
   }
   if (previewed.outcome == FactOutcome::denied) throw Denied("would be denied " + previewed.reason);
   if (line.json) return;
-  print_dry_run({accounting_lines(BookFact{}, answers.front()), previewed.questions});
+  print_dry_run({terminal_lines(accounting_lines(BookFact{}, answers.front())), previewed.questions});
 }
 
 void confirm_fact(const CommandLine& line, const BookFact& command) {

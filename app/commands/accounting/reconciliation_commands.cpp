@@ -88,7 +88,7 @@ void reconcile(const CommandLine& line, const std::string& key) {
                             {"restore_steps", state_json(drifts.steps)},
                             {"cash", state_json(completed->cash)}});
   } else {
-    for (const std::string& text : reconciliation_lines(*completed, *node)) std::cout << text << '\n';
+    for (const std::string& text : terminal_lines(reconciliation_lines(*completed, *node))) std::cout << text << '\n';
     if (!drifts.rows.empty()) print_drifts(line, drifts);
     print_restore_steps(line, drifts.steps);
   }

@@ -66,7 +66,7 @@ std::string paper_funding_steps(const CommandLine& line, BookingId id) {
       steps += "To give it back after the approval, ";
     else
       steps += fmt::format("To give it back, run `tally undo {} --reason 'funded by mistake'`, and then ", name);
-    return with_options(steps + paper_return_step(treasury, funding->investor, funding->amount),
+    return with_options(steps + paper_return_step(treasury, funding->investor, funding->amount).terminal,
                         {std::string(line.where.data.value_or("")), line.where.account.value_or("")});
   }
   return "";

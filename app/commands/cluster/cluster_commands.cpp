@@ -281,9 +281,10 @@ void status(const CommandLine& line) {
     const json::object& row = value.as_object();
     const bool leaves = row.at("gone").as_bool();
     if (leaves && !is_member(said, text_at(row, "id"))) continue;
+    const bool joins = row.contains("joining") && row.at("joining").as_bool();
     const json::value* trip = row.at("reachable").as_bool() ? row.if_contains("round_trip_us") : nullptr;
     nodes.row({text_at(row, "name") + (row.at("self").as_bool() ? " (this node)" : ""), text_at(row, "id"),
-               text_at(row, "address"), leaves ? "leaving" : text_at(row, "duty"),
+               text_at(row, "address"), leaves ? "leaving" : joins ? "joining" : text_at(row, "duty"),
                row.at("reachable").as_bool() ? "yes" : "no",
                trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : "", version_cell(row, "version"),
                version_cell(row, "commit"), version_cell(row, "knows")});

@@ -48,7 +48,7 @@ void fund_deposit(const CommandLine& line, const FundOptions& options, bool prin
     if (payout.investor == withdrawal.investor && can_offset(payout, *deposit) &&
         reading.state<Treasury>(node->account()).leavers.contains(payout.investor))
       throw Denied("denied TRANSFER_STATE: the payout of " + options.payer + " is booked already. To pay the deposit with it, " +
-                   with_options(offset_step(payout, *deposit),
+                   with_options(offset_step(payout, *deposit).terminal,
                                 {std::string(line.where.data.value_or("")), line.where.account.value_or("")}));
   if (prints_result) return submit_and_print(line, *node, withdrawal);
   require_booked(submit_once(*node, withdrawal, line.producer()).answer, withdrawal);
@@ -73,7 +73,7 @@ std::optional<FundOptions> choose_funding(const CommandLine& line, const Idempot
   if (is_person_typing() && answers_yes("This is a paper account. Take the " + task_amount(treasury, deposit.amount) + " from " +
                                         name + ", and sell positions if necessary?"))
     return FundOptions{deposit.number, name, ""};
-  std::cout << paper_funding_advice(deposit, *payer, line.where.data ? " --data " + shell_word(*line.where.data) : "") << '\n';
+  std::cout << with_options(paper_funding_advice(deposit, *payer).terminal, {line.where.data.value_or("")}) << '\n';
   return std::nullopt;
 }
 

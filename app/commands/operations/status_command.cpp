@@ -45,7 +45,10 @@ std::string node_roles_text(const NodeHealth& health, const AccountHealth& accou
   std::string text;
   for (const ClusterNodeRow& node : health.nodes) {
     const auto replica = std::ranges::find(account.replicas, node.name, &ReplicaHealth::node);
-    const std::string role = !node.reachable ? "UNREACHABLE" : replica == account.replicas.end() ? "unknown" : replica->role;
+    const std::string role = node.joining                        ? "joining"
+                             : !node.reachable                   ? "UNREACHABLE"
+                             : replica == account.replicas.end() ? "unknown"
+                                                                 : replica->role;
     text.append(text.empty() ? "" : ", ").append(node.name).append(" (").append(role).append(")");
   }
   return health.nodes.size() == 2 ? text + ". Failover needs a third node: see `tally cluster invite`" : text;
@@ -172,6 +175,17 @@ void complete_remedies(NodeHealth& health, const CommandLine& line, const DataDi
   }
 }
 
+// They have marks that only the console can fill in.
+boost::json::value without_plain_forms(boost::json::value json) {
+  if (auto* rows = json.if_array())
+    for (boost::json::value& row : *rows) row = without_plain_forms(std::move(row));
+  if (auto* fields = json.if_object()) {
+    for (const char* name : {"plain_text", "plain_remedy"}) fields->erase(name);
+    for (auto& field : *fields) field.value() = without_plain_forms(std::move(field.value()));
+  }
+  return json;
+}
+
 std::string remedy_without_node(const DataDirectory& data) {
   if (!data.has_journal()) return "it holds no account. Run `tally init`, or pass --data";
   for (const InstalledService& service : installed_services())
@@ -193,7 +207,7 @@ void print_node_health(CommandLine& line) {
   for (AccountHealth& account : health.accounts) account.hosted.problems = problems_of(account);
   if (!health.problems.empty() || std::ranges::any_of(health.accounts, needs_operator_attention)) line.exit_code = exit_differs;
   complete_remedies(health, line, data);
-  if (line.json) return print_json(health_json(health));
+  if (line.json) return print_json(without_plain_forms(health_json(health)));
   if (const std::string demo = demo_account_warning(data); !demo.empty()) std::cerr << demo << '\n';
   for (const AccountHealth& account : health.accounts) {
     if (&account != &health.accounts.front()) std::cout << '\n';

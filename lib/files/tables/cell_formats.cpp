@@ -34,8 +34,7 @@ DateOrder DateOrderEvidence::order(const TableOptions& options, const std::strin
                               : options.time == "month-first" ? DateOrder::month_first
                                                               : DateOrder::unknown;
   if (is_ambiguous() && specified == DateOrder::unknown)
-    throw InputError(InputProblem::doubt, file, ambiguous_.line,
-                     "'" + ambiguous_.cell + "' is an ambiguous date. Pass --time day-first or --time month-first");
+    throw InputError(InputProblem::doubt, file, ambiguous_.line, "'" + ambiguous_.cell + "' " + ambiguous_date_text);
   const Example& proof = day_first_.cell.empty() ? month_first_ : day_first_;
   if (proof.cell.empty()) return specified;
   const DateOrder shown = day_first_.cell.empty() ? DateOrder::month_first : DateOrder::day_first;

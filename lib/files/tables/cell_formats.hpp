@@ -9,6 +9,7 @@
 
 namespace tally {
 
+inline constexpr const char* ambiguous_date_text = "is an ambiguous date. Pass --time day-first or --time month-first";
 inline constexpr const char* mixed_date_orders_text =
     "some dates have the day first and others the month, as after editing in a spreadsheet. Export the file again";
 

@@ -114,9 +114,7 @@ Time RowTime::parse_any_format(std::string_view cell, std::string_view of_day) {
   if (settings_.dates == DateOrder::unknown) settings_.dates = time->order;
   if (time->order != DateOrder::unknown && time->order != settings_.dates)
     throw TimeError("'" + std::string(cell.substr(0, 48)) + "': " + mixed_date_orders_text);
-  if (time->doubtful)
-    throw TimeError("'" + std::string(cell.substr(0, 48)) +
-                    "' is an ambiguous date. Pass --time day-first or --time month-first");
+  if (time->doubtful) throw TimeError("'" + std::string(cell.substr(0, 48)) + "' " + ambiguous_date_text);
   if (settings_.serial_times && !time->of_day) time->of_day = 0;
   if (!of_day.empty()) {
     auto clock_time = settings_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;

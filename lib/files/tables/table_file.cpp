@@ -425,8 +425,7 @@ std::int64_t TableFile::day_of(std::size_t column) const {
   if (!time || !time->day)
     fail(InputProblem::no_time,
          layout_.names[column] + ": '" + cell + "' is not a valid date. Expected a date such as 2024-03-31");
-  if (time->doubtful)
-    fail(InputProblem::doubt, "'" + cell + "' is an ambiguous date. Pass --time day-first or --time month-first");
+  if (time->doubtful) fail(InputProblem::doubt, "'" + cell + "' " + ambiguous_date_text);
   if (time->order != DateOrder::unknown && layout_.dates != DateOrder::unknown && time->order != layout_.dates)
     fail(InputProblem::doubt, "'" + cell + "': " + mixed_date_orders_text);
   return *time->day;

@@ -38,18 +38,19 @@ std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
   return std::nullopt;
 }
 
-std::string drift_assignment_line(const DriftResolved& drift) {
-  std::string text(drift.investor.value_or(InvestorId{}).text());
-  if (drift.subscription) text += " (" + std::string(drift.subscription->text()) + ')';
+Phrase drift_assignment_line(const DriftResolved& drift) {
+  Phrase owner = drift.investor.value_or(InvestorId{});
+  if (drift.subscription) owner = either(phrase("{} ({})", owner, *drift.subscription), *drift.subscription);
   const std::string currency = drift.cash_currency.empty() ? "" : ' ' + drift.cash_currency;
   if (drift.kind == DriftKind::cash)
-    return text + (drift.amount < Money{} ? " pays " : " receives ") + allocated_amount_text(abs(drift.amount)) + currency;
-  return text + (drift.quantity < Quantity{} ? " sells " : " buys ") + abs(drift.quantity).text() + ' ' +
-         std::string(drift.product.text()) + " at " + drift.price.text() + currency;
+    return phrase("{} {} {}{}", owner, drift.amount < Money{} ? "pays" : "receives", allocated_amount_text(abs(drift.amount)),
+                  currency);
+  return phrase("{} {} {} {} at {}{}", owner, drift.quantity < Quantity{} ? "sells" : "buys", abs(drift.quantity), drift.product,
+                drift.price, currency);
 }
 
-std::vector<std::string> drift_assignment_lines(const CommandAnswer& answer) {
-  std::vector<std::string> lines;
+std::vector<Phrase> drift_assignment_lines(const CommandAnswer& answer) {
+  std::vector<Phrase> lines;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
@@ -120,9 +121,9 @@ BookingPreview preview_booking(const Where& where, const Message& command) {
   const std::optional<AdvanceTransfer> approval = trial_approval(answer);
   const CommandAnswer result = approval ? trial.run(*approval) : answer;
   const bool assigns_drift = std::holds_alternative<ResolveDrift>(command);
-  BookingPreview preview{assigns_drift ? drift_assignment_lines(result) : accounting_lines(command, result), answer.notes};
-  if (approval) preview.lines.insert(preview.lines.begin(), "This needs a second operator. After their approval:");
-  return preview;
+  std::vector<Phrase> lines = assigns_drift ? drift_assignment_lines(result) : accounting_lines(command, result);
+  if (approval) lines.insert(lines.begin(), "This needs a second operator" + in_terminal(". After their approval:"));
+  return {terminal_lines(lines), answer.notes, lines};
 }
 
 }  // namespace tally

@@ -3,6 +3,7 @@
 
 #include "node/account/access/node_access.hpp"
 #include "node/core/market_view.hpp"
+#include "node/core/phrase.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -32,6 +33,7 @@ class AccountDryRun {
 struct BookingPreview {
   std::vector<std::string> lines{};      // the result, as the command would report it
   std::vector<std::string> questions{};  // warnings about likely typing errors
+  std::vector<Phrase> phrases{};         // `lines` in both forms
 };
 BOOST_DESCRIBE_STRUCT(BookingPreview, (), (lines, questions))
 

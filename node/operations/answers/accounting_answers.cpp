@@ -8,26 +8,30 @@
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
+#include "messages/never_refused.hpp"
 #include "messages/shape.hpp"
 #include "node/operations/answers/state_after.hpp"
 #include "node/config/read_accounting.hpp"
+#include "node/operations/transfer_phrase.hpp"
 
 namespace tally {
 namespace {
 
-using AnswerLines = std::vector<std::string>;
+using AnswerLines = std::vector<Phrase>;
+using enum ActionKind;
 
 constexpr std::size_t answer_rows_max = 20;
 
 std::string id_text(const auto& id) { return std::string(id.text()); }
 
-std::string fact_share_line(const FactShare& share, const std::string& currency) {
-  std::string text = "  " + (share.subscription.empty() ? id_text(share.investor) : id_text(share.subscription)) + ':';
+Phrase fact_share_line(const FactShare& share, const std::string& currency) {
+  Phrase text = phrase("  {}:", share.subscription.empty() ? Phrase(share.investor) : Phrase(share.subscription));
   if (share.position != Quantity{} || share.position_change != Quantity{}) text += " position " + share.position.text();
-  if (share.position_change != Quantity{}) text += " -> " + (share.position + share.position_change).text();
-  if (share.delivered != Quantity{}) text += ", " + share.delivered.text() + " delivered to " + id_text(share.receiver);
+  if (share.position_change != Quantity{}) text += phrase(" {} {}", either("->", "→"), share.position + share.position_change);
+  if (share.delivered != Quantity{}) text += phrase(", {} delivered to {}", share.delivered, share.receiver);
   if (share.amount == Money{} && share.unpaid == Money{}) return text;
-  text += (text.ends_with(':') ? " " : ", ") + allocated_amount_text(share.amount) + (currency.empty() ? "" : ' ' + currency);
+  text += (text.terminal.ends_with(':') ? " " : ", ") + allocated_amount_text(share.amount) +
+          (currency.empty() ? "" : ' ' + currency);
   if (share.tax != Money{}) text += " after tax of " + allocated_amount_text(-share.tax);
   if (share.fee != Money{}) text += " after a fee of " + allocated_amount_text(share.fee);
   if (share.unpaid == share.amount) text += share.unpaid > Money{} ? " (receivable)" : " (payable)";
@@ -37,9 +41,11 @@ std::string fact_share_line(const FactShare& share, const std::string& currency)
 void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, AnswerLines& lines) {
   const AccountFact& fact = *recorded.fact;
   const std::string number = std::to_string(recorded.number), details = fact_details_text(fact);
-  lines.push_back("Fact " + number + " is " + std::string(shape::enumerator_name(recorded.status)) + ": " +
-                  fact_kind_text(fact.kind) + (fact.product.empty() ? "" : " of " + id_text(fact.product)) + ", effective " +
-                  fact_time_text(fact.effective_at) + (details.empty() ? "" : " (" + details + ')'));
+  const std::string title = fact_kind_text(fact.kind) + (fact.product.empty() ? "" : " of " + id_text(fact.product));
+  const std::string_view status = shape::enumerator_name(recorded.status);
+  lines.push_back(phrase("{}, effective {}{}",
+                         either(phrase("Fact {} is {}: {}", number, status, title), phrase("The {} is {}", title, status)),
+                         fact_time_text(fact.effective_at), details.empty() ? "" : " (" + details + ')'));
   if (recorded.status == FactStatus::scheduled)
     return lines.push_back("It is booked when the account's clock reaches that time. It is now " + iso_time(recorded.at));
   FactShares shares;
@@ -51,61 +57,88 @@ void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, A
     return share.position == Quantity{} && share.position_change == Quantity{} && share.amount == Money{};
   });
   if (rows.empty() && recorded.status == FactStatus::booked && fact.kind != FactKind::ticker_change)
-    lines.emplace_back("Nobody held a position at that time, so nothing was allocated");
-  if (!rows.empty() && recorded.status != FactStatus::booked) lines.emplace_back("Changes:");
+    lines.push_back(as_warning("Nobody held a position at that time, so nothing was allocated"));
+  if (!rows.empty() && recorded.status != FactStatus::booked) lines.push_back(as_detail("Changes:"));
   for (std::size_t i = 0; i < rows.size() && i < answer_rows_max; ++i)
-    lines.push_back(fact_share_line(rows[i], shares.currency()));
+    lines.push_back(as_detail(fact_share_line(rows[i], shares.currency())));
   if (rows.size() > answer_rows_max)
-    lines.push_back("  and " + std::to_string(rows.size() - answer_rows_max) + " more (see tally fact show " + number + ')');
+    lines.push_back(as_detail(
+        phrase("  and {} more{}", rows.size() - answer_rows_max, in_terminal(" (see tally fact show " + number + ')'))));
   if (shares.broker_cash() != Money{})
-    lines.push_back("The account's cash changes by " + money_for_people(shares.broker_cash()) +
-                    (shares.currency().empty() ? "" : ' ' + shares.currency()));
+    lines.emplace_back("The account's cash changes by " + money_for_people(shares.broker_cash()) +
+                       (shares.currency().empty() ? "" : ' ' + shares.currency()));
 }
 
+// The console summarizes them only if they are the command's purpose.
 void add_charged_fees(const FeesAssessed& assessed, AnswerLines& lines) {
   std::size_t count = 0;
+  Money total;
   for (const FeeBalance& fee : assessed.rows) {
+    total += fee.charged;
     if (fee.charged == Money{} || ++count > answer_rows_max) continue;
-    if (fee.charged < Money{}) {
-      lines.push_back(id_text(fee.recipient) + " refunds a " + fact_kind_text(fee.kind) + " of " +
-                      money_for_people(-fee.charged) + " to " + id_text(fee.investor));
-      continue;
-    }
-    lines.push_back(id_text(fee.investor) + " is charged a " + fact_kind_text(fee.kind) + " of " + money_for_people(fee.charged) +
-                    " for " + id_text(fee.recipient) +
-                    (fee.due > Money{} ? " (" + money_for_people(fee.due) + " stays payable until cash is free)" : ""));
+    const std::string kind = fact_kind_text(fee.kind), amount = money_for_people(abs(fee.charged));
+    lines.push_back(as_detail(
+        fee.charged < Money{}
+            ? phrase("{} refunds a {} of {} to {}", fee.recipient, kind, amount, fee.investor)
+            : phrase("{} is charged a {} of {} for {}{}", fee.investor, kind, amount, fee.recipient,
+                     fee.due > Money{} ? " (" + money_for_people(fee.due) + " stays payable until cash is free)" : "")));
   }
-  if (count > answer_rows_max) lines.push_back("and " + std::to_string(count - answer_rows_max) + " more (see tally fee list)");
-  if (count == 0 && assessed.occasion == FeeOccasion::command) lines.emplace_back("No fee has accrued, so nothing was charged");
+  if (count > answer_rows_max)
+    lines.push_back(as_detail(phrase("and {} more{}", count - answer_rows_max, in_terminal(" (see tally fee list)"))));
+  if (assessed.occasion != FeeOccasion::command) return;
+  lines.push_back(count == 0 ? "No fee has accrued, so nothing was charged"
+                             : either("", "Fees of " + money_for_people(total) + " are charged"));
+}
+
+// An investor could take "collected" for "paid".
+std::string_view plain_status(const Transfer& transfer) {
+  const bool is_deposit = transfer.kind == TransferKind::deposit;
+  if (transfer.status == TransferStatus::collected) return "set aside, and waits to be sent";
+  if (transfer.status == TransferStatus::sent && is_deposit) return "credited, but not yet seen at the broker";
+  if (transfer.status == TransferStatus::approved && transfer.kind == TransferKind::withdrawal) return "under way";
+  return shape::enumerator_name(transfer.status);
+}
+
+std::optional<ActionKind> next_action_of(const Transfer& transfer) {
+  if (!transfer.is_open() || transfer.status == TransferStatus::approved) return std::nullopt;
+  return transfer.awaits_approval()                     ? APPROVE_TRANSFER
+         : transfer.status == TransferStatus::collected ? MARK_SENT
+                                                        : CONFIRM_TRANSFER;
 }
 
 void add_transfer_lines(const Transfer& transfer, AnswerLines& lines) {
   if (transfer.command.policy && transfer.status == TransferStatus::approved)
     return lines.push_back("The transfer policy is now: " + policy_text(transfer.command.policy->policy));
-  std::string text = "Transfer " + std::to_string(transfer.number) + ", " + transfer_text(transfer) + ", is " +
-                     std::string(shape::enumerator_name(transfer.status));
+  Phrase text =
+      transfer_subject(transfer) + (transfer.status == TransferStatus::failed
+                                        ? either(" is failed", " has failed")
+                                        : " is " + either(shape::enumerator_name(transfer.status), plain_status(transfer)));
   if (transfer.is_open() && transfer.awaits_approval())
     text += " and needs a second operator, because " + transfer.approval_reason;
   if (transfer.status == TransferStatus::failed) text += ": " + transfer.note;
   lines.push_back(std::move(text));
   if (transfer.expires_at)
-    lines.push_back("Nothing is done until it is approved. The request expires at " + iso_time(*transfer.expires_at));
-  if (const std::string next = transfer_next_step(transfer); !next.empty()) lines.push_back("Next step: " + next);
+    lines.emplace_back("Nothing is done until it is approved. The request expires at " + iso_time(*transfer.expires_at));
+  if (const auto next = next_action_of(transfer))
+    lines.push_back(either("Next step: " + transfer_next_step(transfer), in_terminal(mention(*next, transfer.number))));
 }
 
 void add_reversal_lines(const BookingReversed& reversed, AnswerLines& lines) {
-  if (reversed.booking.kind == BookingKind::fact) return;
-  lines.push_back("Reversed " + booking_name(reversed.booking) + ": " + reversed.title);
-  if (reversed.drift) lines.emplace_back("The drift is open again under a new number. See tally drift list");
+  const BookingKind kind = reversed.booking.kind;
+  if (kind == BookingKind::fact) return;
+  lines.push_back(either("Reversed " + booking_name(reversed.booking) + ": " + reversed.title,
+                         phrase("The {} ({}) is undone", shape::enumerator_name(kind), reversed.title)));
+  if (reversed.drift)
+    lines.push_back(either("The drift is open again under a new number. See tally drift list", "The break is open again"));
   if (reversed.drift && reversed.drift->kind == DriftKind::position)
-    lines.emplace_back("If you have assigned this trade's fee as a cash drift, undo that too. tally undo lists it");
-  if (reversed.booking.kind == BookingKind::fee)
-    lines.emplace_back("The fees have accrued again, and are charged when their period next ends");
+    lines.push_back(as_warning("If you have assigned this trade's fee as a cash drift, undo that too" +
+                               in_terminal(". tally undo lists it")));
+  if (kind == BookingKind::fee) lines.emplace_back("The fees have accrued again, and are charged when their period next ends");
 }
 
-std::string group_line(const GroupUpdated& group) {
-  std::string text = "Group " + id_text(group.group) + " of " + id_text(group.investor) + " follows " + id_text(group.source) +
-                     " with " + std::to_string(group.slots) + (group.slots == 1 ? " slot" : " slots");
+Phrase group_line(const GroupUpdated& group) {
+  Phrase text = phrase("Group {} of {} follows {} with {} {}", group.group, group.investor, group.source, group.slots,
+                       group.slots == 1 ? "slot" : "slots");
   if (group.capital == Money{}) return text;
   return text + ". " + money_for_people(abs(group.capital)) + (group.capital > Money{} ? " was added to" : " was taken from") +
          " its pool";
@@ -170,14 +203,11 @@ std::string fee_terms_text(const FeeTerms& terms) {
 }
 
 std::string transfer_next_step(const Transfer& transfer) {
-  if (!transfer.is_open() || transfer.status == TransferStatus::approved) return "";
-  const char* const verb = transfer.awaits_approval()                     ? "approve "
-                           : transfer.status == TransferStatus::collected ? "sent "
-                                                                          : "confirm ";
-  return "tally transfer " + (verb + std::to_string(transfer.number));
+  const auto next = next_action_of(transfer);
+  return next ? "tally " + phrase(row_of_action(*next).command, transfer.number).terminal : "";
 }
 
-std::vector<std::string> accounting_lines(const Message& command, const CommandAnswer& answer) {
+std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer& answer) {
   AnswerLines lines;
   std::map<std::uint64_t, const FactRecorded*> facts;  // the last record of each
   std::map<std::uint64_t, const Transfer*> transfers;
@@ -192,27 +222,28 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
       if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
       if (const auto* amended = std::get_if<BooksAmended>(&body)) lines.push_back("Booked " + amended->title);
-      if (const auto* group = std::get_if<GroupUpdated>(&body)) lines.push_back(group_line(*group));
+      if (const auto* group = std::get_if<GroupUpdated>(&body))
+        lines.push_back(holds_one_of<AddGroup, ChangeGroup>(command) ? group_line(*group) : as_detail(group_line(*group)));
       if (const auto* set = std::get_if<FeeTermsSet>(&body))
         for (const FeeTerms& terms : set->terms)
-          lines.push_back((set->value_at ? "From that date on: " : "From now on: ") + fee_terms_text(terms));
+          lines.emplace_back((set->value_at ? "From that date on: " : "From now on: ") + fee_terms_text(terms));
     }
   for (const auto& [number, recorded] : facts) add_fact_lines(*recorded, answer, lines);
   for (const std::uint64_t number : allocated)
     if (!facts.contains(number))
-      lines.push_back("Fact " + std::to_string(number) + " depends on this, and was allocated again (see tally fact show " +
-                      std::to_string(number) + ')');
+      lines.push_back(as_detail(phrase("Fact {} depends on this, and was allocated again{}", number,
+                                       in_terminal(phrase(" (see tally fact show {})", number)))));
   std::erase_if(transfers, [&](const auto& line) {  // a plain deposit or withdrawal needs no mention of its transfer
     return line.second->is_automatic() && line.second->reference.empty() && !std::holds_alternative<AdvanceTransfer>(command);
   });
   for (const auto& [number, transfer] : transfers) add_transfer_lines(*transfer, lines);
   if (!is_fact) return lines;
   if (facts.empty() && transfers.empty())
-    lines.emplace_back("This is already recorded, so nothing was changed. See tally fact list");
+    lines.push_back("This is already recorded, so nothing was changed" + in_terminal(". See tally fact list"));
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* alert = std::get_if<AlertTriggered>(&event.body))
-        lines.push_back("Alert " + id_text(alert->rule) + ": " + alert->text);
+        lines.push_back(as_warning(in_terminal(phrase("Alert {}: ", alert->rule)) + alert->text));
   return lines;
 }
 

@@ -3,6 +3,7 @@
 
 #include "node/account/access/node_access.hpp"
 #include "node/account/fact_history.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
@@ -20,6 +21,6 @@ std::string fee_terms_text(const FeeTerms& terms);
 std::string transfer_next_step(const Transfer& transfer);
 
 // Describes the accounting events that the command caused. The result is empty if there are none.
-std::vector<std::string> accounting_lines(const Message& command, const CommandAnswer& answer);
+std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer& answer);
 
 }  // namespace tally

@@ -52,12 +52,12 @@ bool exit_outlives_denied_entry(const CommandAnswer& answer) {
 }
 
 // Adds remarks on cancelled pending entries, and on the open entry orders that a withdrawal cancels.
-void add_cancelled_entries(const CommandAnswer& answer, std::vector<std::string>& remarks) {
+void add_cancelled_entries(const CommandAnswer& answer, std::vector<Phrase>& remarks) {
   constexpr std::size_t listed_max = 8;
   std::size_t count = 0;
   const auto add = [&](const char* action, SubscriptionId subscription, ProductId product) {
     if (++count <= listed_max)
-      remarks.push_back(action + std::string(subscription.text()) + " in " + std::string(product.text()));
+      remarks.push_back(as_detail(phrase("{}{}{}", action, subscription, in_terminal(phrase(" in {}", product)))));
   };
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
@@ -67,7 +67,19 @@ void add_cancelled_entries(const CommandAnswer& answer, std::vector<std::string>
         add("asked to cancel the unfilled entry of ", open->intent.subscription, open->product);
     }
   if (count > listed_max)
-    remarks.push_back("and " + std::to_string(count - listed_max) + " more entries. See tally subscription mismatches");
+    remarks.push_back(
+        as_detail(phrase("and {} more entries{}", count - listed_max, in_terminal(". See tally subscription mismatches"))));
+}
+
+// The line of a transfer, if there is one, already states a withdrawal that was paid in full.
+Phrase settlement_remark(const WithdrawalSettled& settled, bool is_transfer, bool is_held_back) {
+  const std::string paid = money_for_people(settled.paid);
+  const Money missing = settled.asked - settled.paid;
+  const Phrase amount = either((is_transfer ? "set aside " : "paid ") + paid, "The withdrawal takes " + paid);
+  if (missing == Money{})
+    return either(amount, is_transfer ? "" : phrase("The withdrawal of {} by {} is booked", paid, settled.investor));
+  return as_warning(phrase("{} of {} requested. The remaining {} {}could not be released", amount,
+                           money_for_people(settled.asked), money_for_people(missing), is_held_back ? "is held back or " : ""));
 }
 
 }  // namespace
@@ -80,19 +92,19 @@ bool ignored_stop_ratio(const CommandAnswer& answer) {
   return any_event(answer.cascade, is_flat_with_bad_ratio) && any_event(answer.cascade, is_a<SignalReceived>);
 }
 
-std::vector<std::string> remarks_on(const CommandAnswer& answer) {
-  std::vector<std::string> remarks;
+std::vector<Phrase> remark_phrases(const CommandAnswer& answer) {
+  std::vector<Phrase> remarks;
   Denials denials;
   std::set<RuleId> command_denial_rules;  // denials of the command itself, which are reported as its error instead
   std::optional<WithdrawalRequested> collecting;
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
   std::map<InvestorId, Money> held_back;
-  const char* const paid = any_event(answer.cascade, is_requested_transfer) ? "set aside " : "paid ";
+  const bool is_transfer = any_event(answer.cascade, is_requested_transfer);
   const auto withdrawal_prefix = [&](const auto& withdrawal) {  // empty for the command's own withdrawal
     for (const Event& event : answer.cascade.front()->events)
-      if (const auto* own = std::get_if<WithdrawFunds>(&event.body); own && own->key == withdrawal.key) return std::string();
-    return "withdrawal for " + std::string(withdrawal.investor.text()) + ": ";
+      if (const auto* own = std::get_if<WithdrawFunds>(&event.body); own && own->key == withdrawal.key) return Phrase();
+    return in_terminal(phrase("withdrawal for {}: ", withdrawal.investor));
   };
   for (const EntryPtr& entry : answer.cascade) {
     denials.fold(*entry);
@@ -110,64 +122,67 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       }
       if (const auto* alert = std::get_if<AlertTriggered>(&event.body);
           alert && (alert->rule == Code::DEPOSIT_DUPLICATE || alert->rule == Code::WITHDRAWAL_DUPLICATE))
-        remarks.push_back(alert->text);
+        remarks.push_back(as_warning(alert->text));
       if (const auto* released = std::get_if<ReserveReleased>(&event.body))
-        remarks.push_back("released a reserve of " + money_for_people(released->amount));
+        remarks.emplace_back("released a reserve of " + money_for_people(released->amount));
       if (const auto* cash = std::get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)
         for (const CashRow& row : cash->rows)
-          remarks.push_back(std::string(row.investor.text()) + (row.amount() < Money{} ? " bears " : " receives ") +
-                            money_text(abs(row.amount())));
+          remarks.push_back(
+              phrase("{} {} {}", row.investor, row.amount() < Money{} ? "bears" : "receives", money_text(abs(row.amount()))));
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();
       waiting_payouts.erase(settled->investor);
       if (cancelled.contains(settled->key)) {
-        if (withdrawal_prefix(*settled).empty()) remarks.emplace_back("cancelled. Nothing was paid");
+        if (withdrawal_prefix(*settled).empty()) remarks.push_back(in_terminal("cancelled. ") + "Nothing was paid");
         continue;
       }
-      const char* cause =
-          held_back[settled->investor] > Money{} ? " is held back or could not be released" : " could not be released";
-      const Money missing = settled->asked - settled->paid;
-      remarks.push_back(withdrawal_prefix(*settled) + paid + money_for_people(settled->paid) +
-                        (missing == Money{} ? ""
-                                            : " of " + money_for_people(settled->asked) + " requested. The remaining " +
-                                                  money_for_people(missing) + cause));
+      Phrase remark = settlement_remark(*settled, is_transfer, held_back[settled->investor] > Money{});
+      remark.terminal.insert(0, withdrawal_prefix(*settled).terminal);
+      remarks.push_back(std::move(remark));
     }
   }
   for (const auto& [investor, held] : waiting_payouts)
-    remarks.push_back(withdrawal_prefix(held) + "not paid yet (" + std::string(held.rule.text()) + "): " + held.reason +
-                      ". It continues by itself, and the statement shows the result");
+    remarks.push_back(withdrawal_prefix(held) + phrase("{}: {}. It continues by itself, and the statement shows the result",
+                                                       either(phrase("not paid yet ({})", held.rule), "It is not paid yet"),
+                                                       held.reason));
   if (collecting)
-    remarks.push_back(withdrawal_prefix(*collecting) +
-                      "payment is pending while cash is released from the investor's subscriptions. " +
-                      "If the investor's equity is less than the " + money_for_people(collecting->amount) +
-                      " requested, only the equity is paid. The statement shows the result");
+    remarks.push_back(
+        withdrawal_prefix(*collecting) +
+        phrase(
+            "{}. If the investor's equity is less than the {} requested, only the equity is paid. The statement shows the result",
+            either("payment is pending while cash is released from the investor's subscriptions",
+                   "It is paid when its sales are filled"),
+            money_for_people(collecting->amount)));
   const bool defers_sales =
       (any_event(answer.cascade, is_a<RebalanceInvestors>) || any_event(answer.cascade, is_a<CollectFees>)) &&
       any_event(answer.cascade, is_a<ResizeDeferred>);
   for (const DenialsOfRule& denied : denials.by_rule())
     if (defers_sales && denied.rule == Code::NOT_TRADING)
-      remarks.push_back("the sales wait, because " + denied.reason + ". They continue by themselves");
+      remarks.emplace_back("the sales wait, because " + denied.reason + ". They continue by themselves");
     else if (!command_denial_rules.contains(denied.rule))
-      remarks.push_back("denied " + text_of(denied));
+      remarks.push_back(as_warning(either("denied " + text_of(denied), "A trade was denied: " + denied.reason)));
   add_cancelled_entries(answer, remarks);
-  if (ignored_stop_ratio(answer)) remarks.emplace_back(stop_ratio_ignored);
+  if (ignored_stop_ratio(answer)) remarks.push_back(as_warning(stop_ratio_ignored));
   if (waiting_payouts.empty() && any_event(answer.cascade, is_a<EntryDeferred>))
-    remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
+    remarks.push_back("the trade is pending and will be retried" + in_terminal(". See tally subscription mismatches"));
   if (exit_outlives_denied_entry(answer))
-    remarks.emplace_back("only the new position was denied. The exit from the current position goes ahead");
+    remarks.push_back(as_warning("only the new position was denied. The exit from the current position goes ahead"));
   std::set<EntityRef> stopped;  // report each entity once
   for (const Waiting& waiting : waits_in(answer))
     if (stopped.insert(waiting.entity).second)
-      remarks.push_back(text_of(waiting.entity) +
-                        " is stopped. Its part of the command is queued until you run tally entity resume " +
-                        text_of(waiting.entity));
+      remarks.push_back(as_warning(phrase("{} is stopped. Its part of the command is queued until you {}",
+                                          either(text_of(waiting.entity), "An actor"),
+                                          either("run tally entity resume " + text_of(waiting.entity),
+                                                 mention(ActionKind::RESUME_ACTOR, text_of(waiting.entity))))));
   for (const IntentId& intent : intents_awaiting_risk_check(answer))
-    remarks.push_back(text_of(intent) +
-                      " is waiting to be netted and has not been risk-checked yet. To see the result, run tally trace " +
-                      text_of(intent));
-  remarks.insert(remarks.end(), answer.notes.begin(), answer.notes.end());
+    remarks.push_back(as_detail(phrase("{} is waiting to be netted and has not been risk-checked yet{}",
+                                       either(text_of(intent), phrase("The trade in {}", intent.subscription)),
+                                       in_terminal(". To see the result, run tally trace " + text_of(intent)))));
+  for (const std::string& note : answer.notes) remarks.push_back(as_warning(note));
   return remarks;
 }
+
+std::vector<std::string> remarks_on(const CommandAnswer& answer) { return terminal_lines(remark_phrases(answer)); }
 
 }  // namespace tally

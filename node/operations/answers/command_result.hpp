@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/account/access/node_access.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
@@ -14,6 +15,7 @@ struct CommandResult {
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer);
 
 // Returns notes for the user, such as the amount paid for a withdrawal, denials with their reasons, and pending steps.
+std::vector<Phrase> remark_phrases(const CommandAnswer& answer);
 std::vector<std::string> remarks_on(const CommandAnswer& answer);
 
 // Returns the stopped entities that have yet to process their part, including those that failed on this command.

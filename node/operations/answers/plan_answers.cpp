@@ -80,67 +80,68 @@ struct PlanSentence {
   bool adds_investor = false;
   const TreasuryState& treasury = reading.state<Treasury>(account);
 
-  std::string operator()(const PlanSet& set) const {
-    const std::string name(set.plan.name.text());
+  Phrase operator()(const PlanSet& set) const {
+    const std::string name(set.plan.name.text()), cash = as_next_sentence(plan_cash_note(set.plan));
     if (set.action == PlanAction::remove) return "Removed the plan " + name;
     if (set.action == PlanAction::create)
-      return "Created the plan " + name + as_next_sentence(plan_cash_note(set.plan)) +
-             ". Investors join it with `tally investor add` or `tally investor plan`";
-    std::vector<std::string> differing;
+      return "Created the plan " + name + cash +
+             in_terminal(". Investors join it with `tally investor add` or `tally investor plan`");
+    std::vector<Phrase> differing;
     for (const auto& [investor, follower] : treasury.plans.followers)
-      if (follower.plan == set.plan.name && differs_from_plan(reading, account, investor))
-        differing.emplace_back(investor.text());
-    return "Changed the plan " + name + as_next_sentence(plan_cash_note(set.plan)) + ". Nothing was traded" +
-           (differing.empty() ? ""
-                              : ". These investors differ from it until you run `tally investor rebalance --plan " + name +
-                                    "`: " + abridged_names(differing));
+      if (follower.plan == set.plan.name && differs_from_plan(reading, account, investor)) differing.emplace_back(investor);
+    const Phrase next = differing.empty()
+                            ? ""
+                            : phrase(". These investors differ from it until you {}: {}",
+                                     suggest(ActionKind::REBALANCE_PLAN, name), abridged(differing, abridged_names_max));
+    return phrase("Changed the plan {}{}{}", name, either(cash + ". Nothing was traded", ", and traded nothing"), next);
   }
 
-  std::string operator()(const PlanFollowed& followed) const {
-    const std::string investor(followed.investor.text()), plan(followed.plan.name.text());
+  Phrase operator()(const PlanFollowed& followed) const {
+    const InvestorId investor = followed.investor;
+    const std::string plan(followed.plan.name.text());
     if (followed.deposit > Money{} || adds_investor)
-      return "Added " + investor + (plan.empty() ? " without a plan. The deposit stays free cash" : "");
-    if (plan.empty()) return investor + " follows no plan. Their subscriptions continue, and new deposits stay free cash";
-    const std::string outside = outside_plan_note(reading, followed.plan, {followed.investor});
-    return investor + " follows the plan " + plan + " with new deposits" + as_next_sentence(outside) +
-           (outside.empty() ? ". To apply it to their present money," : ". Then") + " run `tally investor rebalance " + investor +
-           '`';
+      return phrase("Added {}{}", investor, plan.empty() ? " without a plan. The deposit stays free cash" : "");
+    if (plan.empty())
+      return phrase("{} follows no plan. Their subscriptions continue, and new deposits stay free cash", investor);
+    const std::string outside = outside_plan_note(reading, followed.plan, {investor});
+    return phrase("{} follows the plan {} with new deposits{}{} {}", investor, plan, as_next_sentence(outside),
+                  outside.empty() ? ". To apply it to their present money," : ". Then", suggest(ActionKind::REBALANCE, investor));
   }
 
-  std::string operator()(const CashKept& kept) const {
-    return kept.deposit.empty() ? "The uninvested deposits of " + std::string(kept.investor.text()) + " stay free cash" : "";
+  Phrase operator()(const CashKept& kept) const {
+    return kept.deposit.empty() ? phrase("The uninvested deposits of {} stay free cash", kept.investor) : "";
   }
 
-  std::string operator()(const ReinvestmentChosen& chosen) const {
+  Phrase operator()(const ReinvestmentChosen& chosen) const {
     const std::string plan = "plan " + std::string(chosen.plan.text());
     if (chosen.when == Reinvestment::never) return "The " + plan + " keeps dividends and interest as cash";
     if (chosen.when == Reinvestment::always) return "The " + plan + " reinvests dividends and interest as soon as they buy a lot";
     return "The idle income of the " + plan + " is invested where it buys a lot. A closed market or a halt delays the trades";
   }
 
-  std::string fee_sentence(const InvestmentDue& due) const {
-    std::vector<std::string> sellers;
+  Phrase fee_sentence(const InvestmentDue& due) const {
+    std::vector<Phrase> sellers;
     for (const InvestmentRow& row : due.rows)
-      if (row.amount > Money{}) sellers.emplace_back(row.investor.text());
+      if (row.amount > Money{}) sellers.emplace_back(row.investor);
     if (due.rows.empty()) return "No fees can be collected now";
     if (sellers.empty()) return "Nothing needs to be sold for the fees";
-    return "Selling for the fees of " + abridged_names(sellers) + ". They are paid when the sales are filled";
+    return phrase("Selling for the fees of {}. They are paid when the sales are filled", abridged(sellers, abridged_names_max));
   }
 
-  std::string operator()(const InvestmentDue& due) const {
+  Phrase operator()(const InvestmentDue& due) const {
     if (due.step == InvestmentStep::fee_sale) return fee_sentence(due);
     if (due.step != InvestmentStep::sale && due.step != InvestmentStep::pause) return "";
-    std::vector<std::string> names;
-    for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor.text());
-    return "Rebalancing " + abridged_names(names) +
-           ". Any purchases follow when all sales have ended. `tally status` shows any delay";
+    std::vector<Phrase> names;
+    for (const InvestmentRow& row : due.rows) names.emplace_back(row.investor);
+    return phrase("Rebalancing {}. Any purchases follow when all sales have ended. {} shows any delay",
+                  abridged(names, abridged_names_max), either("`tally status`", "The overview"));
   }
 
-  std::string operator()(const InvestorLedgerUpdated& moved) const {
+  Phrase operator()(const InvestorLedgerUpdated& moved) const {
     return moved.reason == LedgerReason::deposit && moved.amount > Money{} ? deposit_sentence(moved.investor, moved.key) : "";
   }
 
-  std::string operator()(const TransferUpdated& updated) const {
+  Phrase operator()(const TransferUpdated& updated) const {
     const Transfer& transfer = updated.transfer;
     return transfer.is_recorded_deposit() && transfer.status == TransferStatus::confirmed
                ? deposit_sentence(transfer.investor, transfer.key)
@@ -182,13 +183,12 @@ std::string unusual_terms_sentence(ShardReading& reading, const AddSubscription&
          (usual.stop_required ? " and a required stop" : " and no required stop");
 }
 
-std::string idle_allotment_sentence(ShardReading& reading, Symbol account, SubscriptionId name) {
+Phrase idle_allotment_sentence(ShardReading& reading, Symbol account, SubscriptionId name) {
   const Subscription::State& state = reading.state<Subscription>(name.symbol());
   if (state.source == holding_source() && state.terms.active)
-    return "A held part gets no signal. To invest the capital, run `tally subscription enter " + std::string(name.text()) + '`';
+    return "A held part gets no signal. To invest the capital, " + suggest(ActionKind::ENTER, name);
   if (state.position == Quantity{} || !state.terms.active || !offers_plans(reading.state<Treasury>(account).rules)) return "";
-  return "The capital stays cash until the next entry. To add it to the open position, run `tally subscription enter " +
-         std::string(name.text()) + '`';
+  return "The capital stays cash until the next entry. To add it to the open position, " + suggest(ActionKind::ENTER, name);
 }
 
 }  // namespace
@@ -236,22 +236,22 @@ bool may_concern_plans(const Message& command) {
                       AddSubscription, AllotCapital, ReinvestIncome, CollectFees>(command);
 }
 
-std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
-                                        const CommandAnswer& answer) {
+std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const Message& command, const CommandAnswer& answer) {
   using Described =
       events<PlanSet, PlanFollowed, CashKept, ReinvestmentChosen, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
-  std::vector<std::string> lines;
+  std::vector<Phrase> lines;
   const auto* following = std::get_if<FollowPlan>(&command);
   const PlanSentence sentence{reading, account, following && following->deposit};
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       visit_one_of(Described{}, event.body, [&](const auto& body) { lines.push_back(sentence(body)); });
-  if (const auto* added = std::get_if<AddSubscription>(&command)) lines.push_back(unusual_terms_sentence(reading, *added));
+  if (const auto* added = std::get_if<AddSubscription>(&command))
+    lines.push_back(as_warning(unusual_terms_sentence(reading, *added)));
   if (const auto* allotted = std::get_if<AllotCapital>(&command))
     lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
-    lines.push_back(later_sales_sentence(reading, sentence.treasury, *withdrawal));
-  std::erase(lines, "");
+    lines.push_back(as_detail(later_sales_sentence(reading, sentence.treasury, *withdrawal)));
+  std::erase_if(lines, [](const Phrase& line) { return line.empty(); });
   lines.erase(std::ranges::unique(lines).begin(), lines.end());
   return lines;
 }

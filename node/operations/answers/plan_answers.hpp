@@ -15,7 +15,6 @@ std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investo
 // plan_sentences() reports when a deposit is invested, who differs from an edited plan, and whether a new subscription has
 // unusual terms. `reading` must include the command's result. The call can be skipped unless may_concern_plans() is true.
 bool may_concern_plans(const Message& command);
-std::vector<std::string> plan_sentences(ShardReading& reading, Symbol account, const Message& command,
-                                        const CommandAnswer& answer);
+std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const Message& command, const CommandAnswer& answer);
 
 }  // namespace tally

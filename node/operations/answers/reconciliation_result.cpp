@@ -43,19 +43,18 @@ SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const 
   return check;
 }
 
-std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node) {
+std::vector<Phrase> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node) {
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
   const TreasuryState& treasury = reading.state<Treasury>(node.account());
   const std::string& currency = treasury.currency;
   const auto is_cash = [](const auto& drift) { return drift.second.kind == DriftKind::cash; };
-  std::vector<std::string> lines;
+  std::vector<Phrase> lines;
   if (completed.unverified)
-    lines.emplace_back(
-        "Nothing was verified: the broker did not report its positions. Compare the books with a broker statement: "
-        "`tally reconcile --statement FILE`.");
+    lines.push_back("Nothing was verified: the broker did not report its positions. Compare the books with a broker statement" +
+                    in_terminal(": `tally reconcile --statement FILE`") + ".");
   if (!completed.clean)
-    lines.push_back("Reconciliation breaks found: " + std::to_string(completed.differences));
+    lines.emplace_back("Reconciliation breaks found: " + std::to_string(completed.differences));
   else if (!completed.unverified && std::ranges::any_of(treasury.drifts, is_cash))
     lines.emplace_back("The broker's positions match the books, but a cash difference is open.");
   else if (!completed.unverified)
@@ -63,22 +62,22 @@ std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& com
   if (completed.cash_skipped)
     lines.emplace_back("Cash was not compared, because it moved during the reconciliation. Reconcile again.");
   else if (!completed.cash && completed.unproven > Money{})
-    lines.push_back("The broker's balance is " + money_for_people(completed.unproven) + ' ' + currency +
-                    " lower than the books and the reported trades. Resolve the position drifts for an exact comparison.");
+    lines.emplace_back("The broker's balance is " + money_for_people(completed.unproven) + ' ' + currency +
+                       " lower than the books and the reported trades. Resolve the position drifts for an exact comparison.");
   else if (!completed.cash && completed.clean && treasury.balance_reported)
     lines.emplace_back("Cash was not compared, because the broker's report lacks the balance or a settlement price.");
   const CashCheck cash = completed.cash.value_or(CashCheck{});
   if (cash.missing > Money{})
-    lines.push_back("CASH MISSING: the broker's balance is " + money_for_people(cash.missing) + ' ' + currency +
-                    " lower than the books. " +
-                    (missing_cash_stops_payouts(treasury) ? "No withdrawal is paid" : "That amount is held back") +
-                    " until this is explained.");
+    lines.push_back(as_warning(either("CASH MISSING: the", "The") + " broker's balance is " + money_for_people(cash.missing) +
+                               " " + currency + " lower than the books. " +
+                               (missing_cash_stops_payouts(treasury) ? "No withdrawal is paid" : "That amount is held back") +
+                               " until this is explained."));
   if (completed.cash && completed.range && completed.range->match != BalanceMatch::one)
-    lines.emplace_back(
-        "The balance does not show which transfers have moved. Confirm those that the broker lists (see `tally status`).");
+    lines.push_back("The balance does not show which transfers have moved. Confirm those that the broker lists" +
+                    in_terminal(" (see `tally status`)") + ".");
   else if (const Money awaited = std::min(cash.awaited, cash.deposits); awaited > Money{})
-    lines.push_back("Deposits of " + money_for_people(awaited) + ' ' + currency +
-                    " have not reached the broker yet, and cannot be withdrawn until they do.");
+    lines.emplace_back("Deposits of " + money_for_people(awaited) + ' ' + currency +
+                       " have not reached the broker yet, and cannot be withdrawn until they do.");
   return lines;
 }
 

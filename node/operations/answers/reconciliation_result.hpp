@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/account/access/node_access.hpp"
+#include "node/core/phrase.hpp"
 
 namespace tally {
 
@@ -9,7 +10,7 @@ namespace tally {
 std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, const RequestReconciliation& request,
                                                           const std::string& producer);
 
-std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node);
+std::vector<Phrase> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node);
 
 // Compares the books with the broker's cash, if it reports any. Pass the result to prepare_close, with a journal that is opened
 // afterwards.

@@ -6,6 +6,7 @@
 
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/money_text.hpp"
+#include "messages/never_refused.hpp"
 #include "messages/shape.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/operations/plan_tasks.hpp"
@@ -24,10 +25,10 @@ constexpr std::size_t lines_max = 8;
 
 std::string name(const auto& id) { return std::string(id.text()); }
 
-std::string subscription_terms_sentence(const SubscriptionUpdated& updated) {
-  std::string text = name(updated.subscription) + " follows " + name(updated.source) + " on " + name(updated.product) +
-                     " with risk fraction " + updated.terms.risk_fraction.text() + ", maximum leverage " +
-                     updated.terms.leverage_max.text();
+Phrase subscription_terms_sentence(const SubscriptionUpdated& updated) {
+  Phrase text = phrase("{} follows {} on {} with risk fraction {}, maximum leverage {}", updated.subscription, updated.source,
+                       updated.product, updated.terms.risk_fraction, updated.terms.leverage_max);
+  if (updated.source == holding_source()) text = either(text, phrase("{} is held", updated.subscription));
   if (updated.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*updated.terms.loss_max);
   if (updated.terms.notional_max) text += ", maximum notional " + money_for_people(*updated.terms.notional_max);
   if (updated.loss_limit) text += ", loss limit at an equity of " + money_for_people(updated.loss_limit->level);
@@ -43,7 +44,7 @@ std::string received_signal_sentence(const SignalReceived& received) {
                      : std::to_string(count) + (count == 1 ? " subscription follows it" : " subscriptions follow it"));
 }
 
-std::string changed_limits_sentence(const LimitsChanged& updated, bool budgets) {
+Phrase changed_limits_sentence(const LimitsChanged& updated, bool budgets) {
   std::string text;
   if (budgets) {
     for (const SourceBudget& budget : updated.budgets)
@@ -52,77 +53,81 @@ std::string changed_limits_sentence(const LimitsChanged& updated, bool budgets) 
   }
   for (const auto& [limit, value] : limits_as_text(updated.limits, updated.equity_limits, updated.picker_key))
     text.append("\n  ").append(limit).append(" ").append(value);
-  return "Limits are now:" + text;
+  return either("Limits are now:" + text, "The limits are changed");
 }
 
 // A visitor that describes an event in one sentence. It returns an empty string for events that are only side effects.
 struct Sentence {
   const Message& command;
 
-  std::string operator()(const SubscriptionUpdated& updated) const {
-    const bool of_group = std::holds_alternative<AddGroup>(command) || std::holds_alternative<ChangeGroup>(command);
-    return of_group || std::holds_alternative<BookFact>(command) ? "" : subscription_terms_sentence(updated);
+  Phrase operator()(const SubscriptionUpdated& updated) const {
+    if (holds_one_of<AddGroup, ChangeGroup, BookFact>(command)) return "";
+    const Phrase terms = subscription_terms_sentence(updated);
+    return holds_one_of<AddSubscription, ChangeSubscription>(command) ? terms : as_detail(terms);
   }
-  std::string operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
-  std::string operator()(const InvestorCeilingSet& set) const {
-    std::string text = name(set.investor) + " may choose at most";
+  Phrase operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
+  Phrase operator()(const InvestorCeilingSet& set) const {
+    Phrase text = phrase("{} may choose at most", set.investor);
     if (set.leverage_max) text += " leverage " + set.leverage_max->text() + (set.risk_fraction ? " and" : "");
     return set.risk_fraction ? text + " risk fraction " + set.risk_fraction->text() : text;
   }
-  std::string operator()(const WithdrawalCancelled& cancelled) const {
-    return "The withdrawal of " + name(cancelled.investor) + " is cancelled";
+  Phrase operator()(const WithdrawalCancelled& cancelled) const {
+    return phrase("The withdrawal of {} is cancelled", cancelled.investor);
   }
-  std::string operator()(const PriceConfirmed& confirmed) const {
-    return "The price of " + name(confirmed.product) + " is confirmed at " + confirmed.price.text();
+  Phrase operator()(const PriceConfirmed& confirmed) const {
+    return phrase("The price of {} is confirmed at {}", confirmed.product, confirmed.price);
   }
-  std::string operator()(const InstructionsApplied& applied) const {
+  Phrase operator()(const InstructionsApplied& applied) const {
     if (applied.key.empty()) return "";
     std::string text;
     for (const std::string& one : instruction_sentences(applied.instructions)) text.append(text.empty() ? "" : ". ").append(one);
     return text.empty() ? "No standing instruction is in force" : text;
   }
-  std::string operator()(const SignalReceived& received) const { return received_signal_sentence(received); }
-  std::string operator()(const LimitsChanged& updated) const {
+  Phrase operator()(const SignalReceived& received) const { return received_signal_sentence(received); }
+  Phrase operator()(const LimitsChanged& updated) const {
     return changed_limits_sentence(updated, std::holds_alternative<ChangeBudgets>(command));
   }
-  std::string operator()(const IntentCreated& created) const {
+  Phrase operator()(const IntentCreated& created) const {
     if (created.reason == IntentReason::conversion)
-      return name(created.intent.subscription) + (created.close > Quantity{} ? " buys " : " sells ") + abs(created.close).text() +
-             ' ' + name(created.product);
-    return name(created.intent.subscription) + " has a target position of " + created.target.text() + ' ' + name(created.product);
+      return as_detail(phrase("{} {} {} {}", created.intent.subscription, created.close > Quantity{} ? "buys" : "sells",
+                              abs(created.close), created.product));
+    return as_detail(phrase("{} has a target position of {}{}", created.intent.subscription, created.target,
+                            in_terminal(phrase(" {}", created.product))));
   }
-  std::string operator()(const OrderCommanded& order) const {
-    return "Order created: " + std::string(shape::enumerator_name(order.side)) + ' ' + order.quantity.text() + ' ' +
-           name(order.batch.product) + ", order " + name(order.order);
+  Phrase operator()(const OrderCommanded& order) const {
+    return as_detail(phrase("Order created: {} {} {}{}", shape::enumerator_name(order.side), order.quantity, order.batch.product,
+                            in_terminal(phrase(", order {}", order.order))));
   }
-  std::string operator()(const TradingHalted& halted) const {
+  Phrase operator()(const TradingHalted& halted) const {
     return "Entry orders are halted for " + text_of(halted.scope) + ": " + halted.reason;
   }
-  std::string operator()(const TradingRearmed& armed) const {
+  Phrase operator()(const TradingRearmed& armed) const {
     return "Entry orders are resumed for " + text_of(armed.scope) +
            (armed.peak ? ". The peak equity is reset to " + money_for_people(*armed.peak) : "");
   }
-  std::string operator()(const DriftResolved& drift) const {
-    const std::string assignee = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
+  Phrase operator()(const DriftResolved& drift) const {
+    const Phrase assignee = drift.subscription ? Phrase(*drift.subscription) : drift.investor ? Phrase(*drift.investor) : "";
     if (!assignee.empty() && drift.key.empty())  // one share of a drift that is divided among several owners
-      return assignee + " is assigned " +
-             (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
-    return "Drift " + std::to_string(drift.drift) + " is resolved" + (assignee.empty() ? "" : " and assigned to " + assignee);
+      return as_detail(phrase(
+          "{} is assigned {}", assignee,
+          drift.kind == DriftKind::cash ? money_for_people(drift.amount) : phrase("{} {}", drift.quantity, drift.product)));
+    return phrase("{} is resolved{}", either(phrase("Drift {}", drift.drift), "The break"),
+                  assignee.empty() ? "" : " and assigned to " + assignee);
   }
-  std::string operator()(const LostFillAssigned& fill) const {
-    return "Fill " + std::to_string(fill.fill) + " is booked at " + fill.price.text() + " as drift " + std::to_string(fill.drift);
+  Phrase operator()(const LostFillAssigned& fill) const {
+    return phrase("Fill {} is booked at {} as drift {}", fill.fill, fill.price, fill.drift);
   }
-  std::string operator()(const FillCorrected& fill) const {
+  Phrase operator()(const FillCorrected& fill) const {
     return "Fill " + name(fill.execution) + " of " + name(fill.product) +
            (fill.price ? " is corrected to " + fill.price->text() + " from " + fill.was.text() : " is busted") +
            ". Account cash changed by " + money_for_people(fill.cash);
   }
-  std::string operator()(const EntityResumed& resumed) const { return text_of(resumed.entity) + " is resumed"; }
-  std::string operator()(const InputQuarantined& quarantined) const {
-    return "Journal entry " + std::to_string(quarantined.input) + " is quarantined: " + text_of(quarantined.entity) +
-           " will not process it";
+  Phrase operator()(const EntityResumed& resumed) const { return either(text_of(resumed.entity), "The actor") + " is resumed"; }
+  Phrase operator()(const InputQuarantined& quarantined) const {
+    return phrase("Journal entry {} is quarantined: {} will not process it", quarantined.input,
+                  either(text_of(quarantined.entity), "the actor"));
   }
-  std::string operator()(const auto&) const { return ""; }
+  Phrase operator()(const auto&) const { return ""; }
 };
 
 // If a reversed deposit or a moved withdrawal overdraws an investor who follows a plan, describes the sales that are needed.
@@ -198,22 +203,25 @@ std::optional<InvestorId> whose_money(const Message& message) {
   return std::nullopt;
 }
 
-// Returns one sentence for each notable event that the command caused.
-std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer) {
-  Lines lines;
+std::vector<Phrase> outcome_phrases(const Message& message, const CommandAnswer& answer) {
+  std::vector<Phrase> lines;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      std::string line = visit_message(Sentence{message}, event.body);
+      Phrase line = visit_message(Sentence{message}, event.body);
       if (!line.empty()) lines.push_back(std::move(line));
     }
   if (lines.size() > lines_max) {
     const std::size_t more = lines.size() - lines_max;
     lines.resize(lines_max);
-    lines.push_back("and " + std::to_string(more) + " more (use --json to see all)");
+    lines.push_back(as_detail(phrase("and {} more{}", more, in_terminal(" (use --json to see all)"))));
   }
-  const Lines accounting = accounting_lines(message, answer);
+  const std::vector<Phrase> accounting = accounting_lines(message, answer);
   lines.insert(lines.begin(), accounting.begin(), accounting.end());
   return lines;
+}
+
+std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer) {
+  return terminal_lines(outcome_phrases(message, answer));
 }
 
 std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node) {

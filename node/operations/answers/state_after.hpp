@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/account/access/node_access.hpp"
+#include "node/core/phrase.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {
@@ -10,6 +11,7 @@ namespace tally {
 std::string money_for_people(Money amount);
 
 // One sentence per notable event of the response. Does not read the journal.
+std::vector<Phrase> outcome_phrases(const Message& message, const CommandAnswer& answer);
 std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer);
 // The investor whose money the command moves, if any.
 std::optional<InvestorId> whose_money(const Message& message);

@@ -3,6 +3,7 @@
 
 #include "node/cluster/certificates/authority.hpp"
 #include "node/cluster/invitation_token.hpp"
+#include "node/cluster/joining.hpp"
 #include "node/cluster/node_alerts.hpp"
 #include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
@@ -173,4 +174,18 @@ TEST_CASE("A failover and a lost voter raise one alert each, and a handover or a
   view.reachable = {3};
   CHECK(raised_at(62).empty());
   CHECK(raised_at(72) == "NODE_LOST b");
+}
+
+TEST_CASE("A node is joining until it has a vote, and a permanent learner never is") {
+  using consensus::Duty;
+  const ClusterMember second{2, "b", ""}, learner{2, "b", "", Duty::learner};
+  std::vector<replication::ReplicaStatus> replicas(1);
+  CHECK_FALSE(is_joining(second, replicas));  // the voters are unknown
+  replicas[0].members = {{1, Duty::voter}};
+  CHECK(is_joining(second, replicas));
+  replicas[0].members.push_back({2, Duty::learner});
+  CHECK(is_joining(second, replicas));
+  CHECK_FALSE(is_joining(learner, replicas));
+  replicas[0].members.back().duty = Duty::voter;
+  CHECK_FALSE(is_joining(second, replicas));
 }

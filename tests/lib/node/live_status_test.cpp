@@ -436,7 +436,7 @@ TEST_CASE("Each command that the status suggests gets only the options that it a
   const std::string flatten = R"(tally flatten --subscription a --yes --data '/ann'\''s' --account main)";
   CHECK(text == R"(`tally cluster remove b --data '/ann'\''s'`, `tally fact --help`, `)" + flatten + "`, `tally x");
   CHECK(remedy_commands(text) == std::vector{flatten});
-  CHECK(with_options(remedy_for("DRY_RUN", ""), options).find("--by ada") != std::string::npos);
+  CHECK(with_options(remedy_for("DRY_RUN", "").terminal, options).find("--by ada") != std::string::npos);
 }
 
 TEST_CASE("An unacknowledged alert is a task only while its cause may be present and is not listed") {
