@@ -1,7 +1,7 @@
 tally_library(gateway
   "COLD console/page_files.cpp"
   "COLD http/*.cpp"
-  "COLD metrics/*.cpp reads/reader_text.cpp"  # tallyd links only this group and http/
+  "COLD metrics/*.cpp reads/reader_text.cpp wire/recorded_text.cpp"  # tallyd links only this group and http/
   "COLD */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
 precompiled_header(node tally_gateway)

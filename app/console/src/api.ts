@@ -105,6 +105,11 @@ export interface ActorState {
   last_decision?: ActorDecision;
 }
 
+export interface ActualWeight {
+  value: Decimal;
+  weight?: Decimal;
+}
+
 export interface AlertRow {
   offset: Whole;
   number: number;
@@ -156,6 +161,7 @@ export type BookingKind = "deposit" | "withdrawal" | "fact" | "drift" | "fee" | 
 export interface BookingPreview {
   lines: string[];
   questions: string[];
+  notice: Notice;
 }
 
 export interface BookingRow {
@@ -313,6 +319,7 @@ export interface ClusterNodeRow {
   self: boolean;
   reachable: boolean;
   console: string;
+  joining: boolean;
 }
 
 export interface CommandTold {
@@ -322,6 +329,7 @@ export interface CommandTold {
   said: string[];
   remarks: string[];
   entries: unknown[];
+  notice: Notice;
 }
 
 export interface ComparedResult {
@@ -665,6 +673,7 @@ export interface FillRow {
   intent?: string;
   currency: string;
   cursor: string;
+  moved: boolean;
 }
 
 export interface FiredRow {
@@ -689,6 +698,17 @@ export interface FlattenTold {
   scope: string;
   positions: ClosedRow[];
   remarks: string[];
+}
+
+export interface FollowerWeights {
+  equity: Decimal;
+  pnl: Decimal;
+  parts: PartWeight[];
+  outside: ActualWeight;
+  cash: ActualWeight;
+  idle_cash: Decimal;
+  drift?: Decimal;
+  investor: string;
 }
 
 export interface GroupRow {
@@ -830,6 +850,7 @@ export interface IntentTrace {
   stages: TraceStage[];
   fees: Decimal;
   cash: Decimal;
+  trigger: string;
 }
 
 export interface InvestorClosingResult {
@@ -1034,6 +1055,14 @@ export interface NewSecondFactor {
   current_code?: string;
 }
 
+export interface Notice {
+  summary: string;
+  warnings: string[];
+  details: string[];
+  actions: SuggestedAction[];
+  terminal?: string;
+}
+
 export interface NotifierChange {
   base: string;
   service: string;
@@ -1051,6 +1080,8 @@ export interface NotifierTest {
 }
 
 export interface OpenAlertRow {
+  summary: string;
+  transfer?: string;
   rule: string;
   subject: string;
   text: string;
@@ -1188,6 +1219,12 @@ export interface Overview {
   reconciled_at?: Instant;
   suspense: Decimal;
   open_orders: number;
+}
+
+export interface PartWeight {
+  value: Decimal;
+  weight?: Decimal;
+  reserved: ActualWeight;
 }
 
 export interface PaymentInstructions {
@@ -1344,8 +1381,23 @@ export interface PlanTableParts {
   parts: PlanPart[];
 }
 
+export interface PlanWeights {
+  total: PortfolioWeights;
+  followers: FollowerWeights[];
+}
+
 export interface PlaybackRequest {
   until?: string;
+}
+
+export interface PortfolioWeights {
+  equity: Decimal;
+  pnl: Decimal;
+  parts: PartWeight[];
+  outside: ActualWeight;
+  cash: ActualWeight;
+  idle_cash: Decimal;
+  drift?: Decimal;
 }
 
 export interface PositionMismatch {
@@ -1360,6 +1412,7 @@ export interface PositionMismatch {
   reason: string;
   expires_at?: Instant;
   entry_size?: Decimal;
+  summary: string;
 }
 
 export interface PositionRow {
@@ -1462,6 +1515,28 @@ export interface PriceUpload {
   bad_bars?: string;
 }
 
+export interface ProductHolding {
+  product: string;
+  quantity: Decimal;
+  value: Decimal;
+  pnl: Decimal;
+  weight?: Decimal;
+  target?: Decimal;
+  subscriptions: string[];
+}
+
+export interface ProductHoldings {
+  products: ProductHolding[];
+  cash: Decimal;
+  cash_weight?: Decimal;
+  cash_target?: Decimal;
+  former_pnl: Decimal;
+  fees: HoldingAmounts;
+  income: HoldingAmounts;
+  rounding: HoldingAmounts;
+  total: HoldingAmounts;
+}
+
 export interface ProductRiskRow {
   product: string;
   position: Decimal;
@@ -1504,6 +1579,7 @@ export interface RearmAsked {
 export interface RearmTold {
   scope: string;
   remarks: string[];
+  notice: Notice;
 }
 
 export interface RebalanceScope {
@@ -1528,6 +1604,7 @@ export interface ReconciliationReport {
   clean: boolean;
   verified: boolean;
   lines: string[];
+  notice: Notice;
 }
 
 export interface RecoveryCodes {
@@ -1600,6 +1677,7 @@ export interface Run {
   began_at?: Instant;
   ended_at?: Instant;
   percent?: number;
+  line?: number;
 }
 
 export interface RunAsked {
@@ -1671,6 +1749,7 @@ export interface SignalDelivery {
   direction?: number;
   outcome: DeliveryOutcome;
   reason: string;
+  summary: string;
 }
 
 export type SignalResult = "no_followers" | "no_order" | "working" | "traded" | "partly_traded" | "not_traded";
@@ -1780,6 +1859,7 @@ export interface StatementRow {
   withdrawable_without_sales: Decimal;
   currency: string;
   holdings: HoldingsSum;
+  by_product: ProductHoldings;
 }
 
 export interface StatusProblem {
@@ -1792,6 +1872,7 @@ export interface StatusProblem {
   more?: number;
   is_alert?: boolean;
   subscriptions?: string[];
+  notice: Notice;
 }
 
 export interface StopAsked {
@@ -1812,6 +1893,7 @@ export interface StopTold {
   working: number;
   orders: StoppedRow[];
   remarks: string[];
+  notice: Notice;
 }
 
 export interface StoppedRow {
@@ -1901,6 +1983,11 @@ export interface SubscriptionTerms {
   notional_max?: Decimal;
   stop_required: boolean;
   active: boolean;
+}
+
+export interface SuggestedAction {
+  kind: string;
+  arguments: string[];
 }
 
 export interface SuggestedTerms {
@@ -2098,6 +2185,7 @@ export interface Reads {
   "facts": FactListRow[];
   "reversible": RecentBooking[];
   "plans": PlanRow[];
+  "plans/{plan}/weights": PlanWeights;
   "suggested-terms": SuggestedTerms[];
   "fees/terms": FeeTerms[];
   "fees/balances": FeeBalance[];
@@ -2120,6 +2208,7 @@ export interface Reads {
   "performance": PerformanceReport;
   "investors/{investor}/performance": PerformanceReport;
   "sources/{source}/performance": PerformanceReport;
+  "plans/{plan}/performance": PeriodPerformance;
   "performance/investors": InvestorReturn[];
   "performance/sources": SourceReturn[];
   "sources/{source}/equity": EquityChartPoint[];

@@ -12,6 +12,7 @@
 #include "app/gateway/api/refusal_audit.hpp"
 #include "app/gateway/api/session_cookie.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "app/gateway/status/console_status.hpp"
 #include "app/gateway/status/readiness.hpp"
@@ -123,8 +124,14 @@ HttpAnswer ApiRouter::error_response(const HttpRequest& request, const std::exce
                   problem.detail);
   if (is_temporary && request.relayed_at_ms != 0) return {HttpAnswer::hang_up, "", ""};  // Caddy retries only without a response
   try {
-    if (const auto caller = authenticate(request); caller && !sees_everything(*caller))
-      problem.detail = without_command_advice(problem.detail);
+    if (const auto caller = authenticate(request)) {
+      NoticeWriter writer(nullptr, *caller);
+      for (const Symbol account : mirrors_.accounts())
+        if ((request.path + '/').starts_with(std::string(accounts_prefix).append(account.text()) + '/') &&
+            may_access(*caller, account.text()))
+          writer = notice_writer(mirrors_, account, *caller);
+      word_for_reader(problem, error, writer, *caller);
+    }
   } catch (const std::exception& unreadable) {
     spdlog::debug("console: the caller of a failed request is unknown: {}", unreadable.what());
   }

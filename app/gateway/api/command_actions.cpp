@@ -12,6 +12,7 @@
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/account/admission/command_parties.hpp"
@@ -56,8 +57,17 @@ struct ReconciliationReport {
   bool clean = false;
   bool verified = false;  // the broker reported its positions
   std::vector<std::string> lines{};
+  Notice notice{};
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationReport, (), (clean, verified, lines))
+BOOST_DESCRIBE_STRUCT(ReconciliationReport, (), (clean, verified, lines, notice))
+
+// OpenAPI has published the preview under this name.
+namespace published {
+struct BookingPreview : tally::BookingPreview {
+  Notice notice{};
+};
+BOOST_DESCRIBE_STRUCT(BookingPreview, (tally::BookingPreview), (notice))
+}  // namespace published
 
 bool is_subscription_of_investor(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
   mirrors.require_loaded(account);
@@ -241,8 +251,12 @@ HttpAnswer submit_booking(RequestContext& context) {
 
 HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
   const auto preview_lock = acquire_preview_lock();
-  BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_from_path(context).text())}, booking);
-  std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
+  const Symbol account = account_from_path(context);
+  published::BookingPreview preview{preview_booking({context.data.path, {}, std::string(account.text())}, booking)};
+  std::erase_if(preview.phrases, [](const Phrase& line) { return !line.actions.empty(); });  // nothing can follow a preview
+  preview.lines = terminal_lines(preview.phrases);
+  for (const std::string& question : preview.questions) preview.phrases.push_back(as_warning(question));
+  preview.notice = notice_writer(context.mirrors, account, context.who).result(preview.phrases);
   return json_response(preview);
 }
 
@@ -259,7 +273,9 @@ HttpAnswer reconciliation_response(RequestContext& context) {
   const auto completed = reconcile_and_wait(*node, {fresh_key(), "operator"}, "console:" + context.who.name);
   if (!completed)
     throw TryAgain("the broker did not respond within 15 s. The request is still pending. Check the broker's connection");
-  return json_response(ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, *node)});
+  const std::vector<Phrase> lines = reconciliation_lines(*completed, *node);
+  return json_response(ReconciliationReport{completed->clean, !completed->unverified, terminal_lines(lines),
+                                            notice_writer(context.mirrors, account, context.who).result(lines)});
 }
 
 // The funds are credited when an operator confirms the deposit.
@@ -322,13 +338,14 @@ std::vector<Action> command_actions() {
       {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
        type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<parse_fact_request>},
       {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",
-       Access::operators, type_of<FactToBook>(), type_of<BookingPreview>(), preview_booking_request<parse_fact_request>},
+       Access::operators, type_of<FactToBook>(), type_of<published::BookingPreview>(),
+       preview_booking_request<parse_fact_request>},
       {"POST", "/v1/accounts/{account}/reversals", "Reverse a booking of any kind", Access::operators,
        type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<parse_reversal_request>},
       {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
-       type_of<BookingToReverse>(), type_of<BookingPreview>(), preview_booking_request<parse_reversal_request>},
+       type_of<BookingToReverse>(), type_of<published::BookingPreview>(), preview_booking_request<parse_reversal_request>},
       {"POST", "/v1/accounts/{account}/drifts/preview", "Show who would bear a drift (the body has the fields of ResolveDrift)",
-       Access::operators, any, type_of<BookingPreview>(), preview_booking_request<parse_drift_assignment>},
+       Access::operators, any, type_of<published::BookingPreview>(), preview_booking_request<parse_drift_assignment>},
       {"POST", "/v1/accounts/{account}/reconciliations", "Reconcile with the broker, and wait for the result", Access::operators,
        nullptr, type_of<ReconciliationReport>(), reconciliation_response},
   };

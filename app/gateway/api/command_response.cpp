@@ -5,9 +5,11 @@
 #include <array>
 #include <set>
 
+#include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
+#include "messages/money_text.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/operations/answers/payment_declaration.hpp"
 #include "node/operations/answers/plan_answers.hpp"
@@ -61,16 +63,19 @@ std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   return {remarks.begin(), remarks.end()};
 }
 
-// Appends the balance of the investor whose money the command moved. It is omitted if the mirror (the console's copy of the
-// account) cannot catch up in time.
-void add_balance(std::vector<std::string>& lines, Mirrors& mirrors, Symbol account, const Message& command) {
+// The balance of the investor whose money the command moved.
+std::vector<Phrase> balance_lines(AccountMirror& mirror, const Message& command) {
   const auto investor = whose_money(command);
-  if (!investor || mirrors.synchronize(account) != Freshness::current) return;
-  mirrors.with(account, {}, [&](AccountMirror& mirror) {
-    const AccountStatement& all = mirror.statement();
-    for (const InvestorStatement& one : all.investors)
-      if (one.investor == *investor) lines.push_back(money_sentence(one, all.currency, all.minimum_unit));
-  });
+  if (!investor) return {};
+  const AccountStatement& all = mirror.statement();
+  const auto one = std::ranges::find(all.investors, *investor, &InvestorStatement::investor);
+  if (one == all.investors.end()) return {};
+  const std::string equity = money_text(one->virtual_capital, all.minimum_unit) + ' ' + all.currency;
+  return {either(money_sentence(*one, all.currency, all.minimum_unit), phrase("{} has {}", *investor, equity))};
+}
+
+void append_lines(std::vector<Phrase>& lines, const std::vector<Phrase>& more) {
+  lines.insert(lines.end(), more.begin(), more.end());
 }
 
 }  // namespace
@@ -87,13 +92,10 @@ CommandTold submit_command(const RequestContext& context, Symbol account, Messag
   require_booked_for(caller, answer, command);
 
   CommandTold response{std::string(key_of(command).text()), answer.cascade.front()->offset, result.repeated, {}, {}, {}};
+  std::vector<Phrase> outcome, remarks, afterwards;
   if (sees_everything(caller)) {
-    response.said = said_by(command, answer);
-    response.remarks = remarks_on(answer);
-    if (!result.repeated && may_concern_plans(command) && context.mirrors.synchronize(account) == Freshness::current)
-      context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-        std::ranges::move(plan_sentences(mirror.states(), account, command, answer), std::back_inserter(response.said));
-      });
+    outcome = outcome_phrases(command, answer);
+    remarks = remark_phrases(answer);
     std::size_t events = 0;
     for (const EntryPtr& entry : answer.cascade) {
       events += entry->events.size();
@@ -102,18 +104,32 @@ CommandTold submit_command(const RequestContext& context, Symbol account, Messag
   } else if (caller.role == Role::investor) {
     const CommandAnswer visible = context.mirrors.with(
         account, {}, [&](AccountMirror& mirror) { return filter_for_investor(caller, mirror.states(), answer); });
-    response.said = said_by(command, visible);
-    // These hints are meant for operators.
-    std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });
-    response.remarks = remarks_on(visible);
-    for (auto* lines : {&response.said, &response.remarks})
-      for (std::string& line : *lines) line = without_command_advice(std::move(line));
+    outcome = outcome_phrases(command, visible);
+    std::erase_if(outcome, [](const Phrase& line) { return !line.actions.empty(); });  // the next steps are an operator's
+    remarks = remark_phrases(visible);
+    for (auto* lines : {&outcome, &remarks})
+      for (Phrase& line : *lines) line.terminal = without_command_advice(std::move(line.terminal));
     if (!waits_in(answer).empty())
-      response.remarks.emplace_back("part of the request is queued until an operator resumes a stopped component of the server");
+      remarks.push_back(as_warning("part of the request is queued until an operator resumes a stopped component of the server"));
   } else {
-    response.remarks = remarks_for_provider(answer);
+    for (const std::string& remark : remarks_for_provider(answer)) remarks.push_back(as_warning(remark));
   }
-  add_balance(response.said, context.mirrors, account, command);
+
+  // These lines are omitted if the mirror (the console's copy of the account) cannot catch up in time.
+  NoticeWriter writer = notice_writer(context.mirrors, account, caller);
+  const bool describes_plans = sees_everything(caller) && !result.repeated && may_concern_plans(command);
+  if ((describes_plans || whose_money(command)) && context.mirrors.synchronize(account) == Freshness::current)
+    context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+      if (describes_plans) afterwards = plan_sentences(mirror.states(), account, command, answer);
+      append_lines(afterwards, balance_lines(mirror, command));
+      writer = {mirror.names(), caller};
+    });
+  response.said = terminal_lines(outcome);
+  std::ranges::move(terminal_lines(afterwards), std::back_inserter(response.said));
+  response.remarks = terminal_lines(remarks);
+  append_lines(outcome, remarks);
+  append_lines(outcome, afterwards);
+  response.notice = writer.result(outcome);
   return response;
 }
 

@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "app/gateway/api/action.hpp"
+#include "app/gateway/wire/notice.hpp"
 
 namespace tally {
 
@@ -15,8 +16,9 @@ struct CommandTold {
   std::vector<std::string> said;            // sentences that describe the outcome
   std::vector<std::string> remarks;         // warnings and notes
   std::vector<boost::json::value> entries;  // journal entries; for operators and auditors only
+  Notice notice{};                          // `said` and `remarks` for a person
 };
-BOOST_DESCRIBE_STRUCT(CommandTold, (), (key, offset, repeated, said, remarks, entries))
+BOOST_DESCRIBE_STRUCT(CommandTold, (), (key, offset, repeated, said, remarks, entries, notice))
 
 // The caller has checked that `context.who` may send the command. Throws Denied if the account denies it, and otherwise the
 // errors of submit_once.

@@ -5,6 +5,10 @@
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/new_investor.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
+#include "app/gateway/reads/reader_text.hpp"
+#include "app/gateway/wire/problem.hpp"
+#include "files/tables/cell_formats.hpp"
 #include "node/operations/answers/account_trial.hpp"
 #include "node/operations/answers/deposit_table.hpp"
 #include "node/operations/answers/investor_closing.hpp"
@@ -59,6 +63,9 @@ HttpAnswer deposit_table_response(RequestContext& context) {
     table = preview_deposit_table(trial, file.path(), format,
                                   {PaymentOrigin::person, body.another == true, body.keep_cash == true}, command);
   } catch (const InputError& error) {
+    if (error.cause.ends_with(ambiguous_date_text))
+      throw OpenQuestion(uploaded_table_error(error),
+                         (mention(ActionKind::DAY_FIRST) + mention(ActionKind::MONTH_FIRST)).actions);
     throw BadRequest(uploaded_table_error(error));
   }
   if (body.dry_run != true)
@@ -92,6 +99,8 @@ HttpAnswer opening_balances_response(RequestContext& context) {
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, context.data, command, producer);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  const NoticeWriter writer = notice_writer(context.mirrors, node->account(), context.who);
+  for (std::string& question : preview.questions) question = writer.text(question);
   if (table.dry_run.value_or(false)) return json_response(preview);
   if (!command.allow_difference) require_agreement(preview, "allow_difference");
   book_opening(*node, command, producer, preview);
@@ -103,7 +112,9 @@ HttpAnswer investor_closing_response(RequestContext& context) {
   const auto body = parse_body<InvestorToClose>(context);
   const auto command = lifecycle_command<CloseInvestor>(context, {{"message", "CloseInvestor"}, {"investor", body.investor}});
   const auto node = access_running_node(context.data, std::string(account_from_path(context).text()));
-  return json_response(close_investor(*node, command, "console:" + context.who.name, investor_closing_wait));
+  InvestorClosingResult result = close_investor(*node, command, "console:" + context.who.name, investor_closing_wait);
+  result.pending = notice_writer(context.mirrors, node->account(), context.who).named(without_command_advice(result.pending));
+  return json_response(result);
 }
 
 }  // namespace

@@ -182,7 +182,9 @@ json::object openapi() {
                                       {"status", {{"type", "integer"}}},
                                       {"detail", {{"type", "string"}}},
                                       {"rule", {{"type", "string"}}},
-                                      {"kind", {{"type", "string"}}}}}};
+                                      {"kind", {{"type", "string"}}},
+                                      {"line", {{"type", "integer"}}},
+                                      {"notice", schema_reference("Notice")}}}};
   return {{"openapi", "3.1.0"},
           {"info", {{"title", "Tallystick"}, {"version", "1"}}},
           {"paths", std::move(paths)},

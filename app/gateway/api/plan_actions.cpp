@@ -4,6 +4,7 @@
 
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "files/plans/plan_table.hpp"
 #include "node/account/bundle/upload_limits.hpp"
 #include "node/operations/answers/copied_plan.hpp"
@@ -81,7 +82,10 @@ PlanPreview requested_plan_preview(const RequestContext& context, const Message&
   const auto preview_lock = acquire_preview_lock();
   const Where where = requested_account(context);
   AccountDryRun trial(where);
-  return preview_plan_command(trial, where, command);
+  PlanPreview preview = preview_plan_command(trial, where, command);
+  const NoticeWriter writer = notice_writer(context.mirrors, trial.account(), context.who);
+  for (std::string& note : preview.notes) note = writer.text(note);
+  return preview;
 }
 
 std::vector<Action> plan_actions() {

@@ -24,8 +24,9 @@ struct SignalDelivery {
   std::optional<Direction> direction{};
   DeliveryOutcome outcome = DeliveryOutcome::accepted;
   std::string reason{};
+  std::string summary{};  // the reason for a person
 };
-BOOST_DESCRIBE_STRUCT(SignalDelivery, (), (id, at, source, product, direction, outcome, reason))
+BOOST_DESCRIBE_STRUCT(SignalDelivery, (), (id, at, source, product, direction, outcome, reason, summary))
 
 inline constexpr std::size_t deliveries_listed_max = 100;
 // Per token and outcome. Beyond this limit, one note per minute is logged.

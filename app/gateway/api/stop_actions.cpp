@@ -7,6 +7,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "app/gateway/api/action.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/operations/answers/stopping.hpp"
 #include "node/core/fresh_key.hpp"
@@ -69,8 +70,9 @@ struct StopTold {
   std::uint32_t working = 0;  // the number of entry orders that are still open
   std::vector<StoppedRow> orders;
   std::vector<std::string> remarks;
+  Notice notice{};  // `note` and `remarks` for a person
 };
-BOOST_DESCRIBE_STRUCT(StopTold, (), (key, scope, note, working, orders, remarks))
+BOOST_DESCRIBE_STRUCT(StopTold, (), (key, scope, note, working, orders, remarks, notice))
 
 struct ClosedRow {
   SubscriptionId subscription;
@@ -92,8 +94,9 @@ BOOST_DESCRIBE_STRUCT(FlattenTold, (), (key, scope, positions, remarks))
 struct RearmTold {
   std::string scope;
   std::vector<std::string> remarks;
+  Notice notice{};
 };
-BOOST_DESCRIBE_STRUCT(RearmTold, (), (scope, remarks))
+BOOST_DESCRIBE_STRUCT(RearmTold, (), (scope, remarks, notice))
 
 TradingScope parse_trading_scope(const std::optional<ScopeAsked>& input) {
   if (!input || input->kind == "account") return {};
@@ -179,6 +182,9 @@ HttpAnswer stop(RequestContext& context) {
                     found ? 0 : count_order_cancels(answer),
                     {},
                     stopped.remarks};
+  std::vector<Phrase> lines = remark_phrases(answer);
+  lines.insert(lines.begin(), stopped.note);
+  response.notice = notice_writer(context.mirrors, account, context.who).result(lines);
   for (const auto& [id, order] : stopped.orders) {
     response.working += order.outcome.empty() ? 1 : 0;
     response.orders.push_back({id, order.product, order.side, order.quantity, order.filled, status_text(order)});
@@ -266,7 +272,9 @@ HttpAnswer rearm(RequestContext& context) {
   const ConfirmRearm confirm{fresh_key(), requesting_operator(context), confirmation_number};
   const CommandAnswer confirm_result = node->submit(confirm, "console:" + context.who.name);
   require_booked(confirm_result, confirm);
-  return tally::json_response(RearmTold{text_of(request.scope), remarks_on(confirm_result)});
+  return tally::json_response(
+      RearmTold{text_of(request.scope), remarks_on(confirm_result),
+                notice_writer(context.mirrors, account, context.who).result(remark_phrases(confirm_result))});
 }
 
 }  // namespace

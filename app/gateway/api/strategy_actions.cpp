@@ -57,7 +57,7 @@ BOOST_DESCRIBE_STRUCT(DraftBacktestRequest, (), (draft, recorded, from, until, c
 
 struct PlanBacktestRequest {
   std::string plan{};
-  std::optional<bool> recorded{};
+  std::optional<bool> recorded{};  // by default, only if a price file is missing
   std::optional<std::string> from{}, until{}, capital{};
   std::optional<std::string> deposit{}, withdraw{};  // such as 500/month
   std::optional<std::string> rebalance{};            // month, quarter or year
@@ -166,6 +166,24 @@ HttpAnswer backtest_draft(RequestContext& context) {
   return json_response(runs);
 }
 
+// Adds the signals of the plan's providers, and the recorded bars if they are needed.
+void add_recorded_inputs(const RequestContext& context, const ConfigSnapshot& config, bool needs_bars, BacktestScope& scope) {
+  constexpr std::size_t signals_max = 100'000;
+  HistoryQuery query{.limit = signals_max};
+  const auto history = context.mirrors.with(account_from_path(context), {}, [&](AccountMirror& mirror) {
+    if (needs_bars) scope.recorded = recorded_market(mirror.books());
+    query.upto = mirror.offset();
+    return mirror.history();
+  });
+  const std::vector<ConfiguredStrategy> strategies = config.strategies();
+  for (const PlanPart& part : scope.plan->plan.parts) {
+    if (part.is_held() || std::ranges::count(strategies, part.source.text(), &ConfiguredStrategy::name) > 0) continue;
+    query.source = part.source.text();
+    const std::vector<SignalRow> newest_first = history->page<SignalRow>(query).rows;
+    scope.plan->signals[part.source].assign(newest_first.rbegin(), newest_first.rend());
+  }
+}
+
 HttpAnswer backtest_plan(RequestContext& context) {
   const auto body = parse_body<PlanBacktestRequest>(context);
   BacktestScope scope = requested_scope(context, body);
@@ -179,6 +197,8 @@ HttpAnswer backtest_plan(RequestContext& context) {
     tested.reinvest = setting != plans.reinvests.end() && setting->second;
   });
   if (tested.plan.name.empty()) throw NotFound("$.plan: the account has no such plan. Check its name");
+  const ConfigSnapshot config(context);
+  add_recorded_inputs(context, config, !body.recorded && !has_price_files(config, tested.plan), scope);
   tested.capital = body.capital == "0" && body.deposit
                        ? positive_draft_number<Money>("deposit", body.deposit->substr(0, body.deposit->find('/')))
                        : positive_draft_number<Money>("capital", body.capital.value_or("100000"));
@@ -187,8 +207,8 @@ HttpAnswer backtest_plan(RequestContext& context) {
   for (const auto& [key, value] :
        {std::pair{"deposit", body.deposit}, {"withdraw", body.withdraw}, {"rebalance", body.rebalance}})
     if (value) tested.calendar[key] = *value;
-  return json_response(context.runs.start_prepared(prepare_plan_backtest(ConfigSnapshot(context), scope), context.who.name,
-                                                   prepared_run_key(context, "plan")));
+  return json_response(
+      context.runs.start_prepared(prepare_plan_backtest(config, scope), context.who.name, prepared_run_key(context, "plan")));
 }
 
 HttpAnswer draft_errors(RequestContext& context) {

@@ -8,6 +8,7 @@
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/webhook_transition.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "node/operations/answers/unreadable_ratio.hpp"
 
@@ -171,8 +172,11 @@ HttpAnswer list_deliveries(RequestContext& context) {
     throw NotFound("you can see the deliveries of your own signal source only. Ask an operator about others");
   context.mirrors.require_loaded(account);
   SignalDeliveries list{signal_deliveries(context.users, context.mirrors, account, source)};
-  for (SignalDelivery& row : list.rows)
+  const NoticeWriter writer = notice_writer(context.mirrors, account, context.who);
+  for (SignalDelivery& row : list.rows) {
+    if (!row.reason.empty()) row.summary = writer.refusal(row.reason).summary;
     if (!all && !row.reason.empty()) row.reason = without_command_advice(row.reason);
+  }
   return json_response(list);
 }
 

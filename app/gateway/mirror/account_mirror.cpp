@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "actors/treasury/treasury.hpp"
+#include "app/gateway/mirror/display_names.hpp"
+#include "messages/never_refused.hpp"
 #include "messages/stored.hpp"
 
 namespace tally {
@@ -19,6 +22,8 @@ std::size_t entries_in_complete_cascades(std::span<const EntryPtr> entries) {
   while (count > 0 && !entries[count]->is_input()) --count;
   return count;
 }
+
+bool changes_names(const Event& event) { return holds_one_of<InvestorNamed, SubscriptionUpdated>(event.body); }
 
 }  // namespace
 
@@ -56,6 +61,7 @@ bool AccountMirror::follow(Offset upto, std::size_t entries_max) {
 
 void AccountMirror::restart(Offset upto) {
   statement_.reset();
+  names_.reset();
   state_ = std::make_unique<MirrorState>(journal_, account_);
   events_since_snapshot_ = 0;
   skip_to_snapshot(upto);
@@ -71,6 +77,7 @@ void AccountMirror::skip_to_snapshot(Offset upto) {
     return history_->discard(error.what());
   }
   statement_.reset();
+  names_.reset();
   state_ = std::move(restored);
   snapshot_bytes_ = snapshot->bytes.size();
   events_since_snapshot_ = 0;
@@ -93,6 +100,7 @@ bool AccountMirror::apply_entries(std::span<const EntryPtr> entries) {
       state_->orders.fold(*entry);
       state_->activity.fold(*entry);
       events_since_snapshot_ += entry->events.size();
+      if (std::ranges::any_of(entry->events, changes_names)) names_.reset();
     }
     entries = entries.subspan(cascade.size());
   }
@@ -110,6 +118,11 @@ void AccountMirror::save_snapshot() {
 void AccountMirror::see(const std::vector<MarkCaptured>& prices) {
   for (const MarkCaptured& price : prices) state_->books.see(price);
   statement_.reset();
+}
+
+const std::shared_ptr<const DisplayNames>& AccountMirror::names() {
+  if (!names_) names_ = std::make_shared<const DisplayNames>(display_names(states().state<Treasury>(account_), books()));
+  return names_;
 }
 
 const AccountStatement& AccountMirror::statement() {

@@ -13,6 +13,8 @@
 
 namespace tally {
 
+struct DisplayNames;
+
 class AccountMirror {
  public:
   enum class Purpose : std::uint8_t {
@@ -43,6 +45,7 @@ class AccountMirror {
   const OrderFold& orders() const { return state_->orders; }
   const RecentActivity& happenings() const { return state_->activity; }
   const AccountStatement& statement();  // valid until the mirror changes
+  const std::shared_ptr<const DisplayNames>& names();
   // Thread-safe, so it may be used without the mirror's lock.
   const std::shared_ptr<HistoryIndex>& history() const { return history_; }
 
@@ -60,6 +63,7 @@ class AccountMirror {
   std::size_t snapshot_bytes_ = 0;  // the size of the last snapshot
   std::size_t events_since_snapshot_ = 0;
   std::optional<AccountStatement> statement_;
+  std::shared_ptr<const DisplayNames> names_;
 };
 
 }  // namespace tally

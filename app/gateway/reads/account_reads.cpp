@@ -5,7 +5,9 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "app/gateway/reads/alert_summary.hpp"
 #include "app/gateway/reads/read.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "node/core/health.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/views/former_investors.hpp"
@@ -41,7 +43,7 @@ struct Overview {
   bool conservation_holds = false;  // the investors' books add up to the account's equity
   Money difference;                 // the amount by which they do not
   std::optional<Time> prices_at;    // the time of the newest price
-  std::optional<AlertRow> last_alert;
+  std::optional<published::AlertRow> last_alert;
   Money shortfall;     // owed by investors whose equity is negative
   Money cash_missing;  // at the broker
   std::optional<InvestorId> guarantor;
@@ -59,14 +61,14 @@ BOOST_DESCRIBE_STRUCT(Overview, (),
                        open_orders))
 
 // The unacknowledged critical alerts of one rule and subject.
-struct OpenAlertRow {
+struct OpenAlertRow : AlertSummary {
   RuleId rule;
   std::string subject;
   std::string text;  // the text of the newest alert
   Time at;
   std::uint64_t count = 0;
 };
-BOOST_DESCRIBE_STRUCT(OpenAlertRow, (), (rule, subject, text, at, count))
+BOOST_DESCRIBE_STRUCT(OpenAlertRow, (AlertSummary), (rule, subject, text, at, count))
 
 struct LimitRow {
   std::string name;
@@ -179,7 +181,7 @@ Keyed<Overview> overview(QueryContext& query) {
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
   row.reconciled_at = query.account.happenings().reconciled_at();
   row.suspense = suspense_of(query.account.states().state<Treasury>(query.account.account()));
-  row.last_alert = query.account.happenings().last_alert();
+  if (const auto& alert = query.account.happenings().last_alert()) row.last_alert = published_alert(notice_writer(query), *alert);
   return {{"", std::move(row)}};
 }
 
@@ -209,15 +211,19 @@ Keyed<RiskRow> risk(QueryContext& query) {
 
 Keyed<OpenAlertRow> unacknowledged_alerts(QueryContext& query) {
   Keyed<OpenAlertRow> rows;
+  const NoticeWriter writer = notice_writer(query);
   // Add NO_LEADER from the node's health, because the journal cannot record anything without a leader.
   const AccountHealth* health = query.now && query.health ? query.health->find(query.account.account().text()) : nullptr;
   if (health && health->leader.empty())
-    rows.push_back({std::string(text_of(Code::NO_LEADER)),
-                    {Code::NO_LEADER, health->account, no_leader_text(*health),
-                     health->leader_lost_at != 0 ? Time{health->leader_lost_at} : query.account.at(), 1}});
+    rows.push_back(
+        {std::string(text_of(Code::NO_LEADER)),
+         {alert_summary(writer, Code::NO_LEADER, no_leader_text(*health)), Code::NO_LEADER, health->account,
+          no_leader_text(*health), health->leader_lost_at != 0 ? Time{health->leader_lost_at} : query.account.at(), 1}});
   for (const auto& [key, group] : query.account.happenings().open_alerts().groups()) {
     const AlertTriggered& alert = group.newest;
-    rows.push_back({key.first + ' ' + key.second, {alert.rule, alert.subject, alert.text, alert.at, group.count}});
+    rows.push_back(
+        {key.first + ' ' + key.second,
+         {alert_summary(writer, alert.rule, alert.text), alert.rule, alert.subject, alert.text, alert.at, group.count}});
   }
   return rows;
 }

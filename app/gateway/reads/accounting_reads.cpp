@@ -7,11 +7,14 @@
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "app/gateway/reads/requested_plan.hpp"
 #include "node/operations/answers/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "node/views/paper_payer.hpp"
 #include "node/views/plan_rows.hpp"
+#include "node/views/plan_weights.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/protection.hpp"
 #include "node/views/recent_bookings.hpp"
@@ -30,10 +33,15 @@ struct FactListRow {
 };
 BOOST_DESCRIBE_STRUCT(FactListRow, (), (number, status, fact, details, by, at))
 
-// OpenAPI has published the row under this name.
+// OpenAPI has published the rows under these names.
 namespace published {
 struct FeeBalance : FeeBalanceLine {};
 BOOST_DESCRIBE_STRUCT(FeeBalance, (FeeBalanceLine), ())
+
+struct PositionMismatch : tally::PositionMismatch {
+  std::string summary;  // the reason for a person
+};
+BOOST_DESCRIBE_STRUCT(PositionMismatch, (tally::PositionMismatch), (summary))
 }  // namespace published
 
 struct TransferRow {
@@ -94,9 +102,12 @@ Keyed<FactListRow> listed_facts(QueryContext& query) {
 Keyed<RecentBooking> listed_reversible(QueryContext& query) {
   Keyed<RecentBooking> rows;
   const TreasuryState& treasury = query.account.states().state<Treasury>(query.account.account());
-  for (const RecentBooking& row :
-       recent_bookings(treasury, query.parameters.given("kind").value_or(""), query.investor().value_or("")))
+  const NoticeWriter writer = notice_writer(query);
+  for (RecentBooking& row :
+       recent_bookings(treasury, query.parameters.given("kind").value_or(""), query.investor().value_or(""))) {
+    row.title = writer.named(row.title);
     rows.emplace_back(joined_key(shape::enumerator_name(row.kind), std::to_string(row.number)), row);
+  }
   return rows;
 }
 
@@ -140,7 +151,7 @@ Keyed<ProviderShare> shown_provider_share(QueryContext& query) {
   return {{"", provider_share_of(query.account.states(), query.account.books(), query.source().value_or(""))}};
 }
 
-TransferRow transfer_row_of(const Transfer& transfer) {
+TransferRow transfer_row_of(const Transfer& transfer, const NoticeWriter& writer) {
   std::string description = transfer_text(transfer);
   if (transfer.command.fees) {
     description.clear();
@@ -156,7 +167,7 @@ TransferRow transfer_row_of(const Transfer& transfer) {
           transfer.amount,
           transfer.payee,
           transfer.reference,
-          description,
+          writer.named(description),
           transfer.requested_by,
           transfer.requested_at,
           transfer.approval_reason,
@@ -177,7 +188,7 @@ Keyed<TransferRow> listed_transfers(QueryContext& query) {
     booked_at[booking.transfer] = booking.at;
   for (const Transfer& transfer : std::views::reverse(transfers)) {
     if (!may_see_transfer(query.who, transfer)) continue;
-    TransferRow row = transfer_row_of(redacted_for(query.who, transfer));
+    TransferRow row = transfer_row_of(redacted_for(query.who, transfer), notice_writer(query));
     if (booked_at.contains(transfer.number)) row.booked_at = booked_at.at(transfer.number);
     row.supplement_period = supplement_period(query.account.books(), state, transfer);
     if (query.sees_all())
@@ -211,11 +222,13 @@ Keyed<GroupRow> listed_groups(QueryContext& query) {
   return rows;
 }
 
-Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
-  Keyed<PositionMismatch> rows;
+Keyed<published::PositionMismatch> listed_mismatches(QueryContext& query) {
+  Keyed<published::PositionMismatch> rows;
   const auto only = query.investor();
+  const NoticeWriter writer = notice_writer(query);
   for (const PositionMismatch& row : position_mismatches(query.account.states(), sees_everything(query.who)))
-    if (passes_investor_filter(only, row.investor)) rows.emplace_back(row.subscription.text(), row);
+    if (passes_investor_filter(only, row.investor))
+      rows.push_back({std::string(row.subscription.text()), {row, writer.text(row.reason)}});
   return rows;
 }
 
@@ -225,6 +238,10 @@ Keyed<PlanRow> listed_plans(QueryContext& query) {
        plan_rows(query.account.states(), query.account.account(), query.investor(), query.account.books().marks))
     rows.emplace_back(row.name.text(), row);
   return rows;
+}
+
+Keyed<PlanWeights> shown_plan_weights(QueryContext& query) {
+  return {{"", plan_weights(query.account.states(), query.account.statement(), requested_plan(query))}};
 }
 
 Keyed<SuggestedTerms> listed_suggested_terms(QueryContext& query) {
@@ -248,6 +265,9 @@ std::vector<Read> accounting_reads() {
                              {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
           .with_default_limit(),
       read_of<PlanRow>("plans", "Plans with their parts and investors", own, true, listed_plans, {investor}),
+      read_of<PlanWeights>("plans/{plan}/weights", "The actual weights and the idle cash of a plan, and of each of its investors",
+                           Visibility::operators_and_auditors, false, shown_plan_weights)
+          .with_prices(),
       read_of<SuggestedTerms>("suggested-terms", "The most common sizing terms of each source's followers",
                               Visibility::operators_and_auditors, true, listed_suggested_terms),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
@@ -266,8 +286,8 @@ std::vector<Read> accounting_reads() {
                               false, shown_protection, {investor})
           .with_prices(),
       read_of<GroupRow>("groups", "Rotation groups with their slots and pools", own, true, listed_groups, {investor}),
-      read_of<PositionMismatch>("mismatches", "Subscriptions whose position differs from their source's direction", own, true,
-                                listed_mismatches, {investor}),
+      read_of<published::PositionMismatch>("mismatches", "Subscriptions whose position differs from their source's direction",
+                                           own, true, listed_mismatches, {investor}),
   };
 }
 

@@ -8,6 +8,7 @@
 #include "messages/catalog.hpp"
 #include "messages/event_line.hpp"
 #include "messages/json.hpp"
+#include "messages/never_refused.hpp"
 #include "messages/topics.hpp"
 
 namespace tally {
@@ -59,6 +60,37 @@ std::vector<TimelineRow> emitted_events(const HistoryRequest& request, std::size
   return rows;
 }
 
+bool is_accrual(const LedgerChangeRow& change) {
+  constexpr FactKind accrued_kinds[] = {FactKind::management_fee, FactKind::performance_fee, FactKind::provider_share,
+                                        FactKind::interest, FactKind::borrow_fee};
+  return change.cash == Money{} && change.quantity == Quantity{} &&
+         std::ranges::any_of(accrued_kinds, [&](FactKind kind) { return change.kind == shape::enumerator_name(kind); });
+}
+
+// Whether the message only accrues fees or interest, and so charges and pays nothing.
+bool is_accrual(const Message& message) {
+  if (const auto* cash = std::get_if<CashAttributed>(&message))
+    return cash->fact == 0 && std::ranges::all_of(cash->rows, [](const CashRow& row) { return row.cash == Money{}; });
+  if (const auto* fees = std::get_if<FeesAssessed>(&message))
+    return std::ranges::all_of(fees->rows, [](const FeeBalance& row) { return row.charged == Money{}; });
+  return holds_one_of<AccrualsRecorded, DayAccrued>(message);
+}
+
+// Up to `filter.limit` changes.
+std::vector<LedgerChangeRow> ledger_changes(const HistoryRequest& request, HistoryQuery filter) {
+  const std::size_t count = filter.limit;
+  const bool skips_accruals = request.context.parameters.flag("skip_accruals");
+  if (skips_accruals) filter.limit = page_rows_max;
+  std::vector<LedgerChangeRow> rows;
+  do {
+    const HistoryPage<LedgerChangeRow> page = request.index->page<LedgerChangeRow>(filter);
+    for (const LedgerChangeRow& row : page.rows)
+      if (rows.size() < count && !(skips_accruals && is_accrual(row))) rows.push_back(row);
+    filter.cursor = page.next;
+  } while (rows.size() < count && !filter.cursor.empty());
+  return rows;
+}
+
 // Truncates `rows` to the page size and sets the next cursor. The caller fetches one extra row to detect a next page.
 template <class Row>
 Keyed<Row> first_page(const HistoryRequest& request, std::vector<Row> rows) {
@@ -91,7 +123,7 @@ Keyed<TimelineRow> investor_timeline(QueryContext& query) {
                     "",
                     api::json_of(fill),
                     fill.cursor});
-  for (const LedgerChangeRow& change : request.index->page<LedgerChangeRow>(filter_with_extra_row).rows) {
+  for (const LedgerChangeRow& change : ledger_changes(request, filter_with_extra_row)) {
     const EntityRef owner = change.subscription.empty() ? EntityRef{EntityKind::investor, change.investor.symbol()}
                                                         : EntityRef{EntityKind::subscription, change.subscription.symbol()};
     rows.push_back({change.offset, RowPosition::of_cursor(change.cursor).row, change.at, owner, "LedgerChange", "",
@@ -114,17 +146,32 @@ std::vector<Offset> entries_of_actor(const HistoryRequest& request, const Entity
   return offsets;
 }
 
+// Whether the entry has an accrual, and the actor emits and receives nothing else in it.
+bool only_accrues(const Entry& entry, const EntityRef& entity, const std::vector<Delivery>& deliveries) {
+  bool has_accrual = false;
+  for (std::uint32_t number = 0; number < entry.events.size(); ++number) {
+    const Event& event = entry.events[number];
+    if (is_accrual(event.body))
+      has_accrual = true;
+    else if (event.stream == entity || std::ranges::count(deliveries, number, &Delivery::event) > 0)
+      return false;
+  }
+  return has_accrual;
+}
+
 // Up to `count` messages that the actor emitted or received. Events of other actors of the same kind are skipped, because they
 // only happen to be in the same journal entry.
 std::vector<HistoryRow> all_messages(const HistoryRequest& request, const EntityRef& entity, std::size_t count) {
   std::vector<HistoryRow> rows;
   const auto routing = account_program().routing(request.account);
+  const bool skips_accruals = request.context.parameters.flag("skip_accruals");
   std::vector<Delivery> deliveries;
   for (EventRange range(request); range.entries.first <= range.entries.last;) {
     const std::vector<Offset> offsets = entries_of_actor(request, entity, range.entries, count + 1);
     for (const Offset offset : offsets) {
       const EntryPtr entry = request.context.node.read(request.account, offset, 1).at(0);
       routing->deliveries_of(*entry, entity, deliveries);
+      if (skips_accruals && only_accrues(*entry, entity, deliveries)) continue;
       for (std::uint32_t number = range.first_event(*entry); number < entry->events.size(); ++number) {
         const Event& event = entry->events[number];
         if (event.stream != entity && event.stream.kind == entity.kind) continue;
@@ -159,12 +206,13 @@ Keyed<HistoryRow> actor_history(QueryContext& query) {
 }  // namespace
 
 std::vector<Read> actor_history_reads() {
+  const Parameter skip_accruals{"skip_accruals", "If true, leave out the daily accruals of fees and interest"};
   return {
       read_of<HistoryRow>("actors/{kind}/{key}/history", "Messages that an actor received and emitted, newest first",
-                          Visibility::by_investors, true, actor_history, history_parameters({}))
+                          Visibility::by_investors, true, actor_history, history_parameters({skip_accruals}))
           .paged(),
       read_of<TimelineRow>("investors/{investor}/timeline", "An investor's ledger changes and their actors' events, newest first",
-                           Visibility::by_investors, true, investor_timeline, history_parameters({}))
+                           Visibility::by_investors, true, investor_timeline, history_parameters({skip_accruals}))
           .paged(),
   };
 }

@@ -1,6 +1,8 @@
 // API reads (GET endpoints) that list an account's payments, bookings and alerts. A booking is an investor's share of a dividend
 // or a charge, or a payment of a fee.
+#include "app/gateway/reads/alert_summary.hpp"
 #include "app/gateway/reads/history_query.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 
 namespace tally {
 namespace {
@@ -31,10 +33,13 @@ Keyed<BookingRow> listed_bookings(QueryContext& query) {
   return rows;
 }
 
-Keyed<AlertRow> listed_alerts(QueryContext& query) {
+Keyed<published::AlertRow> listed_alerts(QueryContext& query) {
+  const NoticeWriter writer = notice_writer(query);
   HistoryRequest request(query);
   request.filter.name = query.parameters.given("rule");
-  return keyed_by_event(request.rows<AlertRow>());
+  std::vector<published::AlertRow> rows;
+  for (const AlertRow& row : request.rows<AlertRow>()) rows.push_back(published_alert(writer, row));
+  return keyed_by_event(std::move(rows));
 }
 
 }  // namespace
@@ -49,8 +54,8 @@ std::vector<Read> history_reads() {
       read_of<BookingRow>("bookings", "Allocations of facts and payments of fees, newest first", Visibility::by_investors, true,
                           listed_bookings, history_parameters({investor, {"fact", "Filter by the number of a fact"}}))
           .paged(),
-      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::operators_and_auditors, true, listed_alerts,
-                        history_parameters({{"rule", "Filter by rule code"}}))
+      read_of<published::AlertRow>("alerts", "Alerts, newest first", Visibility::operators_and_auditors, true, listed_alerts,
+                                   history_parameters({{"rule", "Filter by rule code"}}))
           .paged(),
   };
 }

@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/plans/plans.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/reads/read.hpp"
+#include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "node/views/former_investors.hpp"
 #include "node/views/holdings_sum.hpp"
@@ -49,8 +51,9 @@ BOOST_DESCRIBE_STRUCT(InvestorRow, (),
 struct StatementRow : InvestorStatement {
   std::string currency;
   HoldingsSum holdings;
+  ProductHoldings by_product;
 };
-BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, holdings))
+BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, holdings, by_product))
 
 // The last signal that a subscription received.
 struct HeardRow {
@@ -151,9 +154,11 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
   if (one == all.investors.end())
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
-  StatementRow row{*one, all.currency, holdings_sum(*one, all.minimum_unit)};
+  const InvestmentPlan* plan = plan_of(query.account.states().state<Treasury>(query.account.account()), one->investor);
+  StatementRow row{*one, all.currency, holdings_sum(*one, all.minimum_unit), holdings_by_product(*one, plan, all.minimum_unit)};
   if (!row.withdrawal_hold.empty())
-    row.withdrawal_hold_reason = redacted_reason(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
+    row.withdrawal_hold_reason = notice_writer(query).named(
+        without_command_advice(redacted_reason(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason)));
   return {{"", std::move(row)}};
 }
 

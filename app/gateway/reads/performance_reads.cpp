@@ -1,6 +1,7 @@
 // Time-weighted returns of the account, of investors and of signal sources.
 #include "app/gateway/charts/charts.hpp"
 #include "app/gateway/reads/history_query.hpp"
+#include "app/gateway/reads/requested_plan.hpp"
 #include "node/views/statements/equity_history.hpp"
 
 namespace tally {
@@ -53,6 +54,18 @@ Keyed<InvestorReturn> listed_investor_returns(QueryContext& query) {
   return rows;
 }
 
+Keyed<PeriodPerformance> shown_plan_performance(QueryContext& query) {
+  const PlanId plan = requested_plan(query).name;
+  std::vector<InvestorId> investors;
+  for (const auto& [investor, follower] : query.account.states().state<Treasury>(query.account.account()).plans.followers)
+    if (follower.plan == plan) investors.push_back(investor);
+  PeriodPerformance total{"all"};
+  visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
+    total.time_weighted = history.composite_return(investors, subject.to);
+  });
+  return {{"", total}};
+}
+
 Keyed<SourceReturn> listed_source_returns(QueryContext& query) {
   Keyed<SourceReturn> rows;
   visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
@@ -84,6 +97,9 @@ std::vector<Read> performance_reads() {
                        Visibility::by_investors),
       performance_read("sources/{source}/performance", "The track record of a strategy or signal provider",
                        Visibility::by_investors_and_providers),
+      read_of<PeriodPerformance>("plans/{plan}/performance", "The time-weighted return of a plan's present investors together",
+                                 Visibility::operators_and_auditors, false, shown_plan_performance)
+          .polled_every(performance_poll_ms),
       read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::operators_and_auditors,
                               true, listed_investor_returns)
           .polled_every(performance_poll_ms),

@@ -5,22 +5,17 @@
 #include "app/gateway/reads/reader_text.hpp"
 
 #include <algorithm>
-#include <array>
+#include <boost/algorithm/string/join.hpp>
 
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "app/gateway/wire/recorded_text.hpp"
 #include "messages/codes.hpp"
 #include "messages/event_line.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
 namespace {
-
-bool mentions_command_line(std::string_view part) {
-  const std::string text = ' ' + std::string(part);
-  constexpr auto needles = std::to_array<std::string_view>({" tally ", " tallyd", "`tally", "(tally ", " --", "`--"});
-  return std::ranges::any_of(needles, [&](std::string_view needle) { return text.find(needle) != std::string::npos; });
-}
 
 template <class Field>
 void replace_free_text([[maybe_unused]] const Principal& who, [[maybe_unused]] RuleId rule, [[maybe_unused]] Field& field) {
@@ -74,19 +69,9 @@ EntityRef visible_actor(const Principal& who, AccountMirror& account, const std:
 }
 
 std::string without_command_advice(std::string text) {
-  if (!mentions_command_line(text)) return text;
-  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1)) {
-    const std::size_t close = text.find(')', open);
-    if (close != std::string::npos && mentions_command_line(text.substr(open, close - open))) text.erase(open, close + 1 - open);
-  }
-  std::string kept;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find(". ", begin), text.size());
-    const std::string sentence = text.substr(begin, end - begin);
-    if (!mentions_command_line(sentence)) kept.append(kept.empty() ? "" : ". ").append(sentence);
-    begin = end + 2;
-  }
-  return kept.empty() ? "ask the account's manager for help" : kept;
+  if (!has_command(text)) return text;
+  const std::vector<std::string> kept = sentences_without(text, has_command).kept;
+  return kept.empty() ? "ask the account's manager for help" : boost::join(kept, ". ");
 }
 
 std::string redacted_reason(const Principal& who, RuleId rule, const std::string& recorded) {

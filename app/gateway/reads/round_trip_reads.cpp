@@ -74,7 +74,7 @@ OpenTradeRow open_trade_of(const SubscriptionStatement& line, const Subscription
   OpenTradeRow row{{line.source, line.product, direction, line.lots.front().opened_at, entry}, {}, line.mark, line.currency};
   if (line.mark)
     row.profit_ratio = trade_ratio(statistics::ratio_of(line.unrealized, abs(cost_basis(state.lots, state.multiplier))));
-  if (state.stop_loss_ratio) {
+  if (state.stop_loss_ratio && (direction.value < 0 || *state.stop_loss_ratio < Ratio::whole(1))) {  // a held part has 1
     const Int128 distance = Int128{abs(entry).units()} * state.stop_loss_ratio->units() / Ratio::whole(1).units();
     row.sizing_stop = entry - Price::from_units(static_cast<std::int64_t>(distance) * direction.value);
     if (tick > Price{})

@@ -192,7 +192,15 @@ std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentR
   }
 }
 
-Keyed<IntentTrace> trace(QueryContext& query) {
+// OpenAPI has published the trace under this name.
+namespace published {
+struct IntentTrace : tally::IntentTrace {
+  std::string trigger;  // see investment_trigger()
+};
+BOOST_DESCRIBE_STRUCT(IntentTrace, (tally::IntentTrace), (trigger))
+}  // namespace published
+
+Keyed<published::IntentTrace> trace(QueryContext& query) {
   const AccountConfigured account = query.account.books().account;
   HistoryRequest request(query);
   HistoryQuery& filter = request.filter;
@@ -210,12 +218,14 @@ Keyed<IntentTrace> trace(QueryContext& query) {
   const std::vector<FillRow> own_fills = request.index->page<FillRow>(filter).rows;
   const IntentCreated created = intent_creation_event(request, intent);
   const TracedDeposits deposits = deposits_before(request, created, intent.offset);
+  const std::string trigger = investment_trigger(created, deposits);
   if (!query.sees_all())
-    return {{"", investor_visible_trace(intent, intent_cause(created, deposits).text(), own_fills, account.minimum_unit)}};
+    return {
+        {"", {investor_visible_trace(intent, intent_cause(created, deposits).text(), own_fills, account.minimum_unit), trigger}}};
   auto found = full_trace(request, intent, own_fills.empty() ? intent.offset : own_fills.front().offset, deposits);
   if (found.empty()) throw not_found_error();
   found.front().venue = account.venue;
-  return {{"", std::move(found.front())}};
+  return {{"", {std::move(found.front()), trigger}}};
 }
 
 }  // namespace
@@ -230,8 +240,8 @@ std::vector<Read> trade_reads() {
       read_of<IntentRow>("intents", "Intents and their outcomes, newest first", Visibility::by_investors, true, intents,
                          history_parameters({investor, source, subscription, product}))
           .paged(),
-      read_of<IntentTrace>("intents/{subscription}/{number}", "Trace of an intent from its signal to its last fill",
-                           Visibility::by_investors, false, trace),
+      read_of<published::IntentTrace>("intents/{subscription}/{number}", "Trace of an intent from its signal to its last fill",
+                                      Visibility::by_investors, false, trace),
       read_of<OrderRow>("orders", "Orders sent to the broker, newest first", Visibility::operators_and_auditors, true,
                         venue_orders, history_parameters({{"open", "If true, return only open orders"}, product}))
           .paged(),

@@ -63,8 +63,9 @@ struct Run {
   Time asked_at;
   std::optional<Time> began_at, ended_at;
   std::optional<std::int32_t> percent;  // progress, if the running process reports it
+  std::optional<std::uint32_t> line{};  // of the configuration, if an error there has failed the run
 };
-BOOST_DESCRIBE_STRUCT(Run, (), (id, kind, title, by, state, outcome, figures, asked_at, began_at, ended_at, percent))
+BOOST_DESCRIBE_STRUCT(Run, (), (id, kind, title, by, state, outcome, figures, asked_at, began_at, ended_at, percent, line))
 
 struct RunFile {
   std::string name;

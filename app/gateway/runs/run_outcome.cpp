@@ -48,6 +48,21 @@ std::string run_failure_reason(const FinishedRunProcess& end) {
   return lines.front().starts_with(prefix) ? lines.front().substr(prefix.size()) : lines.front();
 }
 
+// "/data/runs/7/backtest.yaml:3:5: ..." becomes "Line 3: ...", and an input file keeps only its name.
+RunOutcome failure_without_paths(std::string reason) {
+  constexpr std::string_view config = "/backtest.yaml:", inputs = "/inputs/";
+  std::uint32_t line = 0;
+  if (const std::size_t at = reason.find(config); at != std::string::npos) {
+    std::from_chars(reason.data() + at + config.size(), reason.data() + reason.size(), line);
+    if (line != 0) reason.replace(0, reason.find(": ", at), "Line " + std::to_string(line));
+  }
+  for (std::size_t at = reason.find(inputs); at != std::string::npos; at = reason.find(inputs)) {
+    const std::size_t start = reason.find_last_of(" '", at) + 1;
+    reason.erase(start, at + inputs.size() - start);
+  }
+  return {RunState::failed, std::move(reason), {}, line};
+}
+
 // The member `name`, or null if it is missing or `value` is not an object. These accessors never throw, so that results written
 // by another version are shown as far as possible.
 const json::value& result_member(const json::value& value, const char* name) {
@@ -153,7 +168,7 @@ RunOutcome outcome_of(RunKind kind, const FinishedRunProcess& end) {
   RunOutcome outcome;
   if (end.code != run_succeeded && end.code != run_found_mismatch && end.code != run_interrupted) {
     if (end.was_stopped) return {RunState::stopped, "The run was stopped", {}};
-    return {RunState::failed, run_failure_reason(end), {}};
+    return failure_without_paths(run_failure_reason(end));
   }
   if (end.code == run_found_mismatch) outcome.state = RunState::found;
   if (parse_error) return {end.was_stopped ? RunState::stopped : RunState::failed, run_failure_reason(end), {}};

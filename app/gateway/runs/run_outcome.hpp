@@ -18,6 +18,7 @@ struct RunOutcome {
   RunState state = RunState::done;
   std::string sentence;
   std::vector<RunFigure> figures;
+  std::uint32_t line = 0;  // of the configuration, if an error there has failed the run
 };
 
 RunOutcome outcome_of(RunKind kind, const FinishedRunProcess& end);

@@ -247,10 +247,12 @@ void Runs::execute(int number, QueuedRun& queued, Lock& lock) {
   }
   ended.state = outcome.state;
   ended.outcome = outcome.sentence;
+  if (outcome.line != 0) ended.line = outcome.line;
   if (ended.state == RunState::failed && on_failure_) on_failure_(ended);
   lock.lock();
   run.state = outcome.state;
   run.outcome = outcome.sentence;
+  run.line = ended.line;
   run.figures = outcome.figures;
   run.ended_at = wall_clock();
   save(queued);

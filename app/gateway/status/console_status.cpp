@@ -27,58 +27,58 @@ std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHe
   return static_cast<std::uint32_t>(std::min<std::int64_t>(age, UINT32_MAX));
 }
 
-StatusProblem detailed_problem(const HealthProblem& problem) {
-  const Severity severity = problem.is_critical()        ? Severity::critical
-                            : problem.severity == "info" ? Severity::info
-                                                         : Severity::warning;
-  return {problem.code,
-          severity,
-          problem.text,
-          time_if_known(problem.since),
-          problem.remedy,
-          problem.subject,
-          problem.more,
-          problem.is_alert,
-          problem.subscriptions.empty() ? std::nullopt : std::optional(problem.subscriptions)};
-}
+// Collects the problems of one account for one reader.
+class ProblemWriter {
+ public:
+  ProblemWriter(NoticeWriter notices, RemedyOptions options, const Principal& who, const AccountHealth* health)
+      : notices_(std::move(notices)), options_(std::move(options)), is_detailed_(sees_everything(who)), health_(health) {}
 
-// A problem that the console finds itself.
-StatusProblem console_problem(ProblemCode code, std::string text, std::optional<Time> since = {}) {
-  return {std::string(text_of(code.code)), row_of_code(code.code).problem.severity, std::move(text), since};
-}
+  StatusProblem reported(HealthProblem problem) const {
+    const Severity severity = problem.is_critical()        ? Severity::critical
+                              : problem.severity == "info" ? Severity::info
+                                                           : Severity::warning;
+    StatusProblem shown{problem.code, severity, problem.text, time_if_known(problem.since)};
+    if (!is_detailed_) {
+      shown.notice = notices_.task(problem.code, problem.text, {});
+      return shown;
+    }
+    problem.remedy = completed_remedy(problem.code, problem.remedy, options_);
+    shown.notice = notices_.task(problem.code, problem.text_phrase(), problem.remedy_phrase());
+    std::tie(shown.remedy, shown.subject, shown.more, shown.is_alert) =
+        std::tie(problem.remedy, problem.subject, problem.more, problem.is_alert);
+    if (!problem.subscriptions.empty()) shown.subscriptions = problem.subscriptions;
+    return shown;
+  }
 
-// Prefers the remedy reported by the leader, which names the halt's scope or the stopped actor.
-std::string remedy_from_leader(const AccountHealth* health, const std::string& code) {
-  if (health)
-    for (const HealthProblem& problem : health->hosted.problems)
-      if (problem.code == code && !problem.remedy.empty()) return problem.remedy;
-  return remedy_for(code, "");
-}
+  // A problem that the console finds itself. It prefers the leader's remedy, which names the halt's scope or the stopped actor.
+  StatusProblem found(ProblemCode code, std::string text, std::int64_t since = 0) const {
+    HealthProblem problem = problem_of(code, std::move(text));
+    problem.since = since;
+    if (health_)
+      if (const auto own = std::ranges::find(health_->hosted.problems, problem.code, &HealthProblem::code);
+          own != health_->hosted.problems.end() && !own->remedy.empty())
+        problem.set_remedy(own->remedy_phrase());
+    return reported(std::move(problem));
+  }
 
-void add_remedy_options(std::vector<StatusProblem>& problems, const RemedyOptions& options) {
-  for (StatusProblem& problem : problems)
-    if (problem.remedy) problem.remedy = completed_remedy(problem.code, *problem.remedy, options);
-}
+ private:
+  NoticeWriter notices_;
+  RemedyOptions options_;
+  bool is_detailed_;
+  const AccountHealth* health_;
+};
 
-void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
-  for (StatusProblem& problem : status.problems)
-    if (!problem.remedy) problem.remedy = remedy_from_leader(node.health->find(status.account.text()), problem.code);
-  if (!node.reachable) return;
-  for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(detailed_problem(problem));
-}
-
-void add_leader_reported_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
+void add_leader_reported_problems(AccountStatus& status, const AccountHealth& health, const ProblemWriter& writer,
+                                  bool detailed) {
   status.broker = health.hosted.broker;
   status.clock = health.hosted.clock;
-  for (const HealthProblem& problem : problems_of(health)) {
+  for (HealthProblem& problem : problems_of(health)) {
     // add_trading_problems() takes these from the mirror, which also knows whom they concern.
     if (problem.code == Code::TRADING_HALTED || problem.code == Code::ACTOR_STOPPED || problem.code == Code::NOT_RECONCILED)
       continue;
-    StatusProblem shown = detailed_problem(problem);
-    if (!detailed)
-      shown = {shown.code, shown.severity, std::string(public_text_of(problem.row(), problem.is_critical())), shown.since};
-    if (!shown.text.empty() && std::ranges::count(status.problems, shown.text, &StatusProblem::text) == 0)
-      status.problems.push_back(std::move(shown));
+    if (!detailed) problem.text = public_text_of(problem.row(), problem.is_critical());
+    if (!problem.text.empty() && std::ranges::count(status.problems, problem.text, &StatusProblem::text) == 0)
+      status.problems.push_back(writer.reported(std::move(problem)));
   }
   if (!detailed) return;
   if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
@@ -88,9 +88,9 @@ void add_leader_reported_problems(AccountStatus& status, const AccountHealth& he
   status.mismatches = health.hosted.mismatch_counts;
 }
 
-void add_operator_tasks(AccountStatus& status, const NodeHealth& node, const AccountHealth& health) {
+void add_operator_tasks(AccountStatus& status, const NodeHealth& node, const AccountHealth& health, const ProblemWriter& writer) {
   status.tasks.emplace();
-  for (const HealthProblem& task : tasks_of(node, health)) status.tasks->push_back(detailed_problem(task));
+  for (const HealthProblem& task : tasks_of(node, health)) status.tasks->push_back(writer.reported(task));
   status.ended_causes = ended_causes(node, health);
   status.alerts_checked_through = time_if_known(health.hosted.alerts_checked_through);
 }
@@ -105,54 +105,54 @@ std::string halt_text(const ActiveHalt& halt, const Principal& who) {
   return halted_text(text_of(halt.scope), halt.by, halt.reason);
 }
 
-void add_trading_problems(AccountStatus& status, const TradingState& trading, const Principal& who) {
+void add_trading_problems(AccountStatus& status, const TradingState& trading, const Principal& who, const ProblemWriter& writer) {
   const auto concerns = [&](const ActiveHalt& halt) { return halt.concerns(who); };
   if (const auto halt = std::ranges::find_if(trading.halts, concerns); halt != trading.halts.end()) {
     status.halted = true;
     std::string text = halt_text(*halt, who);
     if (sees_everything(who) && trading.halts.size() > 1) text += " (and " + std::to_string(trading.halts.size() - 1) + " more)";
-    status.problems.push_back(console_problem(Code::TRADING_HALTED, std::move(text)));
+    status.problems.push_back(writer.found(Code::TRADING_HALTED, std::move(text)));
   }
   if (trading.stopped_actors > 0 && sees_everything(who))
-    status.problems.push_back(console_problem(Code::ACTOR_STOPPED, stopped_actors_text(trading.stopped_actors)));
+    status.problems.push_back(writer.found(Code::ACTOR_STOPPED, stopped_actors_text(trading.stopped_actors)));
   else if (trading.shared_actor_stopped || (who.role == Role::investor && trading.stopped_investors.contains(who.of)))
-    status.problems.push_back(console_problem(
+    status.problems.push_back(writer.found(
         Code::ACTOR_STOPPED, "A component of the server has stopped. Requests may be queued until an operator resumes it."));
-  if (!trading.reconciled) status.problems.push_back(console_problem(Code::NOT_RECONCILED, std::string(not_reconciled_text)));
+  if (!trading.reconciled) status.problems.push_back(writer.found(Code::NOT_RECONCILED, std::string(not_reconciled_text)));
 }
 
 AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Symbol account, const Principal& who) {
   const MirrorStatus mirror = mirrors.status(account);
   const AccountHealth* health = node.health->find(account.text());
+  const RemedyOptions options{mirrors.node().data_directory().string(),
+                              std::string(node.health->accounts.size() > 1 ? account.text() : ""), who.name};
+  const ProblemWriter writer({mirror.trading ? mirror.trading->names : nullptr, who}, options, who, health);
   AccountStatus status{AccountId(account)};
   status.age_ms = data_age_ms(node, health, mirror);
   if (health && !health->hosted.mode.empty()) status.mode = health->hosted.mode;
   if (!node.reachable || !mirrors.connected()) {
-    status.problems.push_back(console_problem(
+    status.problems.push_back(writer.found(
         Code::NODE_UNREACHABLE, "The console cannot reach its node. The figures are the last known ones, and commands fail."));
   } else if (health && health->leader.empty()) {
-    status.problems.push_back(console_problem(Code::NO_LEADER,
-                                              sees_everything(who)
-                                                  ? no_leader_text(*health)
-                                                  : "The account has no leader, so nothing is traded and no request is "
-                                                    "accepted. The figures are the last known ones.",
-                                              time_if_known(health->leader_lost_at)));
+    status.problems.push_back(writer.found(Code::NO_LEADER,
+                                           sees_everything(who)
+                                               ? no_leader_text(*health)
+                                               : "The account has no leader, so nothing is traded and no request is "
+                                                 "accepted. The figures are the last known ones.",
+                                           health->leader_lost_at));
   } else {
     status.current = health && health->current() && !mirror.behind && status.age_ms && *status.age_ms <= mirror_lag_ms_max;
     if (!status.current)
       status.problems.push_back(
-          console_problem(Code::CATCHING_UP, "This console is catching up with the journal. Its figures are not current yet."));
+          writer.found(Code::CATCHING_UP, "This console is catching up with the journal. Its figures are not current yet."));
     if (health) status.leader = health->leader;
-    if (health) add_leader_reported_problems(status, *health, sees_everything(who));
-    if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health);
+    if (health) add_leader_reported_problems(status, *health, writer, sees_everything(who));
+    if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health, writer);
   }
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;
-  if (mirror.trading) add_trading_problems(status, *mirror.trading, who);
-  if (sees_everything(who)) add_node_problems_and_remedies(status, node);
-  const RemedyOptions options{mirrors.node().data_directory().string(),
-                              std::string(node.health->accounts.size() > 1 ? account.text() : ""), who.name};
-  add_remedy_options(status.problems, options);
-  if (status.tasks) add_remedy_options(*status.tasks, options);
+  if (mirror.trading) add_trading_problems(status, *mirror.trading, who, writer);
+  if (sees_everything(who) && node.reachable)
+    for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(writer.reported(problem));
   std::ranges::stable_sort(status.problems, std::greater(), &StatusProblem::severity);
   return status;
 }

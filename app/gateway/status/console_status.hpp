@@ -6,6 +6,7 @@
 
 #include "app/gateway/mirror/mirrors.hpp"
 #include "app/gateway/users/principal.hpp"
+#include "app/gateway/wire/notice.hpp"
 #include "node/core/alert_causes.hpp"
 
 namespace tally {
@@ -21,8 +22,9 @@ struct StatusProblem {
   std::optional<std::uint32_t> more{};
   std::optional<bool> is_alert{};
   std::optional<std::vector<std::string>> subscriptions{};
+  Notice notice{};
 };
-BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy, subject, more, is_alert, subscriptions))
+BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy, subject, more, is_alert, subscriptions, notice))
 
 // StrategyHealth without its last bar, which would change the status with every bar.
 struct StrategyCondition {

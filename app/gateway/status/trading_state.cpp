@@ -34,6 +34,7 @@ TradingState trading_state_of(AccountMirror& mirror) {
   }
   for (const auto& [product, mark] : mirror.books().marks)
     if (!state.prices_at || *state.prices_at < mark.at) state.prices_at = mark.at;
+  state.names = mirror.names();
   return state;
 }
 

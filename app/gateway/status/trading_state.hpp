@@ -2,6 +2,7 @@
 // mirror (the console's replica of the account), so that building the status never waits for the mirror's lock.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,6 +14,7 @@
 namespace tally {
 
 class AccountMirror;
+struct DisplayNames;
 
 struct ActiveHalt {
   TradingScope scope;
@@ -30,6 +32,7 @@ struct TradingState {
   bool shared_actor_stopped = false;          // a stopped actor belongs to no single investor
   std::set<std::string> stopped_investors{};  // investors who own a stopped actor
   std::optional<Time> prices_at{};            // the time of the newest price
+  std::shared_ptr<const DisplayNames> names{};
 };
 
 TradingState trading_state_of(AccountMirror& mirror);

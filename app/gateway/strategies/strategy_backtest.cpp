@@ -61,8 +61,8 @@ std::string product_list_yaml(const std::vector<ProductId>& products) {
 }
 
 std::string tested_plan_yaml(const TestedPlan& tested) {
-  std::string text =
-      fmt::format("plan:\n  waitForSignal: {}\n  reinvest: {}\n  parts:\n", tested.plan.waits_for_signal, tested.reinvest);
+  std::string text = fmt::format("plan:\n  name: {}\n  waitForSignal: {}\n  reinvest: {}\n  parts:\n",
+                                 yaml_scalar(tested.plan.name.text()), tested.plan.waits_for_signal, tested.reinvest);
   for (const PlanPart& part : tested.plan.parts) {
     const std::string products = product_list_yaml(part.products);
     text +=
@@ -102,12 +102,16 @@ class BacktestWriter {
     }
     if (!scope.plan) return;
     notes_ = {"The backtest uses the lots and trading costs of the profile, and no risk limits. Returns exclude payments."};
+    notes_.emplace_back(scope.recorded ? "The prices are those that the account has recorded."
+                                       : "The prices are from the products' files.");
     for (const PlanPart& part : scope.plan->plan.parts)
       for (const ProductId product : part.products) add_product(product);
   }
 
   PreparedRun write() {
-    text_ = fmt::format("backtest: {}\nprofile: profile.yaml\n", scope_.plan ? "plan" : "strategy");
+    std::string name(scope_.plan ? scope_.plan->plan.name.text() : "strategy");
+    std::ranges::replace(name, '/', '-');  // it also names a directory
+    text_ = fmt::format("backtest: {}\nprofile: profile.yaml\n", yaml_scalar(name));
     run_.files["profile.yaml"] = backtest_profile_text(config_.profile_text());
     if (scope_.from) text_ += "from: " + exact_iso_time(*scope_.from) + '\n';
     if (scope_.until) text_ += "until: " + exact_iso_time(*scope_.until) + '\n';
@@ -117,6 +121,7 @@ class BacktestWriter {
       write_price_files();
     if (!drafts_.empty()) text_ += "strategies:\n";
     for (const CompiledDraft& draft : drafts_) write_strategy(draft);
+    if (scope_.plan) write_recorded_signals(*scope_.plan);
     if (scope_.plan)
       text_ += tested_plan_yaml(*scope_.plan);
     else
@@ -233,10 +238,40 @@ class BacktestWriter {
     }
   }
 
+  // The last signal before the period still holds at its start.
+  void write_recorded_signals(const TestedPlan& tested) {
+    if (!tested.signals.empty()) text_ += "signals:\n";
+    int number = 0;
+    for (const auto& [source, signals] : tested.signals) {
+      if (signals.empty())
+        throw BadRequest(
+            fmt::format("{} has sent no signal yet, so there is nothing to replay. Test a plan without its part", source.text()));
+      const auto time_of = [&](const SignalRow& signal) {
+        return scope_.from ? std::max(signal.at, *scope_.from + ns_per_s) : signal.at;
+      };
+      const SignalRow flat{};  // every product needs a row
+      std::map<std::pair<Time, ProductId>, const SignalRow*> latest;
+      for (const PlanPart& part : tested.plan.parts)
+        for (const ProductId product : part.products)
+          if (part.source == source) latest[{time_of(signals.front()), product}] = &flat;
+      for (const SignalRow& signal : signals)
+        if (latest.contains({time_of(signals.front()), signal.product})) latest[{time_of(signal), signal.product}] = &signal;
+      const std::string file = fmt::format("signals-{}.csv", ++number);
+      std::string& rows = run_.files[file] = "ts_utc,product,direction,stop_loss_ratio\n";
+      for (const auto& [key, signal] : latest)
+        rows += fmt::format("{},{},{},{}\n", exact_iso_time(key.first), key.second.text(), signal->direction.value,
+                            signal->stop_loss_ratio && signal->direction.value != 0 ? signal->stop_loss_ratio->text() : "");
+      text_ += fmt::format("  - {{source: {}, file: {}, stamp: end}}\n", yaml_scalar(source.text()), file);
+      notes_.push_back(fmt::format("It replays the signals that {} has sent since {}. Its part stays cash before that.",
+                                   source.text(), iso_date(signals.front().at)));
+    }
+  }
+
   void write_stops() {
     std::string stops;
     for (const StopInstruction& stop : scope_.stops)
-      if (std::ranges::count(drafts_, stop.source.text(), &CompiledDraft::name) > 0)
+      if (std::ranges::count(drafts_, stop.source.text(), &CompiledDraft::name) > 0 ||
+          (scope_.plan && scope_.plan->signals.contains(stop.source)))
         stops += fmt::format("    {}: {}\n", yaml_scalar(stop.source.text()), stop.multiple.text());
     if (stops.empty()) return;
     text_ += "protection:\n  stops:\n" + stops;
@@ -318,6 +353,22 @@ std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft
   return allocations;
 }
 
+bool has_price_files(const ConfigSnapshot& config, const InvestmentPlan& plan) {
+  const auto has_file = [&](ProductId product) { return product.empty() || config.profile().price_files.contains(product); };
+  const std::vector<ConfiguredStrategy> strategies = config.strategies();
+  for (const PlanPart& part : plan.parts) {
+    std::vector<ProductId> products = part.products;
+    if (const auto running = std::ranges::find(strategies, part.source.text(), &ConfiguredStrategy::name);
+        running != strategies.end())
+      for (const StrategyBinding& bound : compile_draft(config, {running->text, running->name}).setting.bind)
+        products.push_back(bound.product);
+    for (const ProductId product : products)
+      if (!has_file(product) || (!product.empty() && !has_file(config.product(std::string(product.text())).rate_product)))
+        return false;
+  }
+  return true;
+}
+
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope) {
   return BacktestWriter(config, {&draft, 1}, scope).write();
 }
@@ -329,11 +380,7 @@ PreparedRun prepare_plan_backtest(const ConfigSnapshot& config, const BacktestSc
     const std::string source(part.source.text());
     if (part.is_held() || std::ranges::count(drafts, source, &CompiledDraft::name) > 0) continue;
     const auto running = std::ranges::find(strategies, source, &ConfiguredStrategy::name);
-    if (running == strategies.end())
-      throw BadRequest(
-          fmt::format("the plan follows {0}, which is not a strategy of this account. Test it on the command line, with tally "
-                      "backtest --signals {0}=FILE",
-                      source));
+    if (running == strategies.end()) continue;  // its signals are replayed
     drafts.push_back(compile_draft(config, {running->text, source}));
     if (backtest_timeframe(*drafts.back().program) != backtest_timeframe(*drafts.front().program))
       throw BadRequest(fmt::format("a backtest has one timeframe, but those of {} and {} differ. Test them separately",

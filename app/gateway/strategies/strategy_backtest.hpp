@@ -5,6 +5,7 @@
 
 #include "app/gateway/runs/prepared_run.hpp"
 #include "app/gateway/strategies/strategy_draft.hpp"
+#include "node/views/history/rows.hpp"
 
 namespace tally {
 
@@ -37,6 +38,7 @@ struct TestedPlan {
   std::map<std::string, std::string> calendar{};  // the keys deposit, withdraw and rebalance, which the backtest validates
   std::optional<Ratio> management_fee{};
   bool reinvest = false;
+  std::map<SignalSourceId, std::vector<SignalRow>> signals{};  // of the sources that are no strategies, oldest first
 };
 
 struct BacktestScope {
@@ -55,6 +57,9 @@ std::string backtest_timeframe(const strategy::Program& program);
 
 // Divides the capital of `whole` among the products that the strategy trades, or makes them one group.
 std::vector<BacktestAllocation> allocations_for_draft(const CompiledDraft& draft, BacktestAllocation whole);
+
+// Whether each product that the plan's backtest needs has a price file.
+bool has_price_files(const ConfigSnapshot& config, const InvestmentPlan& plan);
 
 // Throws BadRequest if the console cannot run this backtest.
 PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope);

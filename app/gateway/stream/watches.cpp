@@ -44,7 +44,7 @@ std::optional<WatchedRows::Position> parse_watch_position(std::string_view text)
 
 json::object watch_problem(const Principal& who, const std::exception& error) {
   Problem problem = problem_of(error);
-  if (!sees_everything(who)) problem.detail = without_command_advice(problem.detail);
+  word_for_reader(problem, error, {nullptr, who}, who);
   return problem.json();
 }
 

@@ -21,7 +21,7 @@ void validate_user_field_name(std::string_view name, const std::string& what) {
   try {
     const Symbol validated(name);
   } catch (const NameError& error) {
-    throw BadRequest(what + ": " + error.what());
+    throw BadRequest(name.size() > Symbol::length_max ? what + ": " + error.what() : what + ' ' + error.what());
   }
 }
 

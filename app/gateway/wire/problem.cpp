@@ -3,7 +3,10 @@
 
 #include <boost/json.hpp>
 
+#include "app/gateway/reads/reader_text.hpp"
 #include "app/gateway/users/users.hpp"
+#include "app/gateway/wire/api_json.hpp"
+#include "app/gateway/wire/recorded_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
@@ -44,10 +47,21 @@ Problem problem_of(const std::exception& error) {
   return {500, "Internal server error", why};
 }
 
+void word_for_reader(Problem& problem, const std::exception& error, const NoticeWriter& writer, const Principal& who) {
+  problem.notice = writer.refusal(problem.detail);
+  if (const auto* question = dynamic_cast<const OpenQuestion*>(&error)) {
+    problem.notice->actions = question->answers;
+    problem.notice->terminal.reset();
+  }
+  if (!sees_everything(who)) problem.detail = without_command_advice(problem.detail);
+}
+
 boost::json::object Problem::json() const {
   boost::json::object out{{"type", "about:blank"}, {"title", title}, {"status", status}, {"detail", as_utf8(detail)}};
   if (!rule.empty()) out["rule"] = rule;
   if (!kind.empty()) out["kind"] = kind;
+  out["notice"] = api::json_of(notice.value_or(NoticeWriter(nullptr, {}).refusal(detail)));
+  if (const std::uint32_t line = line_in_error(detail); line != 0) out["line"] = line;
   return out;
 }
 

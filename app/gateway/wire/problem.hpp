@@ -6,6 +6,8 @@
 #include <string>
 
 #include "app/gateway/http/http_server.hpp"
+#include "app/gateway/wire/notice.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 
@@ -18,11 +20,21 @@ struct Problem {
   // safe. "again" means that the failure is temporary.
   std::string kind{};
   int retry_after_s = 0;
+  std::optional<Notice> notice{};  // by default, `detail` as an investor may read it
 
   boost::json::object json() const;
   HttpAnswer answer() const;
 };
 
+// A bad request that the caller can repeat with one of several answers.
+struct OpenQuestion : BadRequest {
+  OpenQuestion(const std::string& question, std::vector<SuggestedAction> choices)
+      : BadRequest(question), answers(std::move(choices)) {}
+  std::vector<SuggestedAction> answers;
+};
+
 Problem problem_of(const std::exception& error);
+// Adds the notice, and removes any command from `detail` unless the reader has a terminal.
+void word_for_reader(Problem& problem, const std::exception& error, const NoticeWriter& writer, const Principal& who);
 
 }  // namespace tally
