@@ -6,6 +6,7 @@
 #include "actors/treasury/plans/plans.hpp"
 #include "app/backtest/config/plan_file.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/investors/plan_weights_text.hpp"
 #include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/listing.hpp"
 #include "messages/json_codec.hpp"
@@ -94,9 +95,9 @@ void reinvest_income(const CommandLine& line, const PlanOptions& options) {
   preview_and_submit(line, command, command.key, confirmation_by_person("invest", options.yes, options.dry_run));
 }
 
-NewestMarks present_marks(const OpenedJournal& opened, const Where& where) {
+NewestMarks marks_in(const AccountStatement& statement) {
   NewestMarks marks;
-  for (const InvestorStatement& investor : present_statement(opened, where).investors)
+  for (const InvestorStatement& investor : statement.investors)
     for (const SubscriptionStatement& held : investor.subscriptions)
       if (held.position != Quantity{} && held.mark) marks[held.product] = {held.product, *held.mark, "", Time{INT64_MAX}, {}};
   return marks;
@@ -106,7 +107,7 @@ void list_plans(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
   Listing listing(line, {{"PLAN"}, {"PARTS", true}, {"CASH", true}, {"INVESTORS", true}, {"DIFFERING", true}});
-  for (const PlanRow& row : plan_rows(reading, opened.account, {}, present_marks(opened, line.where)))
+  for (const PlanRow& row : plan_rows(reading, opened.account, {}, marks_in(present_statement(opened, line.where))))
     listing.row([&] { return state_json(row); },
                 [&] {
                   return std::vector{std::string(row.name.text()), std::to_string(row.parts.size()), row.cash_weight.text(),
@@ -119,10 +120,16 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   const auto name = parsed<PlanId>(options.name, "NAME");
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
-  const std::vector<PlanRow> rows = plan_rows(reading, opened.account, {}, present_marks(opened, line.where));
+  const AccountStatement statement = statement_of(reading, present_books(opened, line.where, reading));
+  const std::vector<PlanRow> rows = plan_rows(reading, opened.account, {}, marks_in(statement));
   const auto row = std::ranges::find(rows, name, &PlanRow::name);
   if (row == rows.end()) throw CommandFailed(exit_not_found, unknown_plan(reading.state<Treasury>(opened.account), name).reason);
-  if (line.json) return print_json(state_json(*row));
+  const PlanWeights weights = plan_weights(reading, statement, *row);
+  if (line.json) {
+    boost::json::value shown = state_json(*row);
+    shown.as_object()["weights"] = state_json(weights);
+    return print_json(shown);
+  }
   if (options.yaml)
     return void(std::cout << plan_file_text({plan_as_written(reading.state<Treasury>(opened.account), *row), row->reinvest}));
   print_plan_parts(*row);
@@ -131,6 +138,7 @@ void show_plan(const CommandLine& line, const PlanOptions& options) {
   if (!row->differing.empty())
     std::cout << "These differ from it until you run `tally investor rebalance --plan " << options.name
               << "`: " << abridged_ids(row->differing) << '\n';
+  if (!row->investors.empty()) print_plan_weights(std::cout, *row, weights, statement.minimum_unit);
 }
 
 }  // namespace
@@ -187,7 +195,7 @@ void add_plan_commands(Command app, CommandLine& line) {
   add_key(reinvest, line, options->key);
   reinvest.callback([options, &line] { reinvest_income(line, *options); });
 
-  Command show = add_account_command(group, "show", "Show a plan's parts and investors", line);
+  Command show = add_account_command(group, "show", "Show a plan's parts, and the actual weights of its investors", line);
   show.example("tally plan show main").example("tally plan show main --yaml");
   show.add_option("NAME", options->name, "Plan name").required();
   show.add_flag("--yaml", options->yaml, "Print it as a file that you can edit and pass to `tally plan change`");
