@@ -304,7 +304,7 @@ void buy_missing_lots(World& world) {
   ShardReading& states = world.node().mirror().states();
   std::set<ProductId> products;
   for (const PositionGap& gap : position_gaps(states, world.node().shard(), position_mismatches(states), {}))
-    if (gap.remedy.find("buy at least") != std::string::npos) products.insert(gap.row.product);
+    if (gap.remedy.terminal.find("buy at least") != std::string::npos) products.insert(gap.row.product);
   for (const ProductId product : products) {
     ResolveDrift assignment{world.next_key(), universe().operator_name, 0, "covered", {}, world.broker().price(product)};
     const Quantity lot = universe().definition(product).lot;
