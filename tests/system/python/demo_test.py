@@ -28,7 +28,9 @@ class Demo(ProgramTest):
 
     def test_the_year_matches_the_quick_start_has_valid_seals_and_leaves_no_task(self):
         summary = self.tally("demo", "--year").split("\nCHECK")[0]
-        self.assertIn(summary, (ROOT / "docs/quick-start.md").read_text())
+        weights = self.tally("plan", "show", "growth").split("\n\n")[1]
+        for shown in summary, weights:
+            self.assertIn(shown, (ROOT / "docs/quick-start.md").read_text())
         self.start_node("data")
         self.assert_nothing_to_do()
         self.eventually(lambda: "http://127.0.0.1" in (self.folder / "background.log").read_text())
