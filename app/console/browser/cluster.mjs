@@ -8,7 +8,7 @@ import { eventually, Fixture, log_in } from './fixture.mjs';
 const names = ['a', 'b', 'c'];
 
 /** Picks ports below the ephemeral range and the ranges of other tests, so that a port stays free while its process is down. */
-async function free_addresses(count) {
+export async function free_addresses(count) {
   const found = new Set();
   while (found.size < count) {
     const port = 12_000 + Math.floor(Math.random() * 8_000);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
-import { Cluster } from './cluster.mjs';
+import { Cluster, free_addresses } from './cluster.mjs';
 import { eventually, press, shows, visit } from './fixture.mjs';
 
 const cluster = new Cluster();
@@ -136,4 +136,16 @@ test('An investor sees a halt that an operator ordered on another node, until tr
   await operator.getByLabel('Reason').fill('test over');
   await operator.keyboard.press('Enter');
   await header_shows(investor, /^Up to date /);
+});
+
+// This test is last, because the fourth node never starts.
+test('A node that is joining is neither a member nor lost', limit, async () => {
+  const [address] = await free_addresses(1);
+  const [token] = /tally1-\S+/.exec(cluster.run('cluster', 'invite', '--data', 'a'));
+  cluster.run('cluster', 'join', token, '--data', 'd', '--name', 'd', '--listen', address);
+  const page = await cluster.page('a', 'ada');
+  await visit(page, 'cluster');
+  await shows(page.getByRole('list', { name: 'Cluster health' }), /^All members are reachable Trading continues if 1 node fails Joining: d\./);
+  await shows(page.getByRole('figure'), /d Joining Not connected yet/);
+  assert.doesNotMatch(await page.locator('body').innerText(), /unreachable/i);
 });

@@ -18,16 +18,27 @@ function box_of({ name, state }: SupervisionRow, replica: SupervisionRow | undef
   return { name, role, detail: has_leader ? `Lag: ${counted(replica.lag, 'entry', 'entries')}` : place, look: 'following' };
 }
 
+const joining_box = ({ name, state }: SupervisionRow): Box => ({
+  name,
+  role: 'Joining',
+  detail: state === 'up' ? 'Catching up' : 'Not connected yet',
+  look: 'absent',
+});
+
 const no_leader: Box = { name: 'No leader', role: 'Nothing is traded', detail: 'An election needs a majority', look: 'down' };
 const vacancies: Box[] = ['Second node', 'Third node'].map((name) => ({ name, role: 'Not added', detail: '', look: 'absent' }));
 
-export function ClusterDrawing(): JSX.Element {
+/** `joiners` names the nodes that have no vote yet. The tree marks such a node only while it is unreachable. */
+export function ClusterDrawing({ joiners = [] }: { joiners?: string[] }): JSX.Element {
   const tree = useWatch('tree', {}, 'now');
   const is_current = useConnection().phase === 'open' && tree.state !== 'disconnected';
   const replicas = is_current ? tree.rows.filter(({ level }) => level === 'account') : [];
   const has_leader = replicas.some(({ state }) => state === 'leader');
   const replica_on = ({ id }: SupervisionRow): SupervisionRow | undefined => replicas.find(({ parent }) => parent === id);
-  const boxes = tree.rows.filter(({ level }) => level === 'node').map((node) => box_of(node, replica_on(node), has_leader));
+  const is_joining = ({ name, state }: SupervisionRow): boolean => state === 'joining' || joiners.includes(name);
+  const boxes = tree.rows
+    .filter(({ level }) => level === 'node')
+    .map((node) => (is_joining(node) ? joining_box(node) : box_of(node, replica_on(node), has_leader)));
   const leader = boxes.find(({ look }) => look === 'leading') ?? (is_current ? no_leader : undefined);
   const others = [...boxes.filter((box) => box !== leader), ...vacancies.slice(boxes.length - 1)];
   return (

@@ -1,5 +1,6 @@
 // The Cluster screen: the nodes, their connectivity, each account's leader, and leadership transfer.
 import { useState, type FormEvent } from 'react';
+import { health_lines, type NodeStanding } from '../cluster_health';
 import { request, useRequest, useFetched } from '../request';
 import { is_operator, useMe } from '../me';
 import { ClusterDrawing } from '../parts/cluster_drawing';
@@ -10,14 +11,11 @@ import { to as link_to, useRoute } from '../route';
 import { format_duration } from '../time';
 
 /** A node in the format of `tally cluster status --json`, as seen by the node that serves this page. */
-type Node = {
-  name: string;
+type Node = NodeStanding & {
   id: string;
   address: string;
-  duty: string; // voter, learner, witness
   gone: boolean;
   self: boolean;
-  reachable: boolean;
   heard_ago_ms?: number;
   round_trip_us?: number;
   heartbeats_missed?: number;
@@ -91,15 +89,14 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
   const me = useMe();
   const [open, set_open] = useState<string | null>(); // the account whose leadership is being transferred, or null for all
   const nodes = by_name(cluster.nodes.filter(({ gone }) => !gone));
-  const unreachable = nodes.filter(({ reachable }) => !reachable);
-  const voters = nodes.filter(({ duty }) => duty === 'voter' || duty === 'witness');
-  const failures_tolerated = Math.ceil(voters.length / 2) - 1 - voters.filter(({ reachable }) => !reachable).length;
+  const joiners = nodes.filter(({ joining }) => joining).map(({ name }) => name);
+  const members = nodes.filter(({ joining }) => !joining);
   const ahead = cluster.clock_ahead_ms;
   return (
     <>
       <header className="head">
         <h1>Cluster {cluster.cluster}</h1>
-        {is_operator(me) && nodes.length > 1 && (
+        {is_operator(me) && members.length > 1 && (
           <button
             onClick={() => set_open(null)}
             title="Move all accounts to another server before you shut down or suspend a machine"
@@ -109,18 +106,11 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
         )}
       </header>
       <ul className="health" aria-label="Cluster health">
-        <li className={unreachable.length ? 'bad' : ''}>
-          {unreachable.length ? `Unreachable: ${unreachable.map(({ name }) => name).join(', ')}` : 'All nodes are reachable'}
-        </li>
-        <li className={failures_tolerated < 1 ? 'bad' : ''}>
-          {failures_tolerated < 0
-            ? 'Trading has stopped, because too few nodes are reachable. Restart or reconnect the unreachable nodes'
-            : failures_tolerated === 0
-              ? 'No redundancy: one node failure would stop trading'
-              : failures_tolerated === 1
-                ? 'Trading continues if 1 node fails'
-                : `Trading continues if ${failures_tolerated} nodes fail`}
-        </li>
+        {health_lines(nodes).map(({ text, is_bad }) => (
+          <li key={text} className={is_bad ? 'bad' : ''}>
+            {text}
+          </li>
+        ))}
         {ahead !== undefined && (
           <li className={Math.abs(ahead) >= 250 ? 'bad' : ''}>
             {ahead === 0
@@ -130,7 +120,7 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
         )}
         {cluster.unfit && <li className="bad">{cluster.unfit}</li>}
       </ul>
-      <ClusterDrawing />
+      <ClusterDrawing joiners={joiners} />
       <section>
         <h2>Leaders</h2>
         <Table
@@ -141,11 +131,11 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
             { head: 'Account', cell: ({ shard }) => system_logs[shard] ?? shard },
             { head: 'Leader', cell: ({ leader }) => leader || <span className="loss">none</span> },
             { head: 'Committed entries', cell: ({ commit }) => commit, figure: true, wide: true },
-            { head: 'Replicas', cell: (group) => <ReplicaList of={group} />, wide: true, grow: true },
+            { head: 'Replicas', cell: (group) => <ReplicaList of={group} joiners={joiners} />, wide: true, grow: true },
             {
               head: '',
               cell: ({ shard }) =>
-                is_operator(me) && !(shard in system_logs) && nodes.length > 1 ? (
+                is_operator(me) && !(shard in system_logs) && members.length > 1 ? (
                   <button className="small" onClick={() => set_open(shard)} aria-label={`Transfer leadership of ${shard}`}>
                     Transfer…
                   </button>
@@ -187,7 +177,7 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
               wide: true,
               title: 'Heartbeats that did not arrive in time',
             },
-            { head: 'Role', cell: ({ duty }) => role_labels[duty] ?? duty, wide: true },
+            { head: 'Role', cell: ({ duty, joining }) => (joining ? 'joining' : (role_labels[duty] ?? duty)), wide: true },
             { head: 'Address', cell: ({ address }) => <span className="muted">{address}</span>, wide: true },
             { head: '', cell: ({ trouble }) => <span className="muted">{trouble}</span>, wide: true, grow: true },
           ]}
@@ -197,7 +187,7 @@ function Nodes({ of: cluster, reload }: { of: ClusterStatus; reload: () => void 
       {open !== undefined && (
         <TransferLeadership
           account={open}
-          nodes={nodes}
+          nodes={members}
           groups={cluster.groups}
           close={() => set_open(undefined)}
           reload={reload}
@@ -220,23 +210,26 @@ const role_labels: { [duty: string]: string } = {
   learner: 'learner (catching up)',
 };
 
-const Reachability = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): JSX.Element =>
+const Reachability = ({ of: { self, reachable, joining, heard_ago_ms } }: { of: Node }): JSX.Element =>
   self ? (
     <span className="faint">this node</span>
   ) : reachable ? (
     <>yes</>
+  ) : joining ? (
+    <span className="muted">not yet</span>
   ) : (
     <span className="loss">no{!!heard_ago_ms && `, for ${format_duration(heard_ago_ms)}`}</span>
   );
 
 /** The replicas of an account. Only the leader knows the replication progress of the others. */
-const ReplicaList = ({ of: { members, commit, parked } }: { of: Group }): JSX.Element =>
+const ReplicaList = ({ of: { members, commit, parked }, joiners }: { of: Group; joiners: string[] }): JSX.Element =>
   parked ? (
     <span className="loss">{parked}</span>
   ) : (
     <span className="muted">
       {by_name(members)
         .map(({ name, match, duty, suspect }) => {
+          if (joiners.includes(name)) return `${name}: joining`;
           const behind = match > 0 && match < commit ? `${commit - match} behind` : '';
           return [name, [duty === 'voter' ? '' : duty, behind, suspect ? 'suspect' : ''].filter(Boolean).join(', ')]
             .filter(Boolean)
