@@ -16,7 +16,7 @@ export function inspector_tests(world) {
       await shows(summary, /Waits for .+ Last decision (–|.+ Reason .)/);
       assert.doesNotMatch(await summary.innerText(), /undefined|NaN/);
       await press(page, 'Crash this actor');
-      await shows(page.getByRole('region', { name: 'Crash test' }), /Replayed [1-9].* The state is equal/);
+      await shows(page.getByRole('region', { name: 'Crash test' }), /Replayed [1-9][\d,]* messages? .* The state is equal/);
     }
     await visit(page, 'actors?actor=subscription/ann-btc');
     await shows(summary, /^Position .+ Capital [\d,.]+ .+ Reason ./);

@@ -79,7 +79,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
           )
         }
       </WhenLoaded>
-      <h3>Events (select one to see what it changed)</h3>
+      <h3>Messages (select one to see what it changed)</h3>
       <ActorEvents name={params} />
     </aside>
   );

@@ -8,29 +8,34 @@ import { changes_between, type Change, type Json } from '../state_fields';
 import { full_path } from '../watch_path';
 import type { ActorName } from './actor_overview';
 import { EntryLink } from './entry_link';
+import { useAccrualSwitch } from './history_filters';
 import { Paged, usePaged } from './paged';
 import { ErrorNotice, Loading } from './shown';
 import { State } from './state';
 import { When } from './when';
 
 export function ActorEvents({ name }: { name: ActorName }): JSX.Element {
-  const history = usePaged('actors/{kind}/{key}/history', name, 50);
+  const accruals = useAccrualSwitch();
+  const history = usePaged('actors/{kind}/{key}/history', { ...name, ...accruals.params }, 50);
   const [chosen, set_chosen] = useState<string>();
   return (
-    <Paged of={history} empty="No messages yet.">
-      {({ rows }) => (
-        <ol className="actor-events">
-          {[...new Set(rows.map(({ offset }) => offset))].map((entry) => (
-            <li key={entry}>
-              <button aria-expanded={entry === chosen} onClick={() => set_chosen(entry === chosen ? undefined : entry)}>
-                <Messages rows={messages_in(rows, entry)} />
-              </button>
-              {entry === chosen && <EntryChanges name={name} entry={entry} />}
-            </li>
-          ))}
-        </ol>
-      )}
-    </Paged>
+    <>
+      {accruals.form}
+      <Paged of={history} empty="No messages yet.">
+        {({ rows }) => (
+          <ol className="actor-events">
+            {[...new Set(rows.map(({ offset }) => offset))].map((entry) => (
+              <li key={entry}>
+                <button aria-expanded={entry === chosen} onClick={() => set_chosen(entry === chosen ? undefined : entry)}>
+                  <Messages rows={messages_in(rows, entry)} />
+                </button>
+                {entry === chosen && <EntryChanges name={name} entry={entry} />}
+              </li>
+            ))}
+          </ol>
+        )}
+      </Paged>
+    </>
   );
 }
 

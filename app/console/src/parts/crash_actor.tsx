@@ -37,8 +37,9 @@ const Recovery = ({ of: result }: { of: CrashResult }): JSX.Element => (
       {Number(result.snapshot) > 0 ? `the snapshot of entry ${result.snapshot}` : 'an empty state'}.
     </li>
     <li>
-      <strong>Replayed {counted(result.events_replayed, 'event')}</strong> It read{' '}
-      {counted(result.entries_read, 'journal entry', 'journal entries')} in {(Number(result.duration_us) / 1000).toFixed(1)} ms.
+      <strong>Replayed {counted(result.events_replayed, 'message')}</strong> These are the messages that it had received or
+      emitted. It read {counted(result.entries_read, 'journal entry', 'journal entries')} in{' '}
+      {(Number(result.duration_us) / 1000).toFixed(1)} ms.
     </li>
     {result.state_equal ? (
       <li>

@@ -4,6 +4,7 @@ import { id_of, type NameOf } from '../names';
 import { navigate, current_route, useRoute } from '../route';
 import { from_input, ms_of, to_input } from '../time';
 import type { RequestParams } from '../watch_path';
+import { CheckField } from './command_dialog';
 
 /** `name` is the API's query parameter. `known` values are suggested, under their `name_of`. */
 export type FilterField = { name: string; label: string; known?: string[]; name_of?: NameOf };
@@ -18,6 +19,21 @@ export function useHistoryFilters(fields: FilterField[]): Filters {
   const active = Object.values(applied).some(Boolean);
   const params = { ...names, from: applied.since, to: applied.until };
   return { params, active, form: <FilterForm fields={fields} applied={applied} active={active} /> };
+}
+
+/** Daily accruals would fill an actor's history, so they are left out until the user asks for them. */
+export function useAccrualSwitch(): Pick<Filters, 'params' | 'form'> {
+  const [shown, set_shown] = useState(false);
+  return {
+    params: { skip_accruals: shown ? undefined : 'true' },
+    form: (
+      <div className="accrual-switch">
+        <CheckField on={shown} set={set_shown}>
+          Show daily accruals of fees and interest
+        </CheckField>
+      </div>
+    ),
+  };
 }
 
 const valid_time = (text: string | null): string | undefined => (text && !Number.isNaN(ms_of(text)) ? text : undefined);

@@ -108,8 +108,8 @@ const figures: Column<TreeLine>[] = [
 
 const details: Column<TreeLine>[] = [
   {
-    head: 'Events',
-    title: 'Events that the actor has recorded',
+    head: 'Emitted',
+    title: 'Messages that the actor has emitted, without those that it received',
     cell: ({ row }) => row.level === 'actor' && count(row, row.version),
     figure: true,
     wide: true,

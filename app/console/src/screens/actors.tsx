@@ -5,7 +5,7 @@ import { is_staff, useMe } from '../me';
 import { ActorPanel, actor_panel_url } from '../parts/actor';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
-import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { no_match, useAccrualSwitch, useHistoryFilters } from '../parts/history_filters';
 import { InvestorName } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { SupervisionTree } from '../parts/supervision_tree';
@@ -76,11 +76,13 @@ function InvestorActors({ investor }: { investor: string }): JSX.Element {
 
 function Timeline({ investor }: { investor: string }): JSX.Element {
   const filters = useHistoryFilters([]);
-  const events = usePaged('investors/{investor}/timeline', { investor, ...filters.params }, 50);
+  const accruals = useAccrualSwitch();
+  const events = usePaged('investors/{investor}/timeline', { investor, ...filters.params, ...accruals.params }, 50);
   return (
     <section className="timeline wrapping">
       <h2>Timeline</h2>
       {filters.form}
+      {accruals.form}
       <Paged of={events} empty={filters.active ? no_match : 'No events yet.'}>
         {({ rows, all }) => (
           <Table
