@@ -23,7 +23,7 @@ export const is_trials = (of: unknown): of is Trials => typeof of === 'object' &
 
 export type FigureFormat = 'return' | 'share' | 'money' | 'plain' | 'count' | 'time';
 /** A statistic to display. `as` is its format, `better` the favourable direction, and `means` its tooltip. */
-export type Figure = { name: string; title: string; as: FigureFormat; better?: 'more' | 'less'; means?: string };
+export type Figure = { name: string; title: string; as: FigureFormat; better?: 'more' | 'less'; means?: string; of_trades?: true };
 
 /** The displayed statistics, most important first. */
 export const figures: Figure[] = [
@@ -45,18 +45,18 @@ export const figures: Figure[] = [
     means: 'Annualized return divided by downside deviation',
   },
   { name: 'annual_volatility', title: 'Annualized volatility', as: 'share', better: 'less' },
-  { name: 'trades', title: 'Trades', as: 'count' },
-  { name: 'trade_win_rate', title: 'Win rate', as: 'share', better: 'more' },
-  { name: 'trade_profit_factor', title: 'Profit factor', as: 'plain', better: 'more' },
-  { name: 'expectancy', title: 'Expectancy per trade', as: 'money', better: 'more' },
+  { name: 'trades', title: 'Trades', as: 'count', of_trades: true },
+  { name: 'trade_win_rate', title: 'Win rate', as: 'share', better: 'more', of_trades: true },
+  { name: 'trade_profit_factor', title: 'Profit factor', as: 'plain', better: 'more', of_trades: true },
+  { name: 'expectancy', title: 'Expectancy per trade', as: 'money', better: 'more', of_trades: true },
   { name: 'cost_of_fees', title: 'Fees', as: 'money', better: 'less' },
   { name: 'cost_of_spread', title: 'Spread cost', as: 'money', better: 'less' },
   { name: 'cost_of_slippage', title: 'Slippage cost', as: 'money', better: 'less' },
   { name: 'time_in_market', title: 'Time in market', as: 'share' },
   { name: 'mean_exposure', title: 'Average gross exposure', as: 'share' },
-  { name: 'average_holding_s', title: 'Average holding period', as: 'time' },
+  { name: 'average_holding_s', title: 'Average holding period', as: 'time', of_trades: true },
   { name: 'value_at_risk_95', title: 'Daily value at risk (95 %)', as: 'share', better: 'more' },
-  { name: 'longest_losing_streak', title: 'Longest losing streak', as: 'count', better: 'less' },
+  { name: 'longest_losing_streak', title: 'Longest losing streak', as: 'count', better: 'less', of_trades: true },
 ];
 
 /** Only a backtest of a plan has these. */
@@ -68,9 +68,15 @@ const plan_figures: Figure[] = [
   { name: 'annual_turnover', title: 'Turnover a year', as: 'share' },
 ];
 
-export const figures_of = (statistics: Statistics): Figure[] => [
+export const is_of_plan = (statistics: Statistics): boolean => 'total_fees' in statistics;
+
+/** A plan that only holds closes no trade, as in `lacks_trade_figures` of the server's reports. */
+const lacks_trades = (statistics: Statistics): boolean => is_of_plan(statistics) && statistics.trades === 0;
+
+/** The statistics to display for a backtest, alone or in a comparison with `other`. */
+export const figures_of = (statistics: Statistics, other = statistics): Figure[] => [
   ...plan_figures.filter(({ name }) => name in statistics),
-  ...figures,
+  ...figures.filter(({ of_trades }) => !of_trades || !lacks_trades(statistics) || !lacks_trades(other)),
 ];
 
 const grouped = (value: number, places: number): string =>
@@ -97,7 +103,7 @@ export type Difference = { figure: Figure; here: string; there: string; by: stri
  * Compares two backtests. `differ` is sorted by relative difference, largest first. `same` has the statistics that display alike.
  */
 export function differences(here: Statistics, there: Statistics): { differ: Difference[]; same: Difference[] } {
-  const all = figures_of(here).map((figure) => {
+  const all = figures_of(here, there).map((figure) => {
     const [a, b] = [here[figure.name], there[figure.name]];
     const [shown_a, shown_b] = [figure_text(a, figure.as), figure_text(b, figure.as)];
     const by = typeof a === 'number' && typeof b === 'number' ? a - b : 0;

@@ -1,6 +1,6 @@
 import { equal, deepEqual } from 'node:assert/strict';
 import { test } from 'node:test';
-import { line_diff, differences, figure_text } from '../src/backtest_result';
+import { line_diff, differences, figure_text, figures_of, type Statistics } from '../src/backtest_result';
 
 test('A comparison of two backtests lists the largest difference first, and marks the better value', () => {
   const { differ, same } = differences(
@@ -35,4 +35,13 @@ test('A diff of two configurations marks only the changed lines', () => {
     { text: 'c' },
     { text: 'd', only: 'there' },
   ]);
+});
+
+test('Only a plan that closed no trade leaves out the trade statistics', () => {
+  const has_win_rate = (one: Statistics, other?: Statistics): boolean => figures_of(one, other).some(({ title }) => title === 'Win rate');
+  const held = { total_fees: 3, trades: 0 };
+  equal(has_win_rate(held), false);
+  equal(has_win_rate({ ...held, trades: 2 }), true);
+  equal(has_win_rate({ trades: 0 }), true);
+  equal(has_win_rate(held, { ...held, trades: 2 }), true);
 });

@@ -16,6 +16,7 @@ const payments = ['Deposit', 'Withdraw'].flatMap((kind) =>
   periods.map((period): [string, string] => [`${kind.toLowerCase()}/${period}`, `${kind} ${period}ly`]),
 );
 const sources: [string, string][] = [
+  ['', 'Automatic'],
   ['files', 'Price files'],
   ['recorded', 'Recorded bars'],
 ];
@@ -47,14 +48,14 @@ function PlanBacktestForm({ plan }: { plan: string }): JSX.Element {
   const fee = usePercentage('', 'not negative');
   const [payment, set_payment] = useState('deposit/month');
   const [rebalance, set_rebalance] = useState('year');
-  const [source, set_source] = useState('files');
+  const [source, set_source] = useState('');
   const [from, set_from] = useState('');
   const [until, set_until] = useState('');
   const start = useRequest(start_backtest);
   const [kind = '', period] = payment.split('/');
   const body = {
     plan,
-    recorded: source === 'recorded',
+    recorded: source ? source === 'recorded' : undefined,
     from: day_start(from),
     until: day_end(until),
     capital: capital.value,
@@ -91,8 +92,8 @@ function PlanBacktestForm({ plan }: { plan: string }): JSX.Element {
         <NumberField of={fee}>Management fee (%)</NumberField>
       </div>
       <p className="muted">
-        This tests the plan for one new investor, and trades nothing. You can add price files under{' '}
-        <a href={to('products')}>Products</a>.
+        This tests the plan for one new investor, and trades nothing. By default, it uses the price files under{' '}
+        <a href={to('products')}>Products</a>, or the account’s recorded bars if a file is missing.
       </p>
       {start.problem && <ErrorNotice problem={start.problem} />}
       <button className="main" disabled={!capital.value || !!amount.problem || !!fee.problem || start.busy}>

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
 import { useFetched } from '../request';
 import type { Result, Trials } from '../backtest_result';
-import { differences, line_diff, figure_text, figures_of, is_result, is_trials } from '../backtest_result';
+import { differences, line_diff, figure_text, figures_of, is_of_plan, is_result, is_trials } from '../backtest_result';
 import { is_operator, useMe } from '../me';
 import { EquityLines, PaymentLines, type Curve } from '../parts/equity_lines';
 import { Loading, ErrorNotice } from '../parts/shown';
@@ -11,7 +11,7 @@ import { PlainTable, Table } from '../parts/table';
 import { navigate, current_route, useRoute, format_route } from '../route';
 import { capitalized, sentence } from '../rules';
 import { month_names, utc_day } from '../time';
-import { Files, Progress, RunHead, RunOutput, RunLoader, file_of, has_finished, useRuns, without_paths } from './run_parts';
+import { Files, Progress, RunHead, RunOutput, RunLoader, file_of, has_finished, useRuns } from './run_parts';
 
 export const Backtest = ({ id }: { id: string }): JSX.Element => (
   <RunLoader id={id}>{(detail) => <BacktestPage of={detail} />}</RunLoader>
@@ -90,7 +90,7 @@ function BacktestPage({ of: detail }: { of: RunDetail }): JSX.Element {
 
 export const Failed = ({ of: { run } }: { of: RunDetail }): JSX.Element => (
   <div className="refused" role="alert">
-    {without_paths(run.outcome)}
+    {run.outcome}
   </div>
 );
 
@@ -132,7 +132,7 @@ export function BacktestResults({ of: detail, result }: { of: RunDetail; result:
   const { statistics } = result;
   const total_return = statistics.total_return;
   const figures = figures_of(statistics);
-  const headlines = 'total_fees' in statistics ? ['annual_money_weighted_return', 'total_fees'] : ['trades', 'cost_of_fees'];
+  const headlines = is_of_plan(statistics) ? ['annual_money_weighted_return', 'total_fees'] : ['trades', 'cost_of_fees'];
   return (
     <>
       <dl className="figures">

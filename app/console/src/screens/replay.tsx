@@ -1,6 +1,7 @@
 // Checks that the journal is intact, and that replaying it repeats every decision.
 import type { Run, RunKind } from '../api';
 import { is_operator, useMe } from '../me';
+import { ErrorNotice } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
@@ -44,7 +45,7 @@ function Checks(): JSX.Element {
         , and then open the screen. You can verify the recorded history without interrupting trading.
       </p>
       {problem}
-      {start.problem && <p className="refused">{start.problem.detail}</p>}
+      {start.problem && <ErrorNotice problem={start.problem} />}
       <ul className="drills checks">
         {checks.map(({ kind, title, what, button }) => (
           <li key={kind}>
