@@ -19,6 +19,7 @@ try {
   const page = await world.page('ada');
   const screens = {
     now: 'now',
+    plan: 'plans/growth',
     actors: 'actors/ann?actor=subscription/ann-trend-QQQ',
     why: 'why/ann-trend-QQQ%231',
     risk: 'risk',

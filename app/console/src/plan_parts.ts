@@ -1,7 +1,7 @@
 // Converts the parts of an investment plan to text, and to and from the editor's fields. Pure. The server validates the whole
 // plan.
 import type { PlanPart, PlanRow } from './api';
-import { compare, percent, rounded, sign } from './decimal';
+import { compare, minus, percent, rounded, sign, size, sum } from './decimal';
 import { holding_source } from './sources';
 import { percentage_to_edit, read_number, read_percentage } from './typed_number';
 
@@ -19,6 +19,10 @@ export const part_text = ({ weight, source, products, slots }: EditedPart): stri
 
 export const plan_text = ({ parts, cash_weight }: Pick<PlanRow, 'parts' | 'cash_weight'>): string =>
   abridged(parts.map(part_text)) + (sign(rounded(cash_weight, 4)) > 0 ? `, ${percent(cash_weight, 2)} cash` : '');
+
+export const plan_settings_text = ({ reinvest, waits_for_signal, parts }: PlanRow): string =>
+  (reinvest ? 'Dividends and interest are reinvested.' : 'Dividends and interest stay cash.') +
+  (waits_for_signal && !parts.every(is_held) ? ' New money for a source waits for its next signal.' : '');
 
 /** `before` keeps the settings that the editor does not show. */
 export type PartDraft = Record<'source' | 'products' | 'weight' | 'risk' | 'leverage' | 'slots', string> & { before?: PlanPart };
@@ -43,6 +47,22 @@ export const numbers_of = (draft: PartDraft) => ({
   leverage: read_number(draft.leverage),
   slots: read_number(draft.slots, { places: 0 }),
 });
+
+/** The running total of the weights that can be read. */
+export function weight_total(drafts: PartDraft[]): { total: string; remark: string; is_excessive: boolean } {
+  const total = sum(...drafts.map((draft) => numbers_of(draft).weight.value ?? '0'));
+  const rest = minus('1', total);
+  const amount = percent(size(rest), 7);
+  const remark = [`That is ${amount} too much.`, 'Nothing stays cash.', `The other ${amount} stays cash.`][sign(rest) + 1]!;
+  return { total: percent(total, 7), remark, is_excessive: sign(rest) < 0 };
+}
+
+/** The texts to suggest for a part's products. A source can trade several, so its suggestions extend the typed list. */
+export function product_suggestions(draft: PartDraft, known: string[]): string[] {
+  const listed = is_held(draft) ? '' : draft.products.replace(/[^\s,]*$/, '');
+  const taken = products_in(listed);
+  return known.filter((product) => !taken.includes(product)).map((product) => listed + product);
+}
 
 export type EditedPart = Partial<PlanPart> & Pick<PlanPart, 'source' | 'products' | 'weight' | 'slots' | 'terms'>;
 

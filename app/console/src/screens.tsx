@@ -13,6 +13,7 @@ import { MoneyScreen } from './screens/money';
 import { OverviewScreen } from './screens/now';
 import { Orders } from './screens/orders';
 import { Users } from './screens/users';
+import { Plans } from './screens/plans';
 import { Products } from './screens/products';
 import { Replay } from './screens/replay';
 import { Risk } from './screens/risk';
@@ -47,6 +48,7 @@ const staff: MenuEntry[][] = [
   ],
   [
     entry({ name: 'investors', title: 'Investors', key: 'i', view: Investors }),
+    entry({ name: 'plans', title: 'Plans', key: 'e', view: Plans }),
     entry({ name: 'money', title: 'Money', key: 't', view: MoneyScreen }),
     entry({ name: 'fees', title: 'Fees', key: 'f', view: Fees }),
     entry({ name: 'statements', title: 'Statements', key: 'm', view: Statements }),

@@ -13,6 +13,7 @@ const shown_max = 12;
 export function Search({ close }: { close: () => void }): JSX.Element {
   const me = useMe();
   const investors = useWatch(is_staff(me) && 'investors');
+  const plans = useWatch(is_staff(me) && 'plans');
   const holdings = useWatch(me.role !== 'provider' && 'subscriptions');
   const [text, set_text] = useState('');
   const [chosen, set_chosen] = useState(0);
@@ -26,13 +27,14 @@ export function Search({ close }: { close: () => void }): JSX.Element {
         description: name ? `investor ${investor}` : 'investor',
         href: to('investors', investor),
       })),
+      ...plans.rows.map(({ name }) => ({ name, description: 'plan', href: to('plans', name) })),
       ...holdings.rows.map(({ subscription, investor, source, product }) => ({
         name: subscription,
         description: source === holding_source ? `${investor} holds ${product}` : `${investor} follows ${source} on ${product}`,
         href: to('investors', investor, subscription),
       })),
     ],
-    [investors.rows, holdings.rows, me.role],
+    [investors.rows, plans.rows, holdings.rows, me.role],
   );
   const hits = useMemo(() => {
     const needle = text.trim().toLowerCase();
@@ -60,7 +62,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
         aria-controls="hits"
         aria-activedescendant={`hit-${chosen}`}
         aria-label="Search"
-        placeholder="Investor, subscription, screen or trade (such as ann-btc#2)"
+        placeholder="Investor, plan, subscription, screen or trade (such as ann-btc#2)"
         value={text}
         autoFocus
         onKeyDown={on_key_down}

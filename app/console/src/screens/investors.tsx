@@ -13,7 +13,9 @@ import { DepositTableDialog } from './deposit_table';
 import { Investor } from './investor';
 import { NewInvestor } from './new_investor';
 import { OpeningBalances } from './opening_balances';
-import { NewPlan, Plans } from './plans';
+import { useInvestorReturns } from './plan';
+import { NewPlan } from './plan_dialogs';
+import { PlanList } from './plans';
 
 export function Investors(): JSX.Element {
   const me = useMe();
@@ -51,7 +53,7 @@ function InvestorList(): JSX.Element {
       {dialog === 'opening' && <OpeningBalances close={close} />}
       {dialog === 'closing' && <CloseInvestor close={close} />}
       {dialog === 'plan' && <NewPlan close={close} />}
-      <Plans />
+      <PlanList />
       <WhenLoaded
         watch={investors}
         empty="No investors yet. To add an investor, an operator records the investor’s first deposit."
@@ -73,7 +75,7 @@ function InvestorList(): JSX.Element {
 }
 
 function InvestorTable({ label, rows }: { label: string; rows: InvestorRow[] }): JSX.Element {
-  const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
+  const returns = useInvestorReturns();
   return (
     <Table
       label={label}

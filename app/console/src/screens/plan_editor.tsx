@@ -1,6 +1,7 @@
 // The fields for the parts of an investment plan. They are typed, or filled from a table that the server reads.
 import { useState } from 'react';
 import type { PlanTableParts } from '../api';
+import { useProducts } from '../configuration';
 import { percent } from '../decimal';
 import { TextField } from '../parts/command_dialog';
 import { CsvField } from '../parts/csv_field';
@@ -16,7 +17,9 @@ import {
   numbers_of,
   part_of,
   part_text,
+  product_suggestions,
   products_in,
+  weight_total,
   type EditedPart,
   type PartDraft,
 } from '../plan_parts';
@@ -32,12 +35,14 @@ const sized_part_text = (part: EditedPart): string =>
 export function usePartsEditor(initial: PartDraft[]) {
   const [drafts, set_drafts] = useState<(PartDraft | undefined)[]>(initial); // a removal keeps the indices
   const providers = useProviders();
+  const products = useProducts().answer?.products.map(({ product }) => product) ?? [];
   const table = useRequest(async (key, csv: string) => {
     const read = await post_to_account<PlanTableParts>('/plans/table', { csv }, key);
     set_drafts((replaced) => [...replaced.map(() => undefined), ...read.parts.map(draft_of)]);
   });
   const kept = drafts.flatMap((draft, index) => (draft ? [{ draft, index }] : []));
   const parts = kept.flatMap(({ draft }) => part_of(draft) ?? []);
+  const { total, remark, is_excessive } = weight_total(kept.map(({ draft }) => draft));
   return {
     parts: command_parts(parts),
     summary: parts.length === kept.length && !table.busy ? parts.map(sized_part_text).join(', ') : '',
@@ -57,20 +62,24 @@ export function usePartsEditor(initial: PartDraft[]) {
             title={`Part ${place + 1}`}
             draft={draft}
             providers={providers}
+            known_products={products}
             set={(next) => set_drafts(drafts.map((one, at) => (at === index ? next : one)))}
           />
         ))}
         <button type="button" onClick={() => set_drafts([...drafts, empty_draft])}>
           Add part
         </button>
+        <p className={`plan-total ${is_excessive ? 'loss' : ''}`} aria-live="polite">
+          <strong>Total: {total}.</strong> {remark}
+        </p>
       </>
     ),
   };
 }
 
-type PartProps = { title: string; draft: PartDraft; providers: string[]; set: (next?: PartDraft) => void };
+type PartProps = { title: string; draft: PartDraft; providers: string[]; known_products: string[]; set: (next?: PartDraft) => void };
 
-function PartFields({ title, draft, providers, set }: PartProps): JSX.Element {
+function PartFields({ title, draft, providers, known_products, set }: PartProps): JSX.Element {
   const numbers = numbers_of(draft);
   const held = is_held(draft);
   const input = (name: keyof typeof numbers) => ({
@@ -84,7 +93,12 @@ function PartFields({ title, draft, providers, set }: PartProps): JSX.Element {
       <SourceField value={draft.source} set={(source) => set({ ...draft, source })} none="None: hold" also={providers}>
         Signal source
       </SourceField>
-      <TextField value={draft.products} set={(products) => set({ ...draft, products })} hint={held ? 'SPY' : 'SPY, or a list'}>
+      <TextField
+        value={draft.products}
+        set={(products) => set({ ...draft, products })}
+        known={product_suggestions(draft, known_products)}
+        hint={held ? 'SPY' : 'SPY, or a list'}
+      >
         {held ? 'Product' : 'Products'}
       </TextField>
       {held && products_in(draft.products).length > 1 && <p className="loss">A held part has one product. Add a part for each.</p>}
