@@ -6,7 +6,9 @@ import { download_csv, type Field } from '../csv';
 import { money } from '../decimal';
 import { navigate, useRoute } from '../route';
 import { at_ms, day, moment, ms_of } from '../time';
+import { chart_ranges, range_start, type ChartRange } from '../time_range';
 import { useWatch } from '../watch';
+import { AccountZone } from './calendar';
 import {
   ChartCanvas,
   Charted,
@@ -24,19 +26,17 @@ import { CsvButton } from './csv_download';
 import { MoneyPlaces, Percentage } from './figures';
 import { Empty } from './shown';
 
-const range_days = { '1D': 1, '1W': 7, '1M': 30, '3M': 91, '1Y': 365, All: undefined };
-type Range = keyof typeof range_days;
 type View = 'Equity' | 'Return';
 
 export function EquityChart({ investor }: { investor?: string }): JSX.Element {
   const [view, set_view] = useState<View>('Equity');
-  const [range, set_range] = useState<Range>('All');
+  const [range, set_range] = useState<ChartRange>('All');
   const [benchmark, set_benchmark] = useState('');
   const [end, set_end] = useState<number>(); // a range counts back from the account's clock, which need not be the wall clock
-  const days = range_days[range];
+  const zone = useContext(AccountZone);
   const curve = useChartData<Curve>(investor === undefined ? 'charts/equity' : 'investors/{investor}/charts/equity', {
     investor,
-    from: days && end ? at_ms(end - days * 86_400_000) : undefined,
+    from: end ? range_start(range, at_ms(end), zone) : undefined,
     benchmark: benchmark || undefined,
   });
   const last = curve.data?.points.slice(-1)[0]?.at;
@@ -45,7 +45,7 @@ export function EquityChart({ investor }: { investor?: string }): JSX.Element {
     <div className="chart">
       <div className="chart-tools">
         <Segments label="View" choices={['Equity', 'Return'] as View[]} chosen={view} choose={set_view} />
-        <Segments label="Time range" choices={Object.keys(range_days) as Range[]} chosen={range} choose={set_range} />
+        <Segments label="Time range" choices={chart_ranges} chosen={range} choose={set_range} />
         {view === 'Return' && (
           <label>
             Benchmark
