@@ -1,6 +1,10 @@
 // Labels and chart price levels for trades. Pure.
 import type { OpenTradeRow } from './api';
 import { capitalized } from './rules';
+import { holding_source } from './sources';
+
+/** A held part and delivered shares get no signals, so they have no stop and no sizing. */
+export const follows_signals = (source: string): boolean => source !== holding_source && source !== 'delivered';
 
 const exit_reasons: Record<string, string> = {
   stop: 'Protective stop',
@@ -34,10 +38,4 @@ export function place_level(level: number, low: number, high: number): PlacedLev
   if (reach > 0 && level > high + reach) return { y: high, beyond: 'above' };
   if (reach > 0 && level < low - reach) return { y: low, beyond: 'below' };
   return { y: level };
-}
-
-/** A purchase with new money has the reason `signal` too. Only the text of its trace names the cause. */
-export function investment_cause(created: string): string | undefined {
-  const cause = /(?:caused by|sized again after) (a rebalance|the (?:reversal of a )?deposit of \S+)/.exec(created)?.[1];
-  return cause && capitalized(cause);
 }

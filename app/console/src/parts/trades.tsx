@@ -4,7 +4,7 @@ import { figure_text } from '../backtest_result';
 import { grouped, sign } from '../decimal';
 import { to } from '../route';
 import { source_label } from '../sources';
-import { exit_reason_text } from '../trade_text';
+import { exit_reason_text, follows_signals } from '../trade_text';
 import { Gain, Money, Price, Quantity, Percentage } from './figures';
 import { InvestorName } from './investor_name';
 import { Paged, usePaged } from './paged';
@@ -66,6 +66,9 @@ const profit_columns = (has_amounts: boolean, head: string, title: string): (Col
   },
 ];
 
+/** A held position has no stop, unless an operator has set one for it. */
+const may_have_stop = ({ source, stop }: OpenTradeRow): boolean => follows_signals(source) || !!stop?.level;
+
 function StopLevel({ of: { stop, sizing_stop } }: { of: OpenTradeRow }): JSX.Element {
   if (!stop?.level)
     return sizing_stop ? (
@@ -126,7 +129,7 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
       ),
     },
     ...profit_columns(has_amounts, 'Unrealized P&L', 'In the account’s currency, before commissions'),
-    { head: 'Stop', cell: (row) => <StopLevel of={row} />, figure: true },
+    rows.some(may_have_stop) && { head: 'Stop', cell: (row) => may_have_stop(row) && <StopLevel of={row} />, figure: true },
     has_stops && { head: 'Distance', cell: (row) => <Percentage of={row.stop?.distance} plain />, ...detail },
     has_stops &&
       has_amounts && {

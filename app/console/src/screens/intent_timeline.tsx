@@ -12,7 +12,6 @@ import { When } from '../parts/when';
 import { to } from '../route';
 import { range_covering } from '../time_range';
 import { is_of_stop } from '../trade_marks';
-import { investment_cause } from '../trade_text';
 import { useWatch } from '../watch';
 import { signal_address } from './signal_parts';
 import { fill_kind_labels, outcome, position_change_text } from './intent_parts';
@@ -105,7 +104,6 @@ const triggers: Record<IntentRow['reason'], string> = {
 };
 
 function Trigger({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTrace }): JSX.Element {
-  const investment_trigger = investment_cause(trace.stages[0]?.records.map(({ text }) => text).join(' ') ?? '');
   const me = useMe();
   return (
     <section>
@@ -114,7 +112,7 @@ function Trigger({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTr
         <When at={intent_row.at} date entry={intent_row.offset} />{' '}
         {intent_row.signal.startsWith('close-out:') ? (
           'A close-out'
-        ) : !investment_trigger && intent_row.signal && ['signal', 'forced_flat'].includes(intent_row.reason) ? (
+        ) : !trace.trigger && intent_row.signal && ['signal', 'forced_flat'].includes(intent_row.reason) ? (
           <>
             A signal from{' '}
             {me.role === 'investor' ? (
@@ -126,7 +124,7 @@ function Trigger({ intent_row, trace }: { intent_row: IntentRow; trace: IntentTr
             )}
           </>
         ) : (
-          (investment_trigger ?? triggers[intent_row.reason])
+          trace.trigger || triggers[intent_row.reason]
         )}{' '}
         changed the {intent_row.product} target position of{' '}
         <a className="link" href={to('investors', intent_row.investor, intent_row.subscription)}>
