@@ -25,7 +25,6 @@ export function figure_tests(world) {
       investors: { table: [ann.virtual_capital, ann_return] },
       [`investors/ann/${held.subscription}`]: {
         'section[aria-label=Equity]': [ann.virtual_capital, ann_return],
-        '.holding.rest > .right': [ann.unallotted],
         '[aria-label="Open positions"]': [held.average_price, held.mark, held.unrealized],
         '.holding.open': [held.virtual_capital, held.lots[0].unrealized],
       },
@@ -43,8 +42,9 @@ export function figure_tests(world) {
       return (await page.request.get(url)).json();
     };
     const paths = ['trades/open', 'investors/ann/trades', `sources/${held.source}/trades`, `sources/${held.source}/statistics`];
-    const { withdrawable_without_sales, holdings } = (await read('investors/ann/statement')).row;
-    const served = [withdrawable_without_sales, holdings];
+    const { by_product } = (await read('investors/ann/statement')).row;
+    screens[`investors/ann/${held.subscription}`]['.holding > .right'] = [by_product.cash, by_product.total.equity];
+    const served = [by_product];
     for (const path of ['positions', 'investors', 'performance/sources', ...paths]) served.push(await read(path));
     const record = world.json('returns', '--source', held.source);
     const printed = new Set(leaves([statement, returns, risk, history, monthly, record, served]).map(unsigned));

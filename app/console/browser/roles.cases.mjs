@@ -20,9 +20,8 @@ export function role_tests(world) {
     const page = await world.page('ann');
     const [header, bar] = [page.locator('header .status'), page.getByRole('group', { name: 'Time', exact: true })];
     await shows(page.locator('main'), /Total return .*% Change on 2 Jan 2024 .*% Deposits .* Holdings .* Statements/);
-    for (const screen of ['Trade trace', 'Actors']) {
-      await visit(page, 'investors');
-      await page.getByRole('link', { name: screen }).click();
+    for (const screen of ['why', 'actors']) {
+      await visit(page, screen);
       await bar.waitFor();
       await shows(header, /Node .* Leader/);
     }
@@ -30,7 +29,7 @@ export function role_tests(world) {
 
     await visit(page, 'investors');
     await bar.waitFor({ state: 'detached' });
-    assert.doesNotMatch(await header.innerText(), /Node|Leader/);
+    assert.doesNotMatch(await header.innerText(), /Node|Leader|Data age/);
     await page.getByRole('link', { name: 'Performance' }).click();
     await page.getByRole('link', { name: 'Jan', exact: true }).click();
     await shows(page.locator('main option:checked'), /Jan 2024/);

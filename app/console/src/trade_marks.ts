@@ -1,4 +1,5 @@
 // Entries and exits for a price chart, from a subscription's fills or a source's signals. Pure.
+import { is_trade } from './activity_text';
 import type { FillRow, IntentRow, SignalRow } from './api';
 import { compare, grouped, minus, price, sign, size } from './decimal';
 import { ms_of } from './time';
@@ -6,7 +7,7 @@ import { ms_of } from './time';
 export type MarkKind = 'Long entry' | 'Short entry' | 'Exit' | 'Other fill';
 export type TradeMark = { at: string; kind: MarkKind; price: string | undefined; text: string };
 
-type Fill = Pick<FillRow, 'at' | 'quantity' | 'price' | 'intent'>;
+type Fill = Pick<FillRow, 'at' | 'quantity' | 'price' | 'intent' | 'moved'>;
 type Intent = Pick<IntentRow, 'intent' | 'target' | 'wanted'>;
 
 /** A resting stop has no intent, so its fills have the number 0. */
@@ -22,7 +23,7 @@ function kind_of({ target, wanted }: Intent): MarkKind {
 export function marks_of_fills(fills: Fill[], intents: Intent[]): TradeMark[] {
   const kinds = new Map(intents.map((intent) => [intent.intent, kind_of(intent)]));
   return fills
-    .filter(({ quantity }) => sign(quantity) !== 0)
+    .filter((fill) => is_trade(fill) && sign(fill.quantity) !== 0)
     .map((fill) => ({
       at: fill.at,
       kind: kinds.get(fill.intent ?? '') ?? (is_of_stop(fill.intent) ? 'Exit' : 'Other fill'),

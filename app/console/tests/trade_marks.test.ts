@@ -11,10 +11,11 @@ test('A fill is an entry or an exit by its effect on the position, not by its si
     ['5', '9', 'Long entry'],
   ] as const;
   for (const [target, wanted, kind] of cases) {
-    const fill = { at: '2024-01-01T00:00:00Z', quantity: wanted, price: '1', intent: 'a/1' };
+    const fill = { at: '2024-01-01T00:00:00Z', quantity: wanted, price: '1', intent: 'a/1', moved: false };
     assert.equal(marks_of_fills([fill], [{ intent: 'a/1', target, wanted }])[0]?.kind, kind);
     assert.equal(marks_of_fills([fill], [])[0]?.kind, 'Other fill');
     assert.equal(marks_of_fills([{ ...fill, intent: 'a#0' }], [])[0]?.kind, 'Exit');
+    assert.deepEqual(marks_of_fills([{ ...fill, moved: true }], []), []);
   }
 });
 

@@ -35,7 +35,7 @@ export function AllocateCapital({ investor, free, subscriptions, close }: Props 
       close={close}
     >
       <p className="muted">
-        Available cash: <Money of={free} />
+        Cash outside the subscriptions: <Money of={free} />
       </p>
       <label>
         Subscription
@@ -51,15 +51,9 @@ export function AllocateCapital({ investor, free, subscriptions, close }: Props 
   );
 }
 
-export function ReleaseCapital({
-  investor,
-  subscription,
-  close,
-}: {
-  investor: string;
-  subscription: string;
-  close: () => void;
-}): JSX.Element {
+type ReleaseProps = { investor: string; subscription: string; close: () => void };
+
+export function ReleaseCapital({ investor, subscription, close }: ReleaseProps): JSX.Element {
   const title_of = useSubscriptionTitles();
   const pay = useRequest((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (

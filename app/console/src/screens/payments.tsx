@@ -1,10 +1,11 @@
-// An investor's deposits and withdrawals, and optionally the capital that moved to and from their subscriptions.
+// An investor's deposits and withdrawals. The staff can add the capital that moved to and from the subscriptions.
 // A payment has one row: its transfer's while that is open, and afterwards its booking's.
 import { useState } from 'react';
 import type { PaymentRow, TransferRow } from '../api';
+import { is_staff, useMe } from '../me';
 import { CheckField } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
-import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { no_match, type Filters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
 import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
@@ -64,9 +65,9 @@ function Movement({ of: row, transfer }: { of: PaymentRow; transfer?: TransferRo
 
 const movement_of = (row: PaymentRow): string => `${descriptions[row.kind]} ${row.subscription}`.trim();
 
-export function Payments({ investor }: { investor: string }): JSX.Element {
+export function Payments({ investor, filters }: { investor: string; filters: Filters }): JSX.Element {
+  const me = useMe();
   const [allocations, set_allocations] = useState(false);
-  const filters = useHistoryFilters([]);
   const payments = usePaged('payments', { investor, external: allocations ? undefined : 'true', ...filters.params }, 20);
   const transfers = useWatch('transfers', { investor }).rows;
   const transfer_of = transfers_of(payments.watch.rows, transfers);
@@ -76,10 +77,11 @@ export function Payments({ investor }: { investor: string }): JSX.Element {
     <section className="payments">
       <h2>Deposits and withdrawals</h2>
       <TransferList rows={transfers.filter(({ open }) => open)} />
-      {filters.form}
-      <CheckField on={allocations} set={set_allocations}>
-        Include allocations to subscriptions
-      </CheckField>
+      {is_staff(me) && (
+        <CheckField on={allocations} set={set_allocations}>
+          Include allocations to subscriptions
+        </CheckField>
+      )}
       <Paged of={payments} empty={filters.active ? no_match : 'No deposits or withdrawals yet.'}>
         {({ rows, all }) => (
           <Table

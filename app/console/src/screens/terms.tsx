@@ -9,6 +9,7 @@ import { Dialog } from '../parts/dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { ErrorNotice } from '../parts/shown';
+import { follows_signals } from '../trade_text';
 import { SizingNote, ReleaseCapital } from './capital';
 import { Convert } from './convert';
 
@@ -46,41 +47,33 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
   const [open, set_open] = useState<'sizing' | 'loss limit' | 'release' | 'convert'>();
   const change = useChange(holding);
   const close = (): void => set_open(undefined);
+  const follows = follows_signals(line.source);
   return (
     <section className="terms">
       <h4>Settings</h4>
-      <p className="muted">
-        Position sizing: risk fraction {percent(holding.risk_fraction, 2)}
-        {holding.loss_max && (
-          <>
-            {' '}
-            (capped at <Money of={holding.loss_max} />)
-          </>
-        )}
-        , maximum leverage {holding.leverage_max}×
-        {holding.notional_max && (
-          <>
-            , maximum position value <Money of={holding.notional_max} />
-          </>
-        )}
-        . The sizing settings determine how large a position is, and do not limit its loss.
-        {holding.entry && ` Positions are opened with ${holding.entry.type.replace('_', '-')} orders.`}
-      </p>
-      <p className="muted">
-        {line.loss_limit ? (
-          <>
-            Loss limit: if the equity in {line.product} falls below <Money of={line.loss_limit} />, the position is closed
-            and the remaining money is withdrawn.
-          </>
-        ) : (
-          'No loss limit is set, so a losing position stays open until a signal or a standing instruction closes it.'
-        )}
-      </p>
+      {is_operator(me) && (
+        <p className="muted">
+          Capital, including its cash and unpaid amounts: <Money of={line.virtual_capital} />
+        </p>
+      )}
+      {follows && <SizingTerms of={holding} />}
+      {line.loss_limit ? (
+        <p className="muted">
+          Loss limit: if the equity in {line.product} falls below <Money of={line.loss_limit} />, the position is closed and the
+          remaining money is withdrawn.
+        </p>
+      ) : (
+        follows && (
+          <p className="muted">
+            No loss limit is set, so a losing position stays open until a signal or a standing instruction closes it.
+          </p>
+        )
+      )}
       <div className="row">
         <button onClick={() => void change.run({ active: !holding.active })} disabled={change.busy}>
           {holding.active ? 'Disable' : 'Enable'}
         </button>
-        <button onClick={() => set_open('sizing')}>Edit sizing…</button>
+        {follows && <button onClick={() => set_open('sizing')}>Edit sizing…</button>}
         <button onClick={() => set_open('loss limit')}>Loss limit…</button>
         {is_operator(me) && <button onClick={() => set_open('release')}>Release capital…</button>}
         {line.currency && <button onClick={() => set_open('convert')}>Convert cash…</button>}
@@ -98,6 +91,26 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
     </section>
   );
 }
+
+const SizingTerms = ({ of: holding }: { of: Holding }): JSX.Element => (
+  <p className="muted">
+    Position sizing: risk fraction {percent(holding.risk_fraction, 2)}
+    {holding.loss_max && (
+      <>
+        {' '}
+        (capped at <Money of={holding.loss_max} />)
+      </>
+    )}
+    , maximum leverage {holding.leverage_max}×
+    {holding.notional_max && (
+      <>
+        , maximum position value <Money of={holding.notional_max} />
+      </>
+    )}
+    . The sizing settings determine how large a position is, and do not limit its loss.
+    {holding.entry && ` Positions are opened with ${holding.entry.type.replace('_', '-')} orders.`}
+  </p>
+);
 
 function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => void }): JSX.Element {
   const me = useMe();
@@ -159,9 +172,9 @@ function LossLimit({ line, holding, close }: Props & { close: () => void }): JSX
           Withdraw if equity falls below (now <Money of={line.virtual_capital} />)
         </NumberField>
         <p className="muted">
-          When the loss limit is reached, the position is closed at the market price, signals are no longer copied, and the
-          remaining money is withdrawn. If the price jumps, the position can be closed well below the loss limit. Leave the amount
-          empty to have no loss limit.
+          When the loss limit is reached, the position is closed at the market price, it is not opened again, and the remaining
+          money is withdrawn. If the price jumps, the position can be closed well below the loss limit. Leave the amount empty to
+          have no loss limit.
         </p>
       </ConfirmedForm>
     </Dialog>
