@@ -53,15 +53,10 @@ export function Statements(): JSX.Element {
                         closed on <AccountDay at={row.closed_at} />
                       </span>
                     </span>
-                    {row.period === period && <code title="Root hash">{row.root}</code>}
                   </li>
                 ))}
               </ul>
-              <p className="lead muted">
-                To check that a statement is the one that was sealed, run{' '}
-                <a href="/v1/verify_statement.py">verify_statement.py</a> with the statement, its proof and the root hash of the
-                selected period. This does not prove that the money is at the broker.
-              </p>
+              <Verification root={rows.find((row) => row.period === period)?.root} />
             </>
           )}
         </WhenLoaded>
@@ -69,6 +64,21 @@ export function Statements(): JSX.Element {
     </>
   );
 }
+
+const Verification = ({ root }: { root: string | undefined }): JSX.Element => (
+  <details className="lead muted">
+    <summary>Verify a statement</summary>
+    <p>
+      To check that a statement is the one that was sealed, run <a href="/v1/verify_statement.py">verify_statement.py</a> with the
+      statement, its proof and the root hash of the selected period. This does not prove that the money is at the broker.
+    </p>
+    {root && (
+      <p className="verbatim">
+        Root hash: <code>{root}</code>
+      </p>
+    )}
+  </details>
+);
 
 /** The newest closed statements of one investor. */
 export function LatestStatements({ investor }: { investor: string }): JSX.Element {
