@@ -119,6 +119,8 @@ export interface AlertRow {
   subject: string;
   text: string;
   cursor: string;
+  summary: string;
+  transfer?: string;
 }
 
 export interface AllocationLine {

@@ -43,7 +43,7 @@ struct Overview {
   bool conservation_holds = false;  // the investors' books add up to the account's equity
   Money difference;                 // the amount by which they do not
   std::optional<Time> prices_at;    // the time of the newest price
-  std::optional<published::AlertRow> last_alert;
+  std::optional<summarized::AlertRow> last_alert;
   Money shortfall;     // owed by investors whose equity is negative
   Money cash_missing;  // at the broker
   std::optional<InvestorId> guarantor;
@@ -181,7 +181,8 @@ Keyed<Overview> overview(QueryContext& query) {
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
   row.reconciled_at = query.account.happenings().reconciled_at();
   row.suspense = suspense_of(query.account.states().state<Treasury>(query.account.account()));
-  if (const auto& alert = query.account.happenings().last_alert()) row.last_alert = published_alert(notice_writer(query), *alert);
+  if (const auto& alert = query.account.happenings().last_alert())
+    row.last_alert = summarized_alert(notice_writer(query), *alert);
   return {{"", std::move(row)}};
 }
 

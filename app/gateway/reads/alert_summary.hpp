@@ -29,12 +29,12 @@ inline AlertSummary alert_summary(const NoticeWriter& writer, RuleId rule, std::
 }
 
 // OpenAPI has published the row under this name.
-namespace published {
+namespace summarized {
 struct AlertRow : tally::AlertRow, AlertSummary {};
 BOOST_DESCRIBE_STRUCT(AlertRow, (tally::AlertRow, AlertSummary), ())
-}  // namespace published
+}  // namespace summarized
 
-inline published::AlertRow published_alert(const NoticeWriter& writer, const AlertRow& row) {
+inline summarized::AlertRow summarized_alert(const NoticeWriter& writer, const AlertRow& row) {
   return {row, alert_summary(writer, row.rule, row.text)};
 }
 

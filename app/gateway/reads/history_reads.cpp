@@ -33,12 +33,12 @@ Keyed<BookingRow> listed_bookings(QueryContext& query) {
   return rows;
 }
 
-Keyed<published::AlertRow> listed_alerts(QueryContext& query) {
+Keyed<summarized::AlertRow> listed_alerts(QueryContext& query) {
   const NoticeWriter writer = notice_writer(query);
   HistoryRequest request(query);
   request.filter.name = query.parameters.given("rule");
-  std::vector<published::AlertRow> rows;
-  for (const AlertRow& row : request.rows<AlertRow>()) rows.push_back(published_alert(writer, row));
+  std::vector<summarized::AlertRow> rows;
+  for (const AlertRow& row : request.rows<AlertRow>()) rows.push_back(summarized_alert(writer, row));
   return keyed_by_event(std::move(rows));
 }
 
@@ -54,8 +54,8 @@ std::vector<Read> history_reads() {
       read_of<BookingRow>("bookings", "Allocations of facts and payments of fees, newest first", Visibility::by_investors, true,
                           listed_bookings, history_parameters({investor, {"fact", "Filter by the number of a fact"}}))
           .paged(),
-      read_of<published::AlertRow>("alerts", "Alerts, newest first", Visibility::operators_and_auditors, true, listed_alerts,
-                                   history_parameters({{"rule", "Filter by rule code"}}))
+      read_of<summarized::AlertRow>("alerts", "Alerts, newest first", Visibility::operators_and_auditors, true, listed_alerts,
+                                    history_parameters({{"rule", "Filter by rule code"}}))
           .paged(),
   };
 }
