@@ -138,7 +138,7 @@ Notice NoticeWriter::refusal(const std::string& reason) const {
   const bool has_advice = advice != std::end(advice_rows);
   if (sentences.kept.empty()) {
     const std::string_view explanation = row_of_code(sentences.code).refusal.explanation;
-    sentences.kept.emplace_back(explanation.empty() ? "The request failed" : explanation);
+    sentences.kept = plain_sentences(explanation.empty() ? "The request failed" : explanation).kept;
   }
   if (sentences.has_dropped && has_advice) sentences.kept.emplace(sentences.kept.begin() + 1, advice->sentence);
   std::vector<std::string> summary;

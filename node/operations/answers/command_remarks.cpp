@@ -146,14 +146,15 @@ std::vector<Phrase> remark_phrases(const CommandAnswer& answer) {
     remarks.push_back(withdrawal_prefix(held) + phrase("{}: {}. It continues by itself, and the statement shows the result",
                                                        either(phrase("not paid yet ({})", held.rule), "It is not paid yet"),
                                                        held.reason));
-  if (collecting)
-    remarks.push_back(
-        withdrawal_prefix(*collecting) +
-        phrase(
-            "{}. If the investor's equity is less than the {} requested, only the equity is paid. The statement shows the result",
-            either("payment is pending while cash is released from the investor's subscriptions",
-                   "It is paid when its sales are filled"),
-            money_for_people(collecting->amount)));
+  if (collecting) {
+    const std::string amount = money_for_people(collecting->amount);
+    remarks.push_back(withdrawal_prefix(*collecting) +
+                      either(phrase("payment is pending while cash is released from the investor's subscriptions. If the "
+                                    "investor's equity is less than the {} requested, only the equity is paid. The statement "
+                                    "shows the result",
+                                    amount),
+                             phrase("It is paid when its sales are filled, in full unless the equity is less than {}", amount)));
+  }
   const bool defers_sales =
       (any_event(answer.cascade, is_a<RebalanceInvestors>) || any_event(answer.cascade, is_a<CollectFees>)) &&
       any_event(answer.cascade, is_a<ResizeDeferred>);
