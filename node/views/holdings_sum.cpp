@@ -48,7 +48,8 @@ ProductHoldings holdings_by_product(const InvestorStatement& investor, const Inv
     row.quantity += line.position;
     row.value += line.market_value;
     row.pnl += pnl_before_fees_of(line);
-    if (line.position != Quantity{} || abs(line.virtual_capital) >= unit) row.subscriptions.push_back(line.subscription);
+    if (line.position != Quantity{} || abs(line.virtual_capital - line.buffer) >= unit)
+      row.subscriptions.push_back(line.subscription);
     cash -= line.market_value;
     other_pnl -= pnl_before_fees_of(line);
   }
