@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
+#include "app/gateway/wire/notice.hpp"
 #include "market/calendar/zone.hpp"
 #include "node/operations/answers/payment_declaration.hpp"
+#include "tests/support/terminal_text.hpp"
 
 namespace tally::account_simulation {
 namespace {
@@ -258,6 +260,17 @@ bool follow_remedy(PaymentWorld& world, const HealthProblem& task) {
   return false;
 }
 
+// The console must show a task without terminal text, and have a button for each command of its remedy.
+void check_console_text(const HealthProblem& task) {
+  const Notice notice =
+      NoticeWriter(nullptr, {"operator", Role::operator_, "", {}, ""}).task(task.code, task.text_phrase(), task.remedy_phrase());
+  std::string shown = notice.summary;
+  for (const std::string& detail : notice.details) shown.append(" ").append(detail);
+  if (!terminal_text_in(shown).empty() || notice.terminal ||
+      (task.remedy.find('`') != std::string::npos && notice.actions.empty()))
+    violate("a task needs no terminal", shown, task.text, task.remedy);
+}
+
 }  // namespace
 
 void run_command_line(PaymentWorld& world, const std::string& line, Movement* subject) {
@@ -279,6 +292,7 @@ void work_on_tasks(PaymentWorld& world, std::int64_t remedies_max) {
   for (; remedies_max > 0; --remedies_max) {
     std::vector<HealthProblem> tasks = world.tasks();
     if (tasks.empty()) return;
+    for (const HealthProblem& task : tasks) check_console_text(task);
     std::ranges::rotate(tasks, tasks.begin() + world.random().below(std::ssize(tasks)));
     if (std::ranges::none_of(tasks, [&](const HealthProblem& task) { return follow_remedy(world, task); })) return;
     world.reconcile();
