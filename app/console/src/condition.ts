@@ -2,6 +2,7 @@
 // connection. The page counts as live only while a recent status confirms it. Pure.
 import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem, StrategyCondition } from './api';
 import { type ProblemRow, problem_rows, unknown_problem } from './codes';
+import { notice_of } from './notices';
 
 export type ReceivedStatus = { status: ConsoleStatus; received_at: number };
 
@@ -35,10 +36,12 @@ export function banners_of(problems: StatusProblem[]): { problem: StatusProblem;
     .map((problem) => ({ problem, more: problems.filter((other) => other.code === problem.code && other !== problem) }));
 }
 
+const no_response = 'The console does not respond. The figures on this page are out of date, and the state of trading is unknown.';
 const disconnected: StatusProblem = {
   code: 'DISCONNECTED',
   severity: 'critical',
-  text: 'The console does not respond. The figures on this page are out of date, and the state of trading is unknown.',
+  text: no_response,
+  notice: notice_of(no_response),
 };
 
 /** Problems that may concern only the serving node. Without a leader, this node may be the one that is cut off. */

@@ -8,7 +8,9 @@ import { FirstOperatorForm, Login } from './login';
 import { Frame } from './frame';
 import { IncompleteLogin, is_complete, PasswordLink, usePasswordLink } from './login_steps';
 import { MeContext } from './me';
+import { ResultActions } from './parts/notice';
 import { Loading, ErrorNotice } from './parts/shown';
+import { SuggestedActions } from './screens/suggested_actions';
 import { stream } from './stream';
 import { useConnection } from './watch';
 import type { Problem } from './wire';
@@ -77,7 +79,9 @@ function Page(): JSX.Element {
   if (!is_complete(me)) return <IncompleteLogin me={me} on_login={on_login} leave={leave} />;
   return (
     <MeContext.Provider value={me}>
-      <Frame leave={leave} />
+      <ResultActions.Provider value={SuggestedActions}>
+        <Frame leave={leave} />
+      </ResultActions.Provider>
     </MeContext.Provider>
   );
 }

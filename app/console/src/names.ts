@@ -34,20 +34,3 @@ export function subscription_titles(subscriptions: Subscribed[], name_of: NameOf
 /** The id for a typed name. An id, or any other text, stays as it is. */
 export const id_of = (typed: string, ids: string[], name_of: NameOf): string =>
   ids.includes(typed) ? typed : (ids.find((id) => name_of(id).toLowerCase() === typed.toLowerCase()) ?? typed);
-
-const before_payer = /((?:^|deposit of |withdrawal of )[\d,.]+ by |A withdrawal by |on the page of )([^\s,:)]*[^\s,:).])/gi;
-
-/**
- * Replaces investor ids with display names in server texts: payment titles, such as "deposit of 500.00 by ann", and plan tasks.
- */
-export const with_names = (text: string, name_of: NameOf): string =>
-  text
-    .replace(before_payer, (_, start, id) => start + name_of(id))
-    .replace(/\S+(?= deposited is not invested| owes \S+ \S+ in fees| was closed and follows)/, (id) => name_of(id))
-    .replace(/( has changed for )((?:\S+, )*\S+)/, (_, start, ids) => start + ids.split(', ').map(name_of).join(', '));
-
-/** An alert's text is fixed in the journal, and is written for the command line. */
-export const alert_text = (text: string, name_of: NameOf): string =>
-  with_names(text, name_of)
-    .replace(/ \(key [^)]*\)/, '')
-    .replace('only if `tally status` lists', 'only if the overview lists');

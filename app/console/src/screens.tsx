@@ -85,10 +85,9 @@ const investor: MenuEntry[] = [
 const provider = [entry({ name: 'signals', title: 'My signals', key: 's', view: Signals }), entry(charts), entry(own_login)];
 
 const menus: Record<string, MenuEntry[][]> = { operator: staff, auditor: staff, investor: [investor], provider: [provider] };
+/** Nothing links to these, but a saved address still works. */
 const outside_menu: Record<string, Screen[]> = { investor: [trace, { ...actors, title: 'My actors' }] };
 
 export const menu_of = (role: string): MenuEntry[][] => menus[role] ?? [];
-export const screens_of = (role: string): Screen[] => [
-  ...menu_of(role).flatMap((group) => group.flatMap(({ screens }) => screens)),
-  ...(outside_menu[role] ?? []),
-];
+export const menu_screens = (role: string): Screen[] => menu_of(role).flatMap((group) => group.flatMap(({ screens }) => screens));
+export const screens_of = (role: string): Screen[] => [...menu_screens(role), ...(outside_menu[role] ?? [])];

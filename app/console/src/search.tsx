@@ -3,7 +3,7 @@ import { useMemo, useRef, useState, type KeyboardEvent } from 'react';
 import { is_staff, useMe } from './me';
 import { Dialog } from './parts/dialog';
 import { to } from './route';
-import { screens_of } from './screens';
+import { menu_screens } from './screens';
 import { holding_source } from './sources';
 import { useWatch } from './watch';
 
@@ -21,7 +21,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
 
   const all = useMemo<Hit[]>(
     () => [
-      ...screens_of(me.role).map(({ name, title }) => ({ name: title, description: 'screen', href: to(name) })),
+      ...menu_screens(me.role).map(({ name, title }) => ({ name: title, description: 'screen', href: to(name) })),
       ...investors.rows.map(({ investor, name }) => ({
         name: name || investor,
         description: name ? `investor ${investor}` : 'investor',
@@ -29,7 +29,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
       })),
       ...plans.rows.map(({ name }) => ({ name, description: 'plan', href: to('plans', name) })),
       ...holdings.rows.map(({ subscription, investor, source, product }) => ({
-        name: subscription,
+        name: is_staff(me) ? subscription : product,
         description: source === holding_source ? `${investor} holds ${product}` : `${investor} follows ${source} on ${product}`,
         href: to('investors', investor, subscription),
       })),
@@ -39,7 +39,8 @@ export function Search({ close }: { close: () => void }): JSX.Element {
   const hits = useMemo(() => {
     const needle = text.trim().toLowerCase();
     const found = all.filter(({ name, description }) => `${name} ${description}`.toLowerCase().includes(needle));
-    if (/^\S+#\d+$/.test(needle)) found.unshift({ name: text.trim(), description: 'trade trace', href: to('why', text.trim()) });
+    if (/^\S+#\d+$/.test(needle) && is_staff(me))
+      found.unshift({ name: text.trim(), description: 'trade trace', href: to('why', text.trim()) });
     if (/^\d+$/.test(needle) && is_staff(me))
       found.unshift({ name: needle, description: 'journal entry', href: to('journal', needle) });
     return found

@@ -4,13 +4,12 @@ import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { useLatestStatus } from './latest_status';
 import { is_operator, is_staff, useMe } from './me';
-import { with_names } from './names';
-import { useNames } from './parts/investor_name';
+import { DatedText } from './parts/calendar';
+import { NoticeDetails } from './parts/notice';
 import { to, useRoute } from './route';
-import { capitalized, sentence } from './rules';
 import { Resume } from './stop';
 import { stream } from './stream';
-import { count_for, remedy_of, pending_tasks } from './tasks';
+import { count_for, pending_tasks, screen_for } from './tasks';
 import { format_duration } from './time';
 import { useConnection } from './watch';
 import './status.css';
@@ -47,6 +46,7 @@ export function TradingMode(): JSX.Element | null {
 
 export function StatusIndicator({ nodes }: { nodes?: boolean }): JSX.Element {
   const { at } = useRoute();
+  const me = useMe();
   const { label, tone, node, leader, age_ms } = useCondition();
   const past = at !== undefined && tone === 'live';
   return (
@@ -67,10 +67,12 @@ export function StatusIndicator({ nodes }: { nodes?: boolean }): JSX.Element {
             </div>
           </>
         )}
-        <div title="Time since this page last had confirmation that its data is complete">
-          <dt>Data age</dt>
-          <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : format_duration(age_ms)}</dd>
-        </div>
+        {is_staff(me) && (
+          <div title="Time since this page last had confirmation that its data is complete">
+            <dt>Data age</dt>
+            <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : format_duration(age_ms)}</dd>
+          </div>
+        )}
       </dl>
     </div>
   );
@@ -88,19 +90,20 @@ export function StatusBanners(): JSX.Element | null {
       {banners_of(problems).map(({ problem, more }, index) => (
         <div key={problem.code} className={`banner ${problem.severity}`}>
           <p role={problem.severity === 'critical' ? 'alert' : 'status'}>
-            <strong>{label_of(problem)}.</strong> <Explanation of={problem} />
+            <strong>{label_of(problem)}.</strong> <DatedText of={problem.notice.summary} />
           </p>
+          <NoticeDetails of={problem.notice} />
           {more.length > 0 && (
             <details>
               <summary>{more.length} more</summary>
               {more.map((other) => (
                 <p key={other.text}>
-                  <Explanation of={other} />
+                  <DatedText of={other.notice.summary} />
                 </p>
               ))}
             </details>
           )}
-          {problem.code === 'TRADING_HALTED' ? is_operator(me) && <Resume /> : <RemedyLink of={problem} />}
+          {problem.code === 'TRADING_HALTED' ? is_operator(me) && <Resume of={problem} /> : <RemedyLink of={problem} />}
           {!reachable && <button onClick={() => stream.retry()}>Retry now</button>}
           {index === 0 && alternatives.length > 0 && <Alternatives nodes={alternatives} />}
         </div>
@@ -121,25 +124,10 @@ export function TaskCount({ screens }: { screens: string[] }): JSX.Element | nul
   ) : null;
 }
 
-/** The server puts the commands of a remedy between backticks. */
-export function Explanation({ of }: { of: StatusProblem }): JSX.Element {
-  const remedy = remedy_of(of).text;
-  const name_of = useNames();
-  return (
-    <>
-      {with_code(sentence(capitalized(with_names(of.text, name_of))))}
-      {remedy && <span className="remedy">{with_code(with_names(remedy, name_of))}</span>}
-    </>
-  );
-}
-
-const with_code = (text: string): (JSX.Element | string)[] =>
-  text.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part));
-
 function RemedyLink({ of }: { of: StatusProblem }): JSX.Element | null {
   const shown = useRoute().screen || 'now';
-  const { screen } = remedy_of(of);
-  return screen && screen !== shown ? (
+  const screen = of.notice.actions.length > 0 ? 'now' : screen_for(of); // the overview has the buttons
+  return is_staff(useMe()) && of.remedy && screen !== shown ? (
     <a className="button" href={to(screen)}>
       Open {screen === 'now' ? 'overview' : screen}
     </a>

@@ -1,6 +1,6 @@
 // The Halt and Resume buttons. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
-import type { RearmTold, StopTold } from './api';
+import type { RearmTold, StatusProblem, StopTold } from './api';
 import { post_to_account, request, useRequest } from './request';
 import { Flatten } from './flatten';
 import { useLatestStatus } from './latest_status';
@@ -9,7 +9,7 @@ import { CheckField } from './parts/command_dialog';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
 import { InvestorNames } from './parts/investor_name';
-import { ServerLines } from './parts/server_text';
+import { NoticeBody } from './parts/notice';
 import { ErrorNotice } from './parts/shown';
 import { useRoute } from './route';
 import { useWatch } from './watch';
@@ -134,17 +134,17 @@ function HaltResult({ answer }: { answer: StopTold }): JSX.Element {
           ))}
         </ul>
       )}
-      <ServerLines of={[answer.note, ...answer.remarks]} className="muted" />
+      <NoticeBody of={answer.notice} />
     </>
   );
 }
 
-function ResumeForm({ done }: { done?: () => void }): JSX.Element {
+function ResumeForm({ scope, done }: { scope?: HaltScope; done?: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
   const [reset_peak, set_reset_peak] = useState(false);
   const in_drawdown = useWatch('', {}, 'now').row?.halts.some(({ rule }) => rule === 'DRAWDOWN_EXCEEDED');
   const rearm = useRequest((key, why: string, resets: boolean) =>
-    post_to_account<RearmTold>('/rearm', { reason: why, ...(resets && { reset_peak: true }) }, key),
+    post_to_account<RearmTold>('/rearm', { reason: why, scope, ...(resets && { reset_peak: true }) }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -154,7 +154,7 @@ function ResumeForm({ done }: { done?: () => void }): JSX.Element {
     return (
       <div role="status">
         <p>Trading resumed.</p>
-        <ServerLines of={rearm.answer.remarks} className="muted" />
+        <NoticeBody of={rearm.answer.notice} />
       </div>
     );
   return (
@@ -178,22 +178,26 @@ function ResumeForm({ done }: { done?: () => void }): JSX.Element {
 }
 
 /** The button in the banner of a halt. */
-export function Resume(): JSX.Element {
+export function Resume({ of: halt }: { of: StatusProblem }): JSX.Element {
+  const [kind, name] = halt.notice.actions.find((action) => action.kind === 'RESUME_SCOPE')?.arguments ?? [];
   const [open, set_open] = useState(false);
   return (
     <>
       <button onClick={() => set_open(true)}>Resume…</button>
-      {open && <ResumeDialog close={() => set_open(false)} />}
+      {open && <ResumeDialog scope={kind && name ? { kind, name } : undefined} close={() => set_open(false)} />}
     </>
   );
 }
 
-export function ResumeDialog({ close }: { close: () => void }): JSX.Element {
+type HaltScope = { kind: string; name: string };
+
+/** Without `scope`, it resumes the whole account. */
+export function ResumeDialog({ scope, close }: { scope?: HaltScope; close: () => void }): JSX.Element {
   const { account } = useRoute();
   return (
-    <Dialog title={`Resume trading in ${account}`} close={close}>
+    <Dialog title={scope ? `Resume trading for this ${scope.kind}` : `Resume trading in ${account}`} close={close}>
       <p>Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.</p>
-      <ResumeForm done={close} />
+      <ResumeForm scope={scope} done={close} />
     </Dialog>
   );
 }

@@ -40,6 +40,3 @@ export function status_text({ kind, status, awaits_approval }: TransferRow): str
   if (status === 'sent') return `${kind === 'deposit' ? 'Credited' : 'Sent'}, not yet seen at the broker`;
   return status.charAt(0).toUpperCase() + status.slice(1);
 }
-
-/** Rewords the status `collected` in the server's sentence about a transfer. An investor could take it for "paid". */
-export const with_plain_status = (text: string): string => text.replace(/^(Transfer \d+, .*, is )collected\b/, '$1set aside');

@@ -1,13 +1,17 @@
 // Wire types that the generated api.ts lacks: error responses, and the frames of /v1/stream.
-import type { ConsoleStatus, Instant, Whole } from './api';
+import type { ConsoleStatus, Instant, Notice, Whole } from './api';
 
 export type Problem = {
   title: string;
   status: number;
-  detail: string; // one sentence with the cause and the remedy
+  detail: string; // the cause and the remedy. The server writes it for the terminal.
+  notice?: Notice; // the same for a person. Absent if the console made the problem itself.
+  line?: number; // of the text that was sent
   rule?: string;
   kind?: 'unknown' | 'again'; // unknown: the request may have been applied. again: it was not, and can be retried.
 };
+
+export const summary_of = ({ notice, detail }: Problem): string => notice?.summary ?? detail;
 
 export type Frame =
   | { id: number; begin: true }

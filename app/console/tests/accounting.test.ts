@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { TransferRow } from '../src/api';
 import { fact_request } from '../src/fact_forms';
 import { is_period, next_periods, period_title, periods_covering, skipped_months } from '../src/periods';
-import { steps_of, with_plain_status } from '../src/transfer_steps';
+import { steps_of } from '../src/transfer_steps';
 
 test('A fact form sends percentages as fractions and costs as negative amounts', () => {
   const dividend = { date: '2026-03-20', product: 'SPY', per_unit: '0.50', rate: '15', pay_date: '2026-04-30' };
@@ -57,10 +57,4 @@ test('Statements are offered for the months with a history, and for their quarte
   const offered = Object.values(periods_covering(['2025-12', '2026-01', '2026-02'])).flat();
   assert.deepEqual(offered.map(period_title), ['Feb 2026', 'Jan 2026', 'Dec 2025', 'Q1 2026', 'Q4 2025', '2026', '2025']);
   assert.equal(period_title('2026-03-05..2026-04-20'), '5 Mar 2026 to 20 Apr 2026');
-});
-
-test('A dialog calls a collected withdrawal set aside', () => {
-  const subject = 'Transfer 3, a withdrawal of 1,500.00 by bob,';
-  assert.equal(with_plain_status(`${subject} is collected`), `${subject} is set aside`);
-  assert.equal(with_plain_status('The fee is collected'), 'The fee is collected');
 });

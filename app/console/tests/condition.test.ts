@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AccountStatus, ConsoleStatus, StatusProblem } from '../src/api';
 import { banners_of, condition_of, with_known_nodes } from '../src/condition';
+import { notice_of } from '../src/notices';
 
 const node = (name: string, console: string, reachable = true) => ({ name, self: name === 'b', reachable, console });
 const problem = (code: string, severity: StatusProblem['severity'] = 'critical'): StatusProblem => ({
   code,
   severity,
   text: code,
+  notice: notice_of(code),
 });
 
 const status = (change: Partial<AccountStatus> = {}): ConsoleStatus => ({

@@ -1,11 +1,9 @@
-// The editor of a plan, and the console's wording of the plans' tasks.
+// The editor of a plan.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PlanPart, StatusProblem } from '../src/api';
-import { names_of, with_names } from '../src/names';
+import type { PlanPart } from '../src/api';
 import { command_parts, draft_of, empty_draft, part_of, plan_text } from '../src/plan_parts';
-import { rebalance_in, remedy_of } from '../src/tasks';
-import { exit_reason_text, investment_cause } from '../src/trade_text';
+import { exit_reason_text } from '../src/trade_text';
 
 const rotation: PlanPart = {
   source: 'momentum',
@@ -17,8 +15,6 @@ const rotation: PlanPart = {
   timing: { window_ms: '5', exit_wait_ms: '60000' },
   same_open: true,
 };
-
-const task = (code: string, remedy: string): StatusProblem => ({ code, severity: 'info', text: '', remedy });
 
 test('An edit keeps every digit, and the settings that have no field', () => {
   assert.deepEqual(part_of(draft_of(rotation)), rotation);
@@ -53,25 +49,6 @@ test('A plan is described by its weights', () => {
   assert.equal(plan_text({ parts, cash_weight: '0.066666667' }), '33.33 % momentum on 2 of 3 products, 60 % trend on SPY, 6.67 % cash');
 });
 
-test('A task offers the rebalance that its remedy names', () => {
-  assert.deepEqual(rebalance_in(task('PLAN_DIFFERS', 'To apply it, run `tally investor rebalance --plan a`.')), { plan: 'a' });
-  assert.deepEqual(rebalance_in(task('PLAN_DIFFERS', 'Run `tally investor rebalance ann --data d`.')), { investor: 'ann' });
-  assert.equal(rebalance_in(task('CASH_OVERDRAWN', 'Wait for the sales of the open rebalance.')), undefined);
-  assert.equal(rebalance_in(task('RESIZE_REFUSED', 'Run `tally investor plan a b` and `tally investor rebalance a`.')), undefined);
-});
-
-test('The tasks of plans have console steps and names', () => {
-  const idle = 'To invest it, run `tally subscription allot a 5`. To leave it as cash, run `tally investor keep-cash ann`.';
-  assert.equal(remedy_of(task('DEPOSIT_IDLE', idle)).text, 'To invest it, allocate it to a on the investor’s page.');
-  const overdrawn = task('CASH_OVERDRAWN', 'Run `tally investor rebalance ann`, which at the last prices sells 3 SPY.');
-  assert.equal(remedy_of(overdrawn).text, 'Rebalance, which at the last prices sells 3 SPY.');
-  for (const text of ['5.00 USD that ann deposited is not invested', 'ann owes 5.00 USD in fees', 'It has changed for b, ann since'])
-    assert.equal(with_names(text, names_of([['ann', 'Ann Smith']])), text.replace('ann', 'Ann Smith'));
-});
-
-test('A trade names the deposit or the rebalance behind it', () => {
-  assert.equal(investment_cause('buy 3 SPY, caused by the deposit of 500 in journal entry 7'), 'The deposit of 500');
-  assert.equal(investment_cause('trade +3 SPY, caused by a rebalance, sized at 100'), 'A rebalance');
-  assert.equal(investment_cause('trade +3 SPY, caused by a signal, sized at 100'), undefined);
+test('A rebalance is named as the reason of an exit', () => {
   assert.equal(exit_reason_text('rebalance'), 'Rebalance');
 });

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StatusProblem } from '../src/api';
-import { count_for, has_ended, remedy_of, trading_obstacle, pending_tasks } from '../src/tasks';
+import { known_actions, notice_of } from '../src/notices';
+import { count_for, has_ended, trading_obstacle, pending_tasks } from '../src/tasks';
 
 const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => ({
   code,
   severity: 'warning',
   text: '',
+  notice: notice_of(''),
   ...rest,
 });
 
@@ -45,7 +47,7 @@ test('An alert has not ended while its subject is affected, or before it is chec
 
 test('The alert of a payout stays ended while another payout waits', () => {
   const at = '2026-01-05T10:00:00Z';
-  const alert = { rule: 'WITHDRAWAL_COLLECTED', subject: 'bob', at, text: 'Transfer 1, a withdrawal of 5.00 by bob, is collected' };
+  const alert = { rule: 'WITHDRAWAL_COLLECTED', subject: 'bob', at, transfer: '1' };
   const ended = (task: Partial<StatusProblem>) =>
     has_ended(alert, { alerts_checked_through: at, tasks: [row('MONEY_TO_SEND', task)] });
   assert.deepEqual([{ subject: '2' }, { subject: '1' }, { subject: '2', more: 3 }].map(ended), [true, false, false]);
@@ -57,23 +59,9 @@ test('A task that prevents every entry is an obstacle, but a margin alert that h
   assert.equal(obstacle('MARGIN_LOW'), undefined);
 });
 
-test('A remedy leads to a screen if the console can apply it, and investors get none', () => {
-  const remedy = 'Run `tally something`.';
-  assert.equal(remedy_of(row('DRIFT_OPEN', { remedy })).screen, 'money');
-  assert.doesNotMatch(remedy_of(row('DRIFT_OPEN', { remedy })).text ?? '', /tally/);
-  assert.deepEqual(remedy_of(row('NODE_LOST', { remedy })), { text: remedy });
-  assert.deepEqual(remedy_of(row('DRIFT_OPEN')), { text: undefined });
-});
-
-test('A cash task keeps its own remedy, without commands', () => {
-  const shown = (remedy: string) => remedy_of(row('CASH_MISSING', { remedy })).text ?? '';
-  assert.equal(
-    shown('If it is a fee, run `tally fact charge 25 --investor ann --data d`. Run `tally reconcile`.'),
-    'If it is a fee, book a charge of 25 for ann on the Money screen. Reconcile.',
-  );
-  assert.equal(shown('So run `tally investor deposit ann 7.42 --data d`.'), 'So record a deposit of 7.42 on the page of ann.');
-  assert.match(shown('So run `tally transfer confirm 3 1000005`.'), /transfers 3 and 1000005 as seen at the broker\.$/);
-  assert.match(shown('Run `tally something`.'), /^Compare/);
+test('An action of a later release is left out', () => {
+  const actions = ['RECONCILE', 'OF_A_LATER_RELEASE'].map((kind) => ({ kind, arguments: [] }));
+  assert.deepEqual(known_actions(actions), actions.slice(0, 1));
 });
 
 test('A missed entry is listed once, and only a pause is an obstacle to trading', () => {

@@ -1,8 +1,9 @@
 // The preview of a command's result, which the server computes on a copy of the account.
 import type { BookingPreview, InvestorPreview, PlanPreview } from '../api';
 import type { Problem } from '../wire';
+import { NoticeBody } from './notice';
 import { PlannedTrades } from './plan_preview';
-import { ServerText } from './server_text';
+import { ServerLines, ServerText } from './server_text';
 import { ErrorNotice } from './shown';
 
 export type Previewed = BookingPreview | InvestorPreview | PlanPreview;
@@ -22,13 +23,9 @@ export function Preview({ answer, problem }: { answer?: Previewed; problem?: Pro
         </p>
       ))}
       <p className="muted">Nothing is recorded yet. The result would be:</p>
-      <ul className="plain" aria-label="Preview">
-        {answer.lines.filter((line) => !line.startsWith('Next step: ')).map((line) => (
-          <li key={line}>
-            <ServerText of={line} />
-          </li>
-        ))}
-      </ul>
+      <section className="fields" aria-label="Preview">
+        {'notice' in answer ? <NoticeBody of={answer.notice} /> : <ServerLines of={answer.lines} />}
+      </section>
       {'investment' in answer && answer.investment && <PlannedTrades of={answer.investment} />}
     </>
   );

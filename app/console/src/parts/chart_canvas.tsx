@@ -15,9 +15,9 @@ import {
 } from 'chart.js';
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
 import type { ChartData } from '../chart_data';
-import { capitalized } from '../rules';
 import { at_ms, moment, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
+import { summary_of } from '../wire';
 import './charts.css';
 import { Empty, Loading, ErrorNotice } from './shown';
 
@@ -173,7 +173,7 @@ export function Charted<Data extends { stale: boolean }>({
   children: (data: Data) => ReactNode;
 }): JSX.Element {
   if (!data && problem)
-    return problem.status >= 502 ? <Empty>The chart is unavailable: {problem.detail}</Empty> : <ErrorNotice problem={problem} />;
+    return problem.status >= 502 ? <Empty>The chart is unavailable: {summary_of(problem)}</Empty> : <ErrorNotice problem={problem} />;
   if (!data) return computing ? <Empty>The chart is being computed from the history. It will appear here.</Empty> : <Loading />;
   return (
     <>
@@ -181,7 +181,7 @@ export function Charted<Data extends { stale: boolean }>({
       {computing && <p className="muted">The chart is being updated.</p>}
       {(problem || data.stale) && (
         <p className="loss">
-          The chart is out of date. {capitalized(problem?.detail ?? 'The leader or the broker is unreachable.')}
+          The chart is out of date. {problem ? summary_of(problem) : 'The leader or the broker is unreachable.'}
         </p>
       )}
     </>

@@ -1,14 +1,12 @@
 // A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
-import { useId, type ReactNode } from 'react';
+import { useContext, useId, useState, type ReactNode } from 'react';
+import type { Outcome } from '../notices';
 import { command, useRequest, type Command, type RequestState } from '../request';
 import type { Previewed, PreviewRequest } from './booking_preview';
 import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
-import { useSubscriptionTitles } from './investor_name';
-import { ServerLines, ServerText } from './server_text';
-
-/** `said` holds the sentences that describe the outcome, and `remarks` holds warnings and notes. */
-export type Outcome = { said: string[]; remarks: string[] };
+import { NoticeBody, ResultActions } from './notice';
+import { ServerLines } from './server_text';
 
 export function CommandDialog({
   title,
@@ -33,15 +31,18 @@ export function CommandDialog({
   close: () => void;
   children?: ReactNode;
 }): JSX.Element {
-  const { answer } = request;
-  useSubscriptionTitles(); // so that they are loaded when the result arrives
-  const lines = answer && [...(done ? [done] : []), ...answer.remarks, ...answer.said];
+  const notice = request.answer?.notice;
+  const Actions = useContext(ResultActions);
+  const [next_dialog, open_next] = useState<JSX.Element>();
+  if (next_dialog) return next_dialog;
   return (
     <Dialog title={title} close={close}>
-      {lines ? (
+      {notice ? (
         <div className="fields" role="status">
-          <ServerLines of={lines.length ? lines : ['Done']} />
+          <ServerLines of={[done ?? (notice.summary ? '' : 'Done')]} />
+          <NoticeBody of={notice} />
           {afterwards}
+          <Actions of={notice.actions} open={open_next} close={close} />
           <button className="main" onClick={close}>
             Close
           </button>
@@ -61,8 +62,7 @@ type QuestionProps = { title: string; question: string; sends: Command; close: (
 export function ConfirmCommand({ title, question, sends, close }: QuestionProps): JSX.Element {
   const request = useRequest((key) => command(sends, key));
   const send = (): void => void request.run();
-  const summary = <ServerText of={question} />;
-  return <CommandDialog title={title} summary={summary} confirm="Confirm" request={request} send={send} close={close} />;
+  return <CommandDialog title={title} summary={question} confirm="Confirm" request={request} send={send} close={close} />;
 }
 
 type FieldProps = { value: string; set: (value: string) => void; children: ReactNode };

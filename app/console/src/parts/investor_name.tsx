@@ -11,12 +11,13 @@ export const useNames = () => useContext(Names);
 const Titles = createContext({ title_of: names_of([]), add_users: (_count: number): void => undefined });
 
 /** An account may have thousands of subscriptions, so they are watched only while a component uses their titles. */
-export function useSubscriptionTitles(): (subscription: string) => string {
+export function useSubscriptionTitles(needed = true): (subscription: string) => string {
   const { title_of, add_users } = useContext(Titles);
   useEffect(() => {
+    if (!needed) return undefined;
     add_users(1);
     return () => add_users(-1);
-  }, [add_users]);
+  }, [add_users, needed]);
   return title_of;
 }
 

@@ -1,24 +1,17 @@
-// A sentence from the server, in the console's words.
-import { dialog_text } from '../dialog_text';
+// A sentence from the server, with its dates formatted.
 import { capitalized, sentence } from '../rules';
 import { DatedText } from './calendar';
-import { useNames, useSubscriptionTitles } from './investor_name';
 
-export function ServerText({ of }: { of: string }): JSX.Element {
-  const text = capitalized(dialog_text(of, useNames(), useSubscriptionTitles()));
-  return <DatedText of={/[:?!]$/.test(text) ? text : sentence(text)} />;
-}
+export const ServerText = ({ of }: { of: string }): JSX.Element => (
+  <DatedText of={capitalized(/[:?!]$/.test(of) ? of : sentence(of))} />
+);
 
-export function ServerLines({ of, className }: { of: string[]; className?: string }): JSX.Element {
-  return (
-    <>
-      {of
-        .filter((line) => line && !line.startsWith('Next step: ')) // the row of the transfer has a button for it
-        .map((line, index) => (
-          <p key={index} className={className}>
-            <ServerText of={line} />
-          </p>
-        ))}
-    </>
-  );
-}
+export const ServerLines = ({ of, className }: { of: string[]; className?: string }): JSX.Element => (
+  <>
+    {of.filter(Boolean).map((line, index) => (
+      <p key={index} className={className}>
+        <ServerText of={line} />
+      </p>
+    ))}
+  </>
+);

@@ -1,8 +1,12 @@
 // The shared placeholders of a screen without data: loading, error, disconnected and empty.
 import type { ReactNode } from 'react';
+import { action_rows } from '../codes';
+import { known_actions, notice_of } from '../notices';
+import { to, useRoute } from '../route';
 import type { Watch } from '../watch';
 import type { Problem } from '../wire';
-import { ServerText } from './server_text';
+import { DatedText } from './calendar';
+import { NoticeDetails } from './notice';
 
 const no_data = 'The connection to the server is down. The data will load as soon as the page reconnects.';
 
@@ -54,15 +58,24 @@ export const Loading = (): JSX.Element => (
   </div>
 );
 
-/** A denial starts with its rule code and a colon, which are left out. */
-function without_code({ detail, rule }: Problem): string {
-  const code_at = rule ? detail.indexOf(`${rule}: `) : -1;
-  return code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
+export function ErrorNotice({ problem }: { problem: Problem }): JSX.Element {
+  const notice = problem.notice ?? notice_of(problem.detail);
+  const shown = useRoute().screen || 'now';
+  const links = known_actions(notice.actions).map(({ kind }) => action_rows[kind]);
+  return (
+    <div className="refused" role="alert">
+      {problem.status === 503 && problem.kind === 'again' && <strong>Temporarily unavailable. </strong>}
+      <DatedText of={notice.summary} />
+      <NoticeDetails of={notice} />
+      {links
+        .filter(({ screen }) => screen && screen !== shown)
+        .map(({ label, screen }) => (
+          <div key={screen} className="row">
+            <a className="button" href={to(screen)}>
+              {label}
+            </a>
+          </div>
+        ))}
+    </div>
+  );
 }
-
-export const ErrorNotice = ({ problem }: { problem: Problem }): JSX.Element => (
-  <div className="refused" role="alert">
-    <strong>{problem.status === 503 && problem.kind === 'again' ? 'Temporarily unavailable' : problem.title}.</strong>{' '}
-    <ServerText of={without_code(problem)} />
-  </div>
-);

@@ -7,7 +7,7 @@ import { useRoute } from '../route';
 import { sentence } from '../rules';
 import { Dialog } from './dialog';
 import { EntryLink } from './entry_link';
-import { ServerLines } from './server_text';
+import { NoticeBody } from './notice';
 import { ErrorNotice } from './shown';
 
 export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null {
@@ -58,7 +58,7 @@ const waiting_text = (count: number): string =>
 
 const CommandResults = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
   <div role="status">
-    <ServerLines of={by.flatMap(({ answer }) => (answer ? [...answer.said, ...answer.remarks] : []))} />
+    {by.map(({ answer }) => answer && <NoticeBody key={answer.key} of={answer.notice} />)}
   </div>
 );
 

@@ -1,6 +1,7 @@
 // The dialog that adds a product to the account's configuration.
 import { useState } from 'react';
 import type { ConfigResult, NewProduct, ProductSetup } from '../api';
+import { outcome_of } from '../notices';
 import { base_version, reload_notice } from '../configuration';
 import { CommandDialog, TextField } from '../parts/command_dialog';
 import { NumberField, useNumber, usePercentage } from '../parts/number_field';
@@ -24,7 +25,7 @@ export function AddProduct({ setup: { broker_completes, products }, changed, clo
     if (Number(positions_max) <= products.length)
       notes.push(`The limit on open positions is ${positions_max}. To hold more products at once, raise it under Risk and P&L`);
     changed();
-    return { said: notes, remarks: [] };
+    return outcome_of('', notes);
   });
   const body = {
     product: name.trim(),

@@ -1,9 +1,7 @@
 // The Alerts screen: open alerts, the phone's setup, and the account's full alert history.
 import { is_operator, useMe } from '../me';
-import { alert_text } from '../names';
 import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
-import { useNames } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
@@ -17,7 +15,6 @@ export function Alerts(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const recent = useWatch('alerts').rows;
-  const name_of = useNames();
   const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
   const alerts = usePaged('alerts', filters.params);
   return (
@@ -51,7 +48,7 @@ export function Alerts(): JSX.Element {
                   cell: (row) => (
                     <>
                       <Ended of={[row]} />
-                      {alert_text(row.text, name_of)}
+                      {row.summary}
                     </>
                   ),
                   grow: true,

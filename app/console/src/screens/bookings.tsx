@@ -1,13 +1,12 @@
-// A table of fee payments and of allocated facts (dividends, splits and the like). It shows one fact for all investors, or all
-// facts for one investor.
+// How a fact, such as a dividend or a split, was allocated to the investors.
 import type { BookingRow } from '../api';
 import { sign } from '../decimal';
-import { fee_kinds, kind_title } from '../fact_forms';
+import { fee_kinds } from '../fact_forms';
 import { AccountDay } from '../parts/calendar';
 import { Money, Quantity } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
 import { Paged, usePaged } from '../parts/paged';
-import { Table, type Column } from '../parts/table';
+import { Table } from '../parts/table';
 
 const amount = (of: string, currency: string): JSX.Element => (
   <Money of={sign(of) === 0 ? undefined : of} with_sign currency={currency} />
@@ -20,14 +19,10 @@ const Change = ({ of: row }: { of: BookingRow }): JSX.Element => (
   </>
 );
 
-export function Bookings({ of, empty }: { of: { fact: string } | { investor: string }; empty: string }): JSX.Element {
-  const bookings = usePaged('bookings', of, 'fact' in of ? 100 : 20);
-  const subject: Column<BookingRow> =
-    'fact' in of
-      ? { head: 'Investor', cell: (row) => <InvestorName of={row.investor} />, grow: true }
-      : { head: 'Kind', cell: (row) => `${kind_title(row.kind)} ${row.product}`, grow: true };
+export function Bookings({ fact }: { fact: string }): JSX.Element {
+  const bookings = usePaged('bookings', { fact }, 100);
   return (
-    <Paged of={bookings} empty={empty}>
+    <Paged of={bookings} empty="It has no recent allocation.">
       {({ rows, all }) => (
         <Table
           label="Bookings"
@@ -36,8 +31,8 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
           id={(row) => row.cursor}
           columns={[
             { head: 'Date', cell: (row) => <AccountDay at={row.at} /> },
-            subject,
-            ...('fact' in of ? [{ head: 'Subscription', cell: (row: BookingRow) => row.subscription, wide: true }] : []),
+            { head: 'Investor', cell: (row) => <InvestorName of={row.investor} />, grow: true },
+            { head: 'Subscription', cell: (row) => row.subscription, wide: true },
             { head: 'Position change', cell: (row) => <Change of={row} />, figure: true, wide: true },
             { head: 'Tax', cell: (row) => amount(row.tax, row.currency), figure: true, wide: true },
             {

@@ -64,7 +64,7 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
     return (
       <>
         <p>
-          The closing has started, and continues if you leave this dialog. <ServerText of={`It is waiting: ${pending}`} />
+          The closing has started, and continues if you leave this dialog. <ServerText of={pending} />
         </p>
         <p>When it ends, the overview lists the payout as money to send.</p>
       </>

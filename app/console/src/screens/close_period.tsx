@@ -1,8 +1,9 @@
 // The dialog that closes a period and seals its statements.
 import { useContext, useState } from 'react';
 import type { ClosedSeal, PeriodToClose } from '../api';
+import { outcome_of, type Outcome } from '../notices';
 import { AccountZone } from '../parts/calendar';
-import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { WhenLoaded } from '../parts/shown';
 import { is_closable, next_periods, period_title, skipped_months } from '../periods';
 import { post_to_account, useRequest } from '../request';
@@ -37,7 +38,7 @@ export function ClosePeriod({ close }: { close: () => void }): JSX.Element {
     const { seal, repeated } = await post_to_account<ClosedSeal>('/periods', body, key);
     const closed = `${period_title(seal.period)} ${repeated ? 'was already' : 'is'} closed`;
     const remarks = seal.note === body.note ? [] : [`Every statement has this note: ${seal.note}`];
-    return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks };
+    return outcome_of(`${closed}. Send this root hash to all investors in one message: ${seal.root}.`, remarks);
   });
   const unpaid = pending_tasks(useCondition()).find(({ code }) => code === 'FEES_UNPAID');
   const [debtor, collect_from] = useState<string>();

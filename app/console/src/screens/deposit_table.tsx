@@ -1,6 +1,8 @@
 // The dialog that books a table of deposits: a file, its preview, and then all rows or none.
 import { useState } from 'react';
 import type { DepositTable } from '../api';
+import { action_rows } from '../codes';
+import { known_actions } from '../notices';
 import { post_to_account, useRequest } from '../request';
 import { CheckField } from '../parts/command_dialog';
 import { CsvField } from '../parts/csv_field';
@@ -12,8 +14,6 @@ import { ErrorNotice } from '../parts/shown';
 type Upload = { csv: string; another: boolean; day_first?: boolean; dry_run?: boolean };
 
 const example = 'investor,amount,date,reference\nAnn Lee,200,2026-03-02,March\nbob,150.50,2026-03-03';
-
-const flag_advice = / If they are other .*--another| Pass --time .*month-first/g; // the dialog has its own controls
 
 const send_table = (key: string, upload: Upload): Promise<DepositTable> => post_to_account('/deposit-tables', upload, key);
 
@@ -49,13 +49,14 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
             choose={(csv) => show({ csv, another: false })}
           />
           {preview.answer && <Deposits of={preview.answer} />}
-          {problem && <ErrorNotice problem={{ ...problem, detail: problem.detail.replace(flag_advice, '') }} />}
-          {problem?.detail.includes('ambiguous date') && (
-            <>
-              <button onClick={() => show({ ...upload, day_first: true })}>The day comes first</button>
-              <button onClick={() => show({ ...upload, day_first: false })}>The month comes first</button>
-            </>
-          )}
+          {problem && <ErrorNotice problem={problem} />}
+          {known_actions(problem?.notice?.actions)
+            .filter(({ kind }) => kind === 'DAY_FIRST' || kind === 'MONTH_FIRST')
+            .map(({ kind }) => (
+              <button key={kind} onClick={() => show({ ...upload, day_first: kind === 'DAY_FIRST' })}>
+                {action_rows[kind].label}
+              </button>
+            ))}
           {(is_duplicate || upload.another) && (
             <CheckField on={upload.another} set={(another) => show({ ...upload, another })}>
               These are other payments than those that are booked already

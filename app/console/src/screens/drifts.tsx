@@ -4,13 +4,30 @@ import type { DriftRow as Drift, ReconciliationReport } from '../api';
 import { differences_of, no_differences } from '../differences';
 import { post_to_account, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
+import { CommandDialog } from '../parts/command_dialog';
 import { Currency, MoneyPlaces } from '../parts/figures';
-import { ServerLines } from '../parts/server_text';
+import { NoticeBody } from '../parts/notice';
 import { ErrorNotice } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { AssignDrift, drift_text } from './assign_drift';
+
+const reconcile = (key: string): Promise<ReconciliationReport> => post_to_account('/reconciliations', {}, key);
+
+export function Reconcile({ close }: { close: () => void }): JSX.Element {
+  const request = useRequest(reconcile);
+  return (
+    <CommandDialog
+      title="Reconcile"
+      summary="Compare the books with the broker’s cash and positions now?"
+      confirm={request.busy ? 'Waiting for the broker…' : 'Reconcile'}
+      request={request}
+      send={() => void request.run()}
+      close={close}
+    />
+  );
+}
 
 export function Reconciliation(): JSX.Element {
   const me = useMe();
@@ -19,7 +36,7 @@ export function Reconciliation(): JSX.Element {
   const overview = useWatch('').row;
   const places = useContext(MoneyPlaces);
   const differences = overview ? differences_of(overview, places) : [];
-  const compare = useRequest((key) => post_to_account<ReconciliationReport>('/reconciliations', {}, key));
+  const compare = useRequest(reconcile);
   const open = drifts.rows.filter((drift) => drift.open);
   // Discard the displayed result once the list of breaks contradicts it, even if another console or reconciliation changed the
   // list.
@@ -52,9 +69,7 @@ export function Reconciliation(): JSX.Element {
         )}
       </div>
       {compare.problem && <ErrorNotice problem={compare.problem} />}
-      <div role="status">
-        <ServerLines of={compare.answer?.lines ?? []} className="lead" />
-      </div>
+      <div role="status">{compare.answer && <NoticeBody of={compare.answer.notice} />}</div>
       {open.length > 0 && <Drifts open={open} />}
     </section>
   );

@@ -2,13 +2,14 @@
 // one's allocation to investors, and the dialogs that book and reverse them.
 import { useState } from 'react';
 import type { FactKind, FactListRow, FactToBook } from '../api';
+import type { Outcome } from '../notices';
 import { WhenLoaded } from '../parts/shown';
 import { post_to_account, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { is_operator, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { AccountDay, DatedText } from '../parts/calendar';
-import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
 import { InvestorField } from '../parts/name_fields';
 import { NumberField } from '../parts/number_field';
 import { Paged, type Page } from '../parts/paged';
@@ -26,7 +27,7 @@ export function Facts({ facts }: { facts: Page<FactListRow> }): JSX.Element {
     <>
       <p className="lead muted">
         Dividends, interest, charges, splits and expiries are allocated to the investors who held the position at their effective
-        time. To book a whole file, use <code>tally fact import</code>.
+        time.
       </p>
       <Paged of={facts} empty="Nothing has been booked yet.">
         {({ rows, all }) => (
@@ -61,7 +62,7 @@ export function Facts({ facts }: { facts: Page<FactListRow> }): JSX.Element {
 export function Fact({ facts: { watch }, number }: { facts: Page<FactListRow>; number: string }): JSX.Element {
   const rows = watch.rows.filter((row) => row.number === number);
   return (
-    <WhenLoaded watch={{ ...watch, rows }} empty={`Fact ${number} is not among the recent ones. See tally fact show.`}>
+    <WhenLoaded watch={{ ...watch, rows }} empty={`Fact ${number} is not among the recent ones.`}>
       {() => rows[0] && <FactPage of={rows[0]} />}
     </WhenLoaded>
   );
@@ -85,7 +86,7 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
         Fact {row.number} is {row.status}, effective <DatedText of={row.fact.effective_at} />
         {row.details && <DatedText of={`: ${row.details}`} />}.
       </p>
-      <Bookings of={{ fact: row.number }} empty="It has no recent allocation. See tally fact show for older ones." />
+      <Bookings fact={row.number} />
       {reversing && (
         <ReverseBooking
           of={{ kind: 'fact', number: row.number, title: title_of(row) }}

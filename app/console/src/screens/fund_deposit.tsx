@@ -8,7 +8,7 @@ import { useWatch } from '../watch';
 
 export const fund_label = 'Fund on paper';
 
-export const fundable_deposit = (transfers: TransferRow[], investor: string): TransferRow | undefined =>
+const fundable_deposit = (transfers: TransferRow[], investor: string): TransferRow | undefined =>
   transfers.find((row) => row.investor === investor && row.paper_payer);
 
 export function FundDeposit({ of: deposit, close }: { of: TransferRow; close: () => void }): JSX.Element {

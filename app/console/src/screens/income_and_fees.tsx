@@ -22,24 +22,30 @@ export function ReinvestIncome({ plan, when, close }: ReinvestProps): JSX.Elemen
   );
 }
 
-export function CollectFees({ of: investor, close }: { of: string; close: () => void }): JSX.Element {
+type CollectProps = { of?: string; plan?: string; close: () => void };
+
+/** Without `of`, it collects from all investors, or from those of `plan`. */
+export function CollectFees({ of: investor = '', plan, close }: CollectProps): JSX.Element {
   const name = useNames()(investor);
   const [from_all, set_from_all] = useState(true);
   const collect = useRequest((key, scope: object) => command({ message: 'CollectFees', ...scope }, key));
-  const scope = from_all ? {} : { investor };
+  const scope = from_all ? { plan } : { investor };
+  const everybody = plan ? `all investors of the plan ${plan}` : 'all investors';
   return (
     <CommandDialog
       title="Collect fees"
-      summary={`Sell just enough at market prices to pay the fees of ${from_all ? 'all investors' : name}?`}
+      summary={`Sell just enough at market prices to pay the fees of ${from_all ? everybody : name}?`}
       preview={{ path: '/fee-collections/preview', body: scope }}
       confirm="Confirm sales"
       request={collect}
       send={() => void collect.run(scope)}
       close={close}
     >
-      <CheckField on={from_all} set={set_from_all}>
-        Collect from all investors, not only from {name}
-      </CheckField>
+      {investor && (
+        <CheckField on={from_all} set={set_from_all}>
+          Collect from all investors, not only from {name}
+        </CheckField>
+      )}
     </CommandDialog>
   );
 }

@@ -2,6 +2,7 @@
 // bear another investor's negative balance.
 import { useState } from 'react';
 import type { ConfigResult, ProtectionView } from '../api';
+import { outcome_of } from '../notices';
 import { base_version, reload_notice } from '../configuration';
 import { percent } from '../decimal';
 import { is_operator, useMe } from '../me';
@@ -136,7 +137,7 @@ function EditGuarantor({ of: view, close }: Props): JSX.Element {
   const [name, set_name] = useState(view.guarantor ?? '');
   const set = useRequest(async (key, investor: string) => {
     const body = { investor: investor || undefined, base: await base_version(key) };
-    return { said: (await post_to_account<ConfigResult>('/guarantor', body, key)).notes, remarks: [] };
+    return outcome_of('', (await post_to_account<ConfigResult>('/guarantor', body, key)).notes);
   });
   const effect = name ? `A shortfall is held back from ${name} first.` : 'All investors share a shortfall.';
   return (

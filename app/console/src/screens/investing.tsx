@@ -1,35 +1,16 @@
 // Components for an investor's plan (model portfolio): choosing it, rebalancing to it, and keeping a deposit as cash instead.
 import { useState } from 'react';
 import type { InvestorRow, PlanRow } from '../api';
-import { percent, sign } from '../decimal';
 import { is_operator, useMe } from '../me';
 import { CheckField, ChoiceField, CommandDialog } from '../parts/command_dialog';
-import { Money } from '../parts/figures';
 import { useNames } from '../parts/investor_name';
 import { plan_text } from '../plan_parts';
 import { command, useRequest } from '../request';
 import { useRoute } from '../route';
-import type { RebalanceScope } from '../tasks';
 import { useWatch } from '../watch';
 
 const useInvestor = (investor: string): InvestorRow | undefined =>
   useWatch('investors').rows.find((row) => row.investor === investor);
-
-export function InvestedLine({ investor }: { investor: string }): JSX.Element | null {
-  const row = useInvestor(investor);
-  if (!row) return null;
-  return (
-    <p className="invested muted">
-      {row.plan && `Plan ${row.plan}${row.differs_from_plan ? ' (differs from it until a rebalance)' : ''}: `}
-      <Money of={row.invested} /> invested{row.invested_share && ` (${percent(row.invested_share, 0)})`}
-      {sign(row.awaiting_investment) > 0 && (
-        <>
-          , and <Money of={row.awaiting_investment} /> waiting
-        </>
-      )}
-    </p>
-  );
-}
 
 type PlanFieldProps = { plans: PlanRow[]; value: string | undefined; set: (plan: string) => void };
 
@@ -92,6 +73,8 @@ function FollowPlan({ investor, plans, present, close }: FollowProps): JSX.Eleme
     </CommandDialog>
   );
 }
+
+export type RebalanceScope = { investor: string } | { plan: string };
 
 export function Rebalance({ of: scope, close }: { of: RebalanceScope; close: () => void }): JSX.Element {
   const name_of = useNames();

@@ -10,7 +10,6 @@ import { ServerText } from '../parts/server_text';
 import { ErrorNotice } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
-import { capitalized, sentence } from '../rules';
 import { holding_source, source_label } from '../sources';
 import { useCondition } from '../status';
 import { moment } from '../time';
@@ -18,8 +17,8 @@ import { useWatch } from '../watch';
 
 const direction_of = (row: PositionMismatch): string => ['short', 'flat', 'long'][Number(row.source_direction) + 1] ?? '';
 
-const reason_of = ({ reason, expires_at }: PositionMismatch): string =>
-  sentence(capitalized(reason)) + (expires_at ? ` The entry expires on ${moment(expires_at)}.` : '');
+const reason_of = ({ summary, expires_at }: PositionMismatch): string =>
+  summary + (expires_at ? ` The entry expires on ${moment(expires_at)}.` : '');
 
 export const can_enter_late = (row: PositionMismatch): boolean =>
   row.status === 'missed' && direction_of(row) !== 'flat' && !['INACTIVE', 'PRODUCT_ENDED'].includes(row.rule);

@@ -1,13 +1,13 @@
 // The editor of a backtest's configuration. It starts from an example or an earlier run, and lists the available input files.
 import { useEffect, useMemo, useState } from 'react';
-import type { RunChoices, RunDetail } from '../api';
+import type { Run, RunChoices, RunDetail } from '../api';
 import { request, useFetched } from '../request';
 import { is_operator, useMe } from '../me';
 import { CodeEditor, type LineError } from '../parts/code_editor';
 import { Empty, Loading, ErrorNotice } from '../parts/shown';
 import { navigate, to, useRoute } from '../route';
-import type { Problem } from '../wire';
-import { without_paths, useStart } from './run_parts';
+import { summary_of, type Problem } from '../wire';
+import { useStart } from './run_parts';
 
 export function NewBacktest(): JSX.Element {
   const me = useMe();
@@ -16,16 +16,19 @@ export function NewBacktest(): JSX.Element {
   const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const [config, set_config] = useState<string>();
   const [copy_problem, set_copy_problem] = useState<Problem>();
-  const [earlier_error, set_earlier_error] = useState(''); // the error of the run from which this one was copied
+  const [failure, set_failure] = useState<Run>(); // the failed run from which this one was copied
   const start = useStart('backtests');
-  const errors = useMemo(() => errors_in(start.problem?.detail ?? earlier_error), [start.problem, earlier_error]);
+  const errors = useMemo((): LineError[] => {
+    const [line, message = ''] = start.problem ? [start.problem.line, summary_of(start.problem)] : [failure?.line, failure?.outcome];
+    return line ? [{ line, message }] : [];
+  }, [start.problem, failure]);
   const example = choices?.configs.find(({ text }) => text === config);
 
   useEffect(() => {
     if (copied_run_id)
       request<RunDetail>('GET', `/runs/${encodeURIComponent(copied_run_id)}`).then(({ run, asked }) => {
         set_config(asked.config ?? '');
-        if (run.state === 'failed') set_earlier_error(without_paths(run.outcome));
+        if (run.state === 'failed') set_failure(run);
       }, set_copy_problem);
   }, [copied_run_id]);
   useEffect(() => {
@@ -53,7 +56,7 @@ export function NewBacktest(): JSX.Element {
             {start.busy ? 'Starting…' : 'Start'}
           </button>
         </header>
-        {start.problem ? <ErrorNotice problem={start.problem} /> : earlier_error && <p className="refused">{earlier_error}</p>}
+        {start.problem ? <ErrorNotice problem={start.problem} /> : failure && <p className="refused">{failure.outcome}</p>}
       </div>
       <div className="two write">
         <CodeEditor label="Configuration (YAML)" text={config} change={set_config} errors={errors} />
@@ -75,11 +78,6 @@ export function NewBacktest(): JSX.Element {
       </div>
     </>
   );
-}
-
-function errors_in(text: string): LineError[] {
-  const [, line, message] = /line[: ](\d+):(?:\d+:)? *(.+)/i.exec(text) ?? [];
-  return message ? [{ line: Number(line), message }] : [];
 }
 
 function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX.Element {

@@ -2,9 +2,10 @@
 // that exists.
 import { useState, type FormEvent } from 'react';
 import type { TransferRow, UserChange } from '../api';
+import type { Outcome } from '../notices';
 import { post_to_account, request, useRequest } from '../request';
 import type { Previewed } from '../parts/booking_preview';
-import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
 import { ErrorNotice } from '../parts/shown';

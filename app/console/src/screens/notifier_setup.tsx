@@ -1,6 +1,8 @@
 // The card that sets up the phone and the dead man's switch. The server never returns their secrets.
 import { useState } from 'react';
 import type { ConfigResult, NotifierSummary } from '../api';
+import { outcome_of } from '../notices';
+import { sentence } from '../rules';
 import { account_path, base_version } from '../configuration';
 import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Polled } from '../parts/shown';
@@ -62,7 +64,7 @@ function SetupDialog({ purpose, close }: { purpose: Purpose; close: () => void }
   const save = useRequest(async (key, fields: { service: string; secret: string; recipient: string }) => {
     const { outcome, notes } = await post_to_account<ConfigResult>('/notifier', { ...fields, base: await base_version(key) }, key);
     const result = outcome === 'requested' ? 'A second operator must approve the change' : 'Saved';
-    return { said: [purpose.tested, result, ...notes], remarks: [] };
+    return outcome_of(`${sentence(purpose.tested)} ${result}.`, notes);
   });
   const choose = (id: string): void => {
     set_service(purpose.services.find((one) => one.id === id) ?? service);

@@ -3,11 +3,10 @@ import { useContext } from 'react';
 import type { AlertRow, Overview } from '../api';
 import { sign } from '../decimal';
 import { differences_of, no_differences } from '../differences';
-import { alert_text } from '../names';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
 import { Gain, Money, MoneyPlaces, Price, Quantity, Percentage } from '../parts/figures';
-import { InvestorName, useNames } from '../parts/investor_name';
+import { InvestorName, useNames, useSubscriptionTitles } from '../parts/investor_name';
 import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { OpenPositions } from '../parts/trades';
@@ -264,10 +263,8 @@ function OpenOrders(): JSX.Element {
   );
 }
 
-const names_subject = ({ text, subject }: AlertRow): boolean =>
-  text.startsWith(subject) || text.split(/[\s,:]+/).includes(subject);
-
 function Alerts(): JSX.Element {
+  const title_of = useSubscriptionTitles();
   const name_of = useNames();
   const alerts = useWatch('alerts');
   return (
@@ -288,8 +285,8 @@ function Alerts(): JSX.Element {
                   <When at={first.at} date seconds={false} entry={first.offset} />
                   <span>
                     <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
-                    {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
-                    {alert_text(first.text, name_of).replace(/\. Its root hash is \w+|[:\s]+$/g, '')}
+                    {first.summary}{' '}
+                    <span className="muted">{subjects.map((id) => (name_of(id) === id ? title_of(id) : name_of(id))).join(', ')}</span>
                   </span>
                 </li>
               ))}

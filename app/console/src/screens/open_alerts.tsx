@@ -2,9 +2,9 @@
 import { command, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { useHasEnded } from '../parts/alert_ended';
+import { DatedText } from '../parts/calendar';
 import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
-import { capitalized, sentence } from '../rules';
 import { moment } from '../time';
 import { useWatch } from '../watch';
 
@@ -20,12 +20,12 @@ export function OpenAlerts(): JSX.Element | null {
     <section className="open-alerts">
       <h2>Critical alerts</h2>
       <ul className="plain transfers">
-        {rows.map(({ rule, subject, text, at: raised, count }) => (
+        {rows.map(({ rule, subject, summary, at: raised, count }) => (
           <li key={`${rule} ${subject}`}>
             <div>
-              {sentence(capitalized(text))}
+              <DatedText of={summary} />
               <p className="muted">
-                {rule} {subject}, {count === '1' ? '' : `${count} times, last `}on {moment(raised)}
+                Raised {count === '1' ? '' : `${count} times, last `}on {moment(raised)}
               </p>
             </div>
             <div className="row">

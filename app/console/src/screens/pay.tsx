@@ -1,11 +1,12 @@
 // Dialogs for deposits and withdrawals, and the amount dialog that they share with capital.tsx.
 import { useState, type ReactNode } from 'react';
 import type { CommandTold, StatementRow } from '../api';
+import { outcome_of, type Outcome } from '../notices';
 import { compare, sign } from '../decimal';
 import { InvestorName, useNames } from '../parts/investor_name';
 import { post_to_account, usePayment, type RequestState } from '../request';
 import { is_operator, useMe } from '../me';
-import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
@@ -30,7 +31,7 @@ function AnnouncedDeposits({ investor, children }: { investor: string; children:
   );
 }
 
-export function DepositDialog({ investor, close }: { investor: string; close: () => void }): JSX.Element {
+export function DepositDialog({ investor, amount: initial, close }: { investor: string; amount?: string; close: () => void }): JSX.Element {
   const me = useMe();
   const name = useNames()(investor);
   const [reference, set_reference] = useState('');
@@ -40,7 +41,7 @@ export function DepositDialog({ investor, close }: { investor: string; close: ()
   const pay = usePayment((key, send, amount: string): Promise<Outcome> =>
     is_operator(me)
       ? send({ ...deposit, investor, amount }, keep.keeps)
-      : post_to_account<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
+      : post_to_account<object>('/deposits', { amount, reference }, key).then(() => outcome_of()),
   );
   return is_operator(me) ? (
     <AmountDialog
@@ -52,6 +53,7 @@ export function DepositDialog({ investor, close }: { investor: string; close: ()
         </>
       )}
       confirm="Confirm deposit"
+      initial={initial}
       done="Deposit recorded."
       pay={pay}
       close={close}
@@ -173,6 +175,7 @@ export function AmountDialog({
   title,
   summary,
   confirm,
+  initial,
   done,
   pay,
   close,
@@ -183,13 +186,14 @@ export function AmountDialog({
   // The text of the confirmation step, or empty while another field is incomplete.
   summary: (amount: JSX.Element, value: string) => ReactNode;
   confirm: string;
+  initial?: string;
   done: string; // shown above the server's own description of the outcome
   pay: RequestState<Outcome, [string]>;
   close: () => void;
   option?: (value?: string) => ReactNode; // a last field, which depends on the amount
   children: ReactNode;
 }): JSX.Element {
-  const amount = useAmount();
+  const amount = useAmount(initial);
   const { value } = amount;
   return (
     <CommandDialog

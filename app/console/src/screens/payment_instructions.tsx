@@ -1,6 +1,7 @@
 // The manager's instructions for making a deposit. They are always shown as plain text.
 import { useState } from 'react';
 import type { ConfigResult, PaymentInstructions } from '../api';
+import { outcome_of } from '../notices';
 import { base_version, account_path } from '../configuration';
 import { CommandDialog } from '../parts/command_dialog';
 import { Polled } from '../parts/shown';
@@ -27,7 +28,7 @@ export function EditPaymentInstructions({ close }: { close: () => void }): JSX.E
       { text, base: await base_version(key) },
       key,
     );
-    return { said: [outcome === 'requested' ? 'A second operator must approve the change' : 'Saved'], remarks: notes };
+    return outcome_of(outcome === 'requested' ? 'A second operator must approve the change.' : 'Saved.', notes);
   });
   const text = typed?.trim();
   const question = text ? `Show this to every investor?\n\n${text}` : 'Remove the payment instructions?';

@@ -1,4 +1,4 @@
-// The buttons of a plan, and the dialogs that create, edit and remove one, or collect its fees.
+// The buttons of a plan, and the dialogs that create, edit and remove one.
 import { useState } from 'react';
 import type { CommandTold, PlanRow } from '../api';
 import { is_operator, useMe } from '../me';
@@ -9,7 +9,7 @@ import { PlanBacktestButton } from '../parts/plan_backtest';
 import { draft_of, empty_draft } from '../plan_parts';
 import { post_to_account, command, useRequest } from '../request';
 import { useRoute } from '../route';
-import { useReinvestSetting } from './income_and_fees';
+import { CollectFees, useReinvestSetting } from './income_and_fees';
 import { Rebalance } from './investing';
 import { usePartsEditor } from './plan_editor';
 
@@ -34,28 +34,13 @@ export function PlanButtons({ of: plan, dialogs: { open, close } }: { of: PlanRo
       {investors.length > 0 ? (
         <>
           <button onClick={() => open(<Rebalance of={{ plan: name }} close={close} />)}>Rebalance…</button>
-          <button onClick={() => open(<CollectPlanFees plan={name} close={close} />)}>Collect fees…</button>
+          <button onClick={() => open(<CollectFees plan={name} close={close} />)}>Collect fees…</button>
         </>
       ) : (
         <button onClick={() => open(<RemovePlan name={name} close={close} />)}>Remove…</button>
       )}
       <PlanBacktestButton plan={name} />
     </div>
-  );
-}
-
-function CollectPlanFees({ plan, close }: { plan: string; close: () => void }): JSX.Element {
-  const collect = useRequest((key) => command({ message: 'CollectFees', plan }, key));
-  return (
-    <CommandDialog
-      title="Collect fees"
-      summary={`Sell just enough at market prices to pay the fees of all investors of the plan ${plan}?`}
-      preview={{ path: '/fee-collections/preview', body: { plan } }}
-      confirm="Confirm sales"
-      request={collect}
-      send={() => void collect.run()}
-      close={close}
-    />
   );
 }
 

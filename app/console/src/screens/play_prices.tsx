@@ -1,10 +1,12 @@
 // The dialog that plays the price files to a paper account whose clock follows its bars.
 import { useState } from 'react';
 import type { Run, RunDetail } from '../api';
+import { outcome_of, type Outcome } from '../notices';
 import { day_end } from '../configuration';
-import { CommandDialog, type Outcome } from '../parts/command_dialog';
+import { CommandDialog } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { post_to_account, request, useRequest } from '../request';
+import { sentence } from '../rules';
 import { utc_day } from '../time';
 import { has_finished } from './run_parts';
 
@@ -15,7 +17,7 @@ async function play(key: string, last_day: string): Promise<Outcome> {
     run = (await request<RunDetail>('GET', `/runs/${run.id}`)).run;
   }
   if (run.state !== 'done') throw { title: 'Playback failed', status: 400, detail: run.outcome };
-  return { said: [run.outcome], remarks: [] };
+  return outcome_of(sentence(run.outcome));
 }
 
 export function PlayPrices({ close }: { close: () => void }): JSX.Element {

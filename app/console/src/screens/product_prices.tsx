@@ -1,6 +1,7 @@
 // The dialog that stores a product's price file, from an upload or from the broker's history.
 import { useEffect, useRef, useState } from 'react';
 import type { ConfiguredProduct, PriceFileSummary } from '../api';
+import { outcome_of } from '../notices';
 import { base_version, day_start } from '../configuration';
 import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
@@ -80,7 +81,7 @@ export function ProductPrices({ of: { product, prices }, has_broker, changed, cl
     const content = uploads ? file! : await broker_prices(product, timeframe, day_start(from)!, progress);
     const stored = await upload_prices(key, product, content, { ...options, base: await base_version(key) });
     changed();
-    return { said: [], remarks: [`${product} now has ${price_range(stored.prices!)}`, ...stored.notes] };
+    return outcome_of(`${product} now has ${price_range(stored.prices!)}.`, stored.notes);
   });
   const origin = uploads ? file?.name : timeframe && from && `the broker’s bars of ${timeframe} since ${utc_day(from)}`;
   return (

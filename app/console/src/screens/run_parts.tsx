@@ -49,10 +49,6 @@ export const RunStatus = ({ of: run }: { of: Run }): JSX.Element => (
   </span>
 );
 
-/** Removes the server's file paths from a configuration error, and keeps the line number. */
-export const without_paths = (outcome: string): string =>
-  outcome.replace(/^.*\/backtest\.yaml:(\d+):\d+:/, 'Line $1:').replace(/\S*\/runs\/\d+\/inputs\//g, '');
-
 const duration_text = ({ began_at, ended_at }: Run): string | undefined =>
   began_at &&
   ended_at &&

@@ -1,8 +1,7 @@
 // Deposits, withdrawals and changes that wait for an operator, and the policy on approval by a second operator.
 import { useState } from 'react';
 import type { RecentBooking, TransferPolicy, TransferRow } from '../api';
-import { with_names } from '../names';
-import { InvestorName, useNames } from '../parts/investor_name';
+import { InvestorName } from '../parts/investor_name';
 import { WhenLoaded } from '../parts/shown';
 import { command, usePayment, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
@@ -65,7 +64,7 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
   );
 }
 
-export const step_labels: Record<Step, string> = {
+const step_labels: Record<Step, string> = {
   approve: 'Approve',
   send: 'Mark as sent',
   confirm: 'Seen at the broker',
@@ -100,7 +99,6 @@ type ListProps = { rows: TransferRow[]; brief?: boolean; bookings?: RecentBookin
 
 /** A transfer whose booking is among `bookings` can be undone from its row. */
 export function TransferList({ rows, brief, bookings = [] }: ListProps): JSX.Element {
-  const name_of = useNames();
   const me = useMe();
   const { at } = useRoute();
   const [open_step, set_open_step] = useState<{ transfer: TransferRow; step: Step }>();
@@ -116,7 +114,7 @@ export function TransferList({ rows, brief, bookings = [] }: ListProps): JSX.Ele
         {ordered.map((transfer) => (
           <li key={transfer.number} className={transfer.open ? '' : 'muted'}>
             <div>
-              <strong title={`Transfer ${transfer.number}`}>{capitalized(with_names(transfer.description, name_of))}</strong>
+              <strong>{capitalized(transfer.description)}</strong>
               <p className="muted">{brief ? status_text(transfer) : <Progress of={transfer} />}</p>
               <SupplementLink of={transfer} />
             </div>
@@ -154,11 +152,14 @@ const explanations: Record<Step, string> = {
   cancel: 'Nothing has been booked for this transfer, so no money moves.',
 };
 
-export function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step; close: () => void }): JSX.Element {
+type StepProps = { transfer: TransferRow; step: Step; amount?: string; close: () => void };
+
+/** `amount` is what has arrived, if that is known to differ from the announcement. */
+export function TakeStep({ transfer, step, amount = transfer.amount, close }: StepProps): JSX.Element {
   const me = useMe();
-  const description = with_names(transfer.description, useNames());
+  const { description } = transfer;
   const [note, set_note] = useState('');
-  const arrived = useAmount(transfer.amount);
+  const arrived = useAmount(amount);
   const keep = useKeepCash(transfer.investor);
   const message = step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer';
   const request = usePayment((_key, send, fields: object) =>

@@ -1,12 +1,12 @@
 // The recent bookings of all kinds, and the dialog that reverses one.
 import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
-import { with_names } from '../names';
+import type { Outcome } from '../notices';
 import { useNames } from '../parts/investor_name';
 import { post_to_account, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
-import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { CommandDialog, TextField } from '../parts/command_dialog';
 import { DateField } from '../parts/date_field';
 import { InvestorField } from '../parts/name_fields';
 import { Paged, usePaged } from '../parts/paged';
@@ -16,6 +16,11 @@ import { capitalized } from '../rules';
 import { ms_of } from '../time';
 import { useWatch } from '../watch';
 import { CorrectOpening } from './correct_opening';
+
+const is_payment_kind = (kind: BookingKind): boolean => kind === 'deposit' || kind === 'withdrawal';
+
+/** A payment shows no number, because its transfer has a different one. */
+const booking_label = ({ kind, number }: RecentBooking): string => capitalized(is_payment_kind(kind) ? kind : `${kind} ${number}`);
 
 export function RecentBookings(): JSX.Element {
   const me = useMe();
@@ -46,8 +51,8 @@ export function RecentBookings(): JSX.Element {
             id={(row) => `${row.kind} ${row.number}`}
             columns={[
               { head: 'Date', cell: (row) => <AccountDay at={row.at} />, wide: true },
-              { head: 'Booking', cell: (row) => `${capitalized(row.kind)} ${row.number}` },
-              { head: 'Details', cell: (row) => with_names(row.title, name_of), grow: true },
+              { head: 'Booking', cell: booking_label },
+              { head: 'Details', cell: (row) => row.title, grow: true },
               { head: 'Reversal', cell: action },
             ]}
             export_columns={[
@@ -74,12 +79,12 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
   const [date, set_date] = useState('');
   const reverse = useRequest((key, sent: object) => post_to_account<Outcome>('/reversals', sent, key));
   const body = { kind, number: Number(number), reason: reason.trim(), ...(to && { to }), ...(date && { date }) };
-  const is_payment = kind === 'deposit' || kind === 'withdrawal';
+  const is_payment = is_payment_kind(kind);
   const rebooking_text = to || date ? `, and book it${to && ` to ${name_of(to)}`}${date && ` with the value date ${date}`}` : '';
   return (
     <CommandDialog
       title={`${verb} ${kind}`}
-      summary={body.reason && `${verb} this ${kind} (${with_names(title, name_of)})${rebooking_text}?`}
+      summary={body.reason && `${verb} this ${kind} (${title})${rebooking_text}?`}
       preview={{ path: '/reversals/preview', body }}
       confirm="Confirm"
       request={reverse}

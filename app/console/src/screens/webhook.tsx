@@ -107,7 +107,7 @@ const Result = ({ of: row }: { of: SignalDelivery }): JSX.Element => (
   <>
     <span className={is_lost(row) ? 'loss' : ''}>{outcomes[row.outcome]}</span> {row.product}
     {row.direction !== undefined && ` ${direction_text(row.direction)}`}
-    {row.reason && <div className="muted">{row.reason.replace(/^(denied \w+: |\$\.)/, '')}</div>}
+    {row.summary && <div className="muted">{row.summary}</div>}
   </>
 );
 
