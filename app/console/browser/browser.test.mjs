@@ -71,7 +71,8 @@ test(
     await eventually(async () => {
       const summary = world.json('statement', 'ann').investors[0];
       const seen = new Set(await figures(page));
-      const wanted = [summary.virtual_capital, summary.deposits, ...summary.subscriptions.map((one) => one.virtual_capital)];
+      const positions = summary.subscriptions.map((one) => one.position.replace('-', '')).filter(Number);
+      const wanted = [summary.virtual_capital, summary.deposits, ...positions];
       const missing = wanted.filter((one) => !seen.has(one));
       return missing.length ? `${missing} of ${wanted} is not on the page, which shows ${[...seen]}` : '';
     }, 'ann');

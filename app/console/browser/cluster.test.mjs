@@ -60,7 +60,7 @@ test('When the leader dies, an investor sees their actors move, and can continue
   cluster.run('investor', 'deposit', 'ann', '777', '--data', follower);
   await offer.click();
   await at_leader.waitForURL(`${cluster.url(follower)}#/demo/investors/ann`);
-  await header_shows(at_leader, /^Up to date Data age/);
+  await header_shows(at_leader, /^Up to date$/);
   await at_leader.locator('.large', { hasText: '10,777.00' }).waitFor();
 });
 
@@ -77,14 +77,14 @@ test('A standby node draws the leader and each lag, and forwards a crash test', 
 test('Without a quorum no role sees a healthy account, and an operator can still log in', limit, async () => {
   const survivor = cluster.leader();
   const pages = [await cluster.page(survivor, 'ann'), await cluster.page(survivor, 'pat')];
-  for (const page of pages) await header_shows(page, /^Up to date /);
+  for (const page of pages) await header_shows(page, /^Up to date$/);
 
   for (const node of cluster.others(survivor)) await cluster.crash(node);
   const operator = await cluster.page(survivor, 'ada');
   pages.push(operator);
   for (const page of pages) {
     await banner(page, 'No leader.');
-    await header_shows(page, /^No leader .*Data age \d+ s$/);
+    await header_shows(page, page === operator ? /^No leader .*Data age \d+ s$/ : /^No leader$/);
     await shows(page.locator('header .mode'), /^paper$/i);
   }
   await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
@@ -103,7 +103,7 @@ test('Without a quorum no role sees a healthy account, and an operator can still
 
   await cluster.healthy();
   await shows(operator.locator('main'), /has seen no price/); // the report was requested again
-  for (const page of pages) await header_shows(page, /^Up to date /);
+  for (const page of pages) await header_shows(page, /^Up to date$/);
 });
 
 test('A lost broker connection is shown to an investor, and raises an alert that an operator acknowledges', limit, async () => {

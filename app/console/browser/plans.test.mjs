@@ -20,6 +20,7 @@ function play() {
   world.tally('reconcile');
 }
 
+const bar_time = (minute) => new Date(Date.UTC(2024, 0, 2, 0, minute)).toISOString();
 const statement = (investor) => world.json('statement', investor).investors[0];
 const position = (product) => Number(statement('lea-roth').subscriptions.find((line) => line.product === product)?.position ?? 0);
 const finish = () => dialog.locator('[role=status] > button.main').click();
@@ -63,7 +64,7 @@ test('One dialog adds, invests and invites an investor, and a retry adds nobody 
   await page.route('**/demo/investors', (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await page.route('**/invitation', (route) => route.abort(), { times: 1 });
   await press(dialog, 'Confirm deposit');
-  await shows(dialog, /No response/);
+  await shows(dialog, /did not respond/);
   await press(dialog, 'Confirm deposit');
   await fill(dialog, { Username: 'ann' });
   await press(dialog, 'Create invitation');
@@ -79,7 +80,7 @@ test('One dialog adds, invests and invites an investor, and a retry adds nobody 
   const own = await world.blank_page(link, phone);
   await fill(own, { 'New password': password });
   await press(own, 'Set password');
-  await shows(own.locator('.invested'), /^Plan main: [\d,.]+ invested \([89]\d %\)$/);
+  await shows(own.locator('.invested'), /Follows the plan main/);
   await own.getByRole('img', { name: /^Equity curve/ }).waitFor();
   assert.ok((await own.evaluate(() => document.documentElement.scrollHeight)) <= 1600);
   await audit(own);
@@ -143,7 +144,7 @@ test('Editing a plan refuses bad weights, lists the affected investors, and take
   await visit(page, 'now');
   await press(page.locator('[data-code=PLAN_DIFFERS]'), 'Rebalance…');
   await press(dialog, 'Confirm rebalance');
-  await shows(dialog.getByRole('status'), /The overview shows any delay/);
+  await shows(dialog.getByRole('status'), /^Rebalancing Lea Roth/);
   await finish();
   const bought = position('BTC-USD');
   await play_until(() => position('SPY') < held && position('BTC-USD') > bought, 'the rebalance is incomplete');
@@ -236,12 +237,11 @@ test('The tasks for idle income and unpaid fees each show their trades first', l
   await play_until(() => held() > bought, 'the reinvestment');
   const reinvested = held();
   world.tally('fee', 'set', '--investor', 'max-dorn', '--performance', '0.5', '--to', 'manager');
-  world.tally('fact', 'dividend', 'SPY', '25', '--yes');
-  play();
-  world.tally('plan', 'reinvest', 'all');
-  await play_until(() => held() > reinvested, 'the second reinvestment');
+  // A price gain brings no cash for its fee, unlike a dividend.
+  const bars = `${world.folder}/gain.csv`;
+  writeFileSync(bars, `time,open,high,low,close,volume\n${[0, 1].map((minute) => `${bar_time(minutes + minute)},490,490,490,490,50000\n`).join('')}`);
+  world.tally('play', '--bars', `SPY=${bars}`);
   world.tally('fee', 'charge');
-  const invested = held();
   await decide('Collect fees…', /Sell SPY/, true);
-  await play_until(() => held() < invested, 'the sale for the fee');
+  await play_until(() => held() < reinvested, 'the sale for the fee');
 });

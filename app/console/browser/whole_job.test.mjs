@@ -100,7 +100,7 @@ test('A manager takes a new account from its first product to its first month en
   await strategy.play_prices(manager, '2024-01-26');
   await shows(equity(investor), /^10,030\.00/);
   await visit(investor, 'investors?show=performance');
-  await shows(investor.getByRole('region', { name: 'Allocation' }), /ACME 1,545\.00 15\.4 %/);
+  await shows(investor.getByRole('region', { name: 'Holdings' }), /ACME .* Weight 15\.4 % Value 1,545\.00/);
   await shows(
     investor.getByRole('table', { name: 'Open positions' }),
     /ACME trend Long 15 .* 101\.00 103\.00 \+30\.00 \+1\.98 % 95\.95 no order/,
@@ -126,7 +126,7 @@ test('A manager takes a new account from its first product to its first month en
 
   await strategy.play_prices(manager, '2024-02-05');
   await visit(investor, 'investors?show=activity');
-  await shows(investor.getByRole('table', { name: 'Bookings' }), /29 Jan 2024 Dividend ACME/);
+  await shows(investor.getByRole('table', { name: 'Dividends, fees and corporate actions' }), /Dividend ACME/);
   await visit(manager, 'now');
   await task(manager, 'PERIOD_TO_CLOSE').getByRole('link').click();
   await confirm(manager, {});
