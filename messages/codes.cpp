@@ -33,8 +33,8 @@ constexpr ProblemAlert no_alert{ProblemAlert::Kind::none}, own_alert{ProblemAler
 constexpr RefusalRow no_refusal = CodeRow{}.refusal;
 
 constexpr std::string_view exit_by_hand =
-    "See {SEE_ORDERS}. The node keeps retrying, also after a cancel. Exit at the broker only while it refuses the node's "
-    "orders or tallyd is stopped, and never while an order is open or in doubt. The status then shows how to assign that trade.";
+    "Exit at the broker only while it refuses the node's orders or the node is stopped, and never while an order is open or in "
+    "doubt. The status then shows how to assign that trade. The node keeps retrying, also after a cancel. See {SEE_ORDERS}.";
 constexpr std::string_view set_the_clock =
     "Check this machine's date, and turn on its time service with `timedatectl set-ntp true`.";
 constexpr std::string_view no_current_rate = "Entries in a foreign currency are denied without a current rate.";

@@ -22,7 +22,7 @@ constexpr auto allowed = [] {
 void refuse_foreign_characters(std::string_view text) {
   for (unsigned char c : text)
     if (!allowed[c])
-      throw NameError("'" + std::string(text) + "' is not a valid name. Use only letters from A to Z, digits and the signs ._:/@-, " +
+      throw NameError("'" + std::string(text) + "' is not a valid name. Use letters from A to Z, digits, dots and hyphens, " +
                       "without spaces");
 }
 

@@ -86,9 +86,10 @@ void add_drawdown_limit(const InvestmentPlan& plan, const RiskState& risk, std::
   for (const PlanPart& part : plan.parts) invested += part.weight;
   if (*risk.limits.drawdown_max >= std::min(invested, Ratio::whole(1))) return;
   found.push_back(
-      {fmt::format("The plan {} only holds its products, but the account halts when its drawdown exceeds "
-                   "drawdownMax={}. A falling market would then stop the purchases of deposits and rebalances",
-                   plan.name.text(), risk.limits.drawdown_max->text()),
+      {fmt::format("The plan {} only holds its products, but the account halts when its drawdown exceeds {} % "
+                   "(`drawdownMax={}`), so a falling market would stop the purchases of deposits and rebalances",
+                   plan.name.text(), Ratio::from_units(risk.limits.drawdown_max->units() * 100).text(),
+                   risk.limits.drawdown_max->text()),
        phrase("To keep investing, {}. That limit applies to the whole account", suggest(ActionKind::SET_LIMIT, "drawdownMax", 1)),
        false});
 }

@@ -82,8 +82,9 @@ std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
 }  // namespace
 
 Phrase HealthProblem::remedy_phrase() const {
-  Phrase words = either(remedy, plain_remedy.empty() && actions.empty() ? remedy : plain_remedy);
-  words.actions = actions;
+  const bool has_plain_form = !plain_remedy.empty() || !actions.empty();
+  Phrase words = either(remedy, has_plain_form ? plain_remedy : remedy);
+  words.actions = has_plain_form || remedy.empty() ? actions : remedy_for(code, subject).actions;
   return words;
 }
 

@@ -49,6 +49,13 @@ Phrase pending_text(const CashView& cash, const PendingTransfer& transfer) {
   return either(phrase("transfer {} (a {})", transfer.number, payment), "the " + payment);
 }
 
+// An action that the console offers, although the text does not recommend it.
+Phrase button(ActionKind kind, const auto&... arguments) {
+  Phrase offered;
+  offered.actions = mention(kind, arguments...).actions;
+  return offered;
+}
+
 Phrase otherwise_see(const char* section) { return in_terminal(phrase(" Otherwise see docs/operations.md#{}.", section)); }
 
 // A transfer is overdue after transit_working_days, or after account.cashTransitMs if that is configured.
@@ -192,7 +199,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
                     suggest(CONFIRM_ANOTHER, number));
   } else if (transfer.is_recorded_deposit() && !is_ambiguous) {
     text = phrase("{} has not arrived since {}.", name, local_date_text(cash.treasury, transfer.requested_at));
-    remedy = "Ask the investor.";
+    remedy = "Ask the investor." + button(CONFIRM_TRANSFER, number);
   } else if (posts_by_itself) {
     text = phrase("{} was sent on {}, but the broker's balance does not show it.", name, local_date_text(cash.treasury, since));
   }
@@ -202,6 +209,7 @@ void add_transfer_task(const CashView& cash, const Transfer& transfer, const Pen
   if (is_late || (is_announced && is_ambiguous)) remedy += phrase(" If it will not arrive, {}.", cancel_step());
   if (is_ambiguous && cash.range.match == BalanceMatch::none && cash.treasury.drifts.empty() && compared != fee_candidate)
     remedy += phrase(" Also book what only the broker's statement lists{}.", in_terminal(" (see docs/operations.md#cash-drift)"));
+  if (is_announced) remedy += button(CANCEL_TRANSFER, number);
   HealthProblem task = problem_of(Code::TRANSFER_OPEN, std::move(text), number, std::move(remedy));
   task.is_early = !has_arrived && !is_ambiguous && !may_be_duplicate && !is_overdue(cash, since);
   tasks.add(std::move(task));
@@ -341,7 +349,8 @@ Phrase cash_drift_remedy(const CashView& cash, std::uint64_t number, const Unass
     const CashCheck& check = cash.treasury.cash_check;
     if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
       return phrase("This may be a transfer in transit, so do not assign it. When the broker shows it, {}.", suggest(RECONCILE));
-    if (Phrase specific = transfer_remedy(cash, drift); !specific.empty()) return specific;
+    if (Phrase specific = transfer_remedy(cash, drift); !specific.empty())
+      return specific + button(ASSIGN_DRIFT, number, cash_drift_owner(cash.treasury, drift), "booked by the broker");
     if (!cash.range.confirmed.empty())
       remedy = "If the broker does not show a transfer that you have confirmed, wait for it, and assign nothing. " + remedy;
     if (!cash.range.pending.empty())  // a transfer may have been posted before it was recorded

@@ -178,6 +178,13 @@ class PlanDryRun {
   }
   const TreasuryState& treasury() { return state<Treasury>(account_); }
   void note(const std::string& text, const auto& name) { names_by_note_[text].emplace(name.text()); }
+  // A subscription that the command would create has no name that the reader knows.
+  void note(const std::string& text, SubscriptionId name) {
+    const auto added = treasury().subscription_index.find(name);
+    if (initial_treasury_.subscription_index.contains(name) || added == treasury().subscription_index.end())
+      return note(text, name.symbol());
+    note(text, treasury().subscriptions[added->second].product);
+  }
 
   void schedule(const Deadline& deadline) {
     const EntityKind kind = deadline.target.kind;

@@ -149,9 +149,9 @@ void add_idle_holding_tasks(ShardReading& reading, const TreasuryState& treasury
     tasks.add(Code::HELD_PART_IDLE, investor.text(),
               phrase("{} is not invested in {}. A held part gets no signal, so it does not enter by itself.",
                      task_amount(treasury, parts.first), first_names(parts.second)),
-              (plan_of(treasury, investor)
-                   ? offer("To invest it", REBALANCE, investor) + " " + offer("To buy only one part", ENTER, parts.second.front())
-                   : offer("To buy one part", ENTER, parts.second.front())) +
+              (plan_of(treasury, investor) ? phrase("To invest it, {}. {}", suggest(REBALANCE, investor),
+                                                    offer("To buy only one part", ENTER, parts.second.front()))
+                                           : phrase("To buy one part, {}.", suggest(ENTER, parts.second.front()))) +
                   " If it should stay cash, deactivate the subscription.");
 }
 

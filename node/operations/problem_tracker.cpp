@@ -35,9 +35,13 @@ template <class Row, class Key>
 void bound_each_code(std::vector<Row>& rows, Key Row::*code) {
   std::map<Key, std::size_t> totals, kept;
   for (const Row& row : rows) ++totals[row.*code];
-  for (Row& row : rows)
-    if (++kept[row.*code] == rows_per_code_max && totals[row.*code] > rows_per_code_max)
-      row.text += " (and " + std::to_string(totals[row.*code] - rows_per_code_max) + " more)";
+  for (Row& row : rows) {
+    if (++kept[row.*code] != rows_per_code_max || totals[row.*code] <= rows_per_code_max) continue;
+    const std::string more = " (and " + std::to_string(totals[row.*code] - rows_per_code_max) + " more)";
+    row.text += more;
+    if constexpr (std::same_as<Row, HealthProblem>)
+      if (!row.plain_text.empty()) row.plain_text += more;
+  }
   kept.clear();
   std::erase_if(rows, [&](const Row& row) { return ++kept[row.*code] > rows_per_code_max; });
 }

@@ -27,7 +27,9 @@ class TaskList {
 
   void append_to(std::vector<HealthProblem>& tasks) const {
     for (HealthProblem task : tasks_) {
-      if (task.more > 0) task.text += " (and " + std::to_string(task.more) + " more)";
+      const std::string more = task.more > 0 ? " (and " + std::to_string(task.more) + " more)" : "";
+      task.text += more;
+      if (!task.plain_text.empty()) task.plain_text += more;
       tasks.push_back(std::move(task));
     }
   }

@@ -3,7 +3,7 @@
 
 #include "actors/transfers/transfers.hpp"
 #include "node/core/phrase.hpp"
-#include "node/operations/answers/state_after.hpp"
+#include "node/operations/money_for_people.hpp"
 
 namespace tally {
 

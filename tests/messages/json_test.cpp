@@ -119,7 +119,7 @@ TEST_CASE("What is wrong with a message is said with its path") {
        "$.stop_loss_ratio: '0.0000000001' has too many decimal places"},
       {signal(signal_fields + R"(,"stop_loss_ratio":"9223372037")"), "$.stop_loss_ratio: number out of range in parse"},
       {signal(R"("key":"k","source":"s","product":"BTC USD","direction":1)"),
-       "$.product: 'BTC USD' is not a valid name. Use only letters from A to Z, digits and the signs ._:/@-, without spaces"},
+       "$.product: 'BTC USD' is not a valid name. Use letters from A to Z, digits, dots and hyphens, without spaces"},
       {signal(R"("key":"k k","source":"s","product":"p","direction":1)"),
        "$.key: the id contains a space or a character that is not printable ASCII"},
       {signal(R"("key":")" + std::string(56, 'k') + R"(","source":"s","product":"p","direction":1)"),

@@ -62,8 +62,10 @@ void add_change_warnings(const DataDirectory& data, const Bundle& base, const Bu
     if (name == bundled_profile || !before || before->file == item.file) continue;
     const std::filesystem::path path = local_file(data, name);
     if (const auto local = BundleItem::read(path, name, item.file.kind); local && local->file.hash != item.file.hash)
-      notes.push_back(fmt::format("Note: {} is not rewritten, and differs from the new version. See tally config show {}",
-                                  path.string(), name));
+      notes.push_back(
+          fmt::format("Note: the node's copy of {0} is not rewritten, and differs from the new version. Compare {1} with `tally "
+                      "config show {0}`",
+                      name, path.string()));
   }
 }
 
@@ -71,8 +73,9 @@ void add_approval_notes(const ConfigResult& result, const BundleLog& log, std::v
   if (result.needs_approval && result.changes.size() > 1)
     notes.emplace_back("Note: all of these changes wait for the approval, and a rejection drops them all.");
   if (result.outcome == ConfigOutcome::unchanged && log.requested() && log.approval == TransferStatus::requested)
-    notes.push_back(fmt::format("Note: version {} still waits for another operator to run: tally transfer approve {}",
-                                log.requested()->record.version, log.requested()->record.transfer));
+    notes.push_back(
+        fmt::format("Note: version {} still waits for another operator's approval. They can run `tally transfer approve {}`",
+                    log.requested()->record.version, log.requested()->record.transfer));
 }
 
 BundleRecorded signed_by_requester(BundleRecorded record, const json::object& request) {

@@ -128,6 +128,8 @@ void add_reversal_lines(const BookingReversed& reversed, AnswerLines& lines) {
   if (kind == BookingKind::fact) return;
   lines.push_back(either("Reversed " + booking_name(reversed.booking) + ": " + reversed.title,
                          phrase("The {} ({}) is undone", shape::enumerator_name(kind), reversed.title)));
+  if (kind == BookingKind::withdrawal && reversed.rebooked_to.empty())
+    lines.push_back(either("", phrase("The money stays cash until you {}", mention(REBALANCE, reversed.investor))));
   if (reversed.drift)
     lines.push_back(either("The drift is open again under a new number. See tally drift list", "The break is open again"));
   if (reversed.drift && reversed.drift->kind == DriftKind::position)
@@ -236,7 +238,11 @@ std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer
   std::erase_if(transfers, [&](const auto& line) {  // a plain deposit or withdrawal needs no mention of its transfer
     return line.second->is_automatic() && line.second->reference.empty() && !std::holds_alternative<AdvanceTransfer>(command);
   });
-  for (const auto& [number, transfer] : transfers) add_transfer_lines(*transfer, lines);
+  for (const auto& [number, transfer] : transfers) {
+    const bool is_said = !lines.empty() && transfer->status == TransferStatus::reversed;
+    add_transfer_lines(*transfer, lines);
+    if (is_said) lines.back().prominence = Prominence::detail;
+  }
   if (!is_fact) return lines;
   if (facts.empty() && transfers.empty())
     lines.push_back("This is already recorded, so nothing was changed" + in_terminal(". See tally fact list"));

@@ -165,11 +165,6 @@ Lines investor_balance_lines(InvestorId investor, const CommandAnswer& answer, N
 
 }  // namespace
 
-std::string money_for_people(Money amount) {
-  const bool whole_cents = amount.units() % one_cent.units() == 0;
-  return money_text(amount, whole_cents ? one_cent : Money{});
-}
-
 std::string money_sentence(const InvestorStatement& investor, const std::string& currency) {
   return money_sentence(investor, currency, one_cent);
 }

@@ -3,12 +3,10 @@
 
 #include "node/account/access/node_access.hpp"
 #include "node/core/phrase.hpp"
+#include "node/operations/money_for_people.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {
-
-// money_text for an amount whose currency unit is not known: "20,000.00", "-0.001". Fractions of a cent are not rounded.
-std::string money_for_people(Money amount);
 
 // One sentence per notable event of the response. Does not read the journal.
 std::vector<Phrase> outcome_phrases(const Message& message, const CommandAnswer& answer);

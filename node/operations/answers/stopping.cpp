@@ -85,8 +85,8 @@ Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
       }
   if (std::ranges::any_of(flattened.positions, [](const auto& position) { return position.second.is_held_part; }))
     flattened.remarks.emplace_back(
-        "A held part gets no next signal. Once it is sold, buy it again with `tally investor rebalance` or `tally subscription "
-        "enter`.");
+        "A held part gets no next signal, so only a rebalance or a late entry buys it again. Use `tally investor rebalance` or "
+        "`tally subscription enter`.");
   return flattened;
 }
 

@@ -301,9 +301,9 @@ TEST_CASE("An invalid user is refused with an explanation") {
   };
   const std::vector<Row> rows = {
       {"", Role::auditor, "", valid_password, "username must not be empty"},
-      {"b a", Role::auditor, "", valid_password, "outside"},
+      {"b a", Role::auditor, "", valid_password, "without spaces"},
       {"cyd", Role::investor, "", valid_password, "requires the name of the investor"},
-      {"cyd", Role::provider, "a b", valid_password, "outside"},
+      {"cyd", Role::provider, "a b", valid_password, "without spaces"},
       {"cyd", Role::auditor, "bea", valid_password, "cannot be limited to one investor"},
       {"cyd", Role::operator_, "", std::nullopt, "must have a password"},
       {"cyd", Role::auditor, "", "1234567", "at least 8"},
