@@ -62,8 +62,11 @@ void complete_weights(PortfolioWeights& values, const InvestmentPlan& plan, Mone
   };
   for (std::size_t i = 0; i < values.parts.size(); ++i) {
     PartWeight& part = values.parts[i];
-    if (const auto share = money_ratio(part.value + part.reserved.value, values.equity - values.outside.value))
-      values.drift = std::max(values.drift.value_or(Ratio{}), abs(*share - plan.parts[i].weight));
+    if (const auto share = money_ratio(part.value + part.reserved.value, values.equity - values.outside.value)) {
+      part.drift = *share - plan.parts[i].weight;
+      values.drift = std::max(values.drift.value_or(Ratio{}), abs(*part.drift));
+    }
+    part.with_reserve = money_ratio(part.value + part.reserved.value, values.equity);
     weigh(part);
     weigh(part.reserved);
   }

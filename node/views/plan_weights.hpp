@@ -13,10 +13,12 @@ struct ActualWeight {
 };
 BOOST_DESCRIBE_STRUCT(ActualWeight, (), (value, weight))
 
-struct PartWeight : ActualWeight {  // the market value of its positions
-  ActualWeight reserved{};          // the rest of a source's capital, which waits for its signals
+struct PartWeight : ActualWeight {      // the market value of its positions
+  ActualWeight reserved{};              // the rest of a source's capital, which waits for its signals
+  std::optional<Ratio> with_reserve{};  // the weight of both
+  std::optional<Ratio> drift{};         // how far both are above the part's weight, leaving out the money outside the plan
 };
-BOOST_DESCRIBE_STRUCT(PartWeight, (ActualWeight), (reserved))
+BOOST_DESCRIBE_STRUCT(PartWeight, (ActualWeight), (reserved, with_reserve, drift))
 
 // `parts` with their reserves, `outside` and `cash` add up to the equity.
 struct PortfolioWeights {
@@ -26,7 +28,7 @@ struct PortfolioWeights {
   ActualWeight outside{};           // the equity of subscriptions that the plan does not list
   ActualWeight cash{};              // with unpaid income, and less unpaid fees
   Money idle_cash{};                // the paid cash beyond the plan's cash weight and the unpaid fees
-  std::optional<Ratio> drift{};     // the largest distance of a part, with its reserve, from its weight
+  std::optional<Ratio> drift{};     // the largest of the parts, without its sign
 };
 BOOST_DESCRIBE_STRUCT(PortfolioWeights, (), (equity, pnl, parts, outside, cash, idle_cash, drift))
 

@@ -22,6 +22,7 @@ TEST_CASE_METHOD(PlanClub, "A plan's weights follow the prices, for the plan and
   // Fay's SPY has risen from 60,000 to 66,000 of 106,000. The bounds allow for one share of 550, and for costs.
   CHECK(std::abs(number(weights, "/followers/0/parts/0/weight") - 66.0 / 106) < 0.006);
   CHECK(std::abs(number(weights, "/followers/0/drift") - (66.0 / 106 - 0.6)) < 0.006);
+  CHECK(std::abs(number(weights, "/followers/0/parts/1/drift") - (30.0 / 106 - 0.3)) < 0.006);
   CHECK(number(weights, "/followers/1/drift") < 0.006);
   CHECK(std::abs(number(weights, "/total/parts/0/weight") - 126.0 / 206) < 0.006);
   CHECK(std::abs(number(weights, "/total/parts/0/value") + number(weights, "/total/parts/1/value") +
@@ -64,4 +65,14 @@ TEST_CASE_METHOD(PlanClub, "After a change of plan, a product has one row, and i
        {"/products/0/value", "/products/1/value", "/cash", "/fees/equity", "/income/equity", "/rounding/equity"})
     sum += money(holdings, row);
   CHECK(sum == money(holdings, "/total/equity"));
+}
+
+TEST_CASE_METHOD(PlanClub, "Money outside the plan causes no drift") {
+  REQUIRE(post(ada, "commands?keep_cash=true", R"({"message":"DepositFunds","investor":"fay","amount":"100000"})").status == 200);
+  console.story.subscribe("fay-own", "fay", "trend", "SPY", "100000");
+  trade_at("500");
+  const boost::json::value total = row("plans/main/weights").at("total");
+  CHECK(std::abs(number(total, "/outside/weight") - 0.5) < 0.001);
+  CHECK(std::abs(number(total, "/parts/0/with_reserve") - 0.3) < 0.003);
+  CHECK(number(total, "/drift") < 0.006);
 }
