@@ -700,6 +700,7 @@ export interface FlattenTold {
   scope: string;
   positions: ClosedRow[];
   remarks: string[];
+  notice: Notice;
 }
 
 export interface FollowerWeights {
@@ -1227,6 +1228,8 @@ export interface PartWeight {
   value: Decimal;
   weight?: Decimal;
   reserved: ActualWeight;
+  with_reserve?: Decimal;
+  drift?: Decimal;
 }
 
 export interface PaymentInstructions {

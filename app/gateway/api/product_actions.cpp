@@ -116,8 +116,7 @@ HttpAnswer add_account_product(RequestContext& context) {
   const std::string profile = with_profile_item(config.profile_text(), "products", body.product, item);
   ConfigResult result = config.apply({{{bundled_profile, profile}}, "add " + body.product, body.dry_run.value_or(false)});
   if (!config.profile().feeds.empty())
-    result.notes.emplace_back(
-        "No feed supplies the new product's prices. To add it to a feed, run tally config apply on a node.");
+    result.notes.emplace_back("No feed supplies the new product's prices. Add it to a feed in the configuration on a node.");
   return json_response(result);
 }
 

@@ -88,8 +88,9 @@ struct FlattenTold {
   std::string scope;
   std::vector<ClosedRow> positions;
   std::vector<std::string> remarks;
+  Notice notice{};
 };
-BOOST_DESCRIBE_STRUCT(FlattenTold, (), (key, scope, positions, remarks))
+BOOST_DESCRIBE_STRUCT(FlattenTold, (), (key, scope, positions, remarks, notice))
 
 struct RearmTold {
   std::string scope;
@@ -213,6 +214,9 @@ FlattenTold close_positions(RequestContext& context, Symbol account, const Flatt
     return done;
   });
   FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
+  std::vector<Phrase> lines = remark_phrases(answer);
+  lines.insert(lines.end(), flattened.remarks.begin() + std::ssize(terminal_lines(lines)), flattened.remarks.end());
+  response.notice = notice_writer(context.mirrors, account, context.who).result(lines);
   for (const auto& [id, position] : flattened.positions)
     response.positions.push_back({id, position.product, position.held, position.left, is_closed(position)});
   return response;

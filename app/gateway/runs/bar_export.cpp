@@ -200,8 +200,9 @@ class BarExporter {
 
   void write(const ExportedSeries& one) const {
     if (series_.at(one.product).empty())
-      throw Failure(fmt::format("The prices of {} have no complete bar of {}. Use other prices, or another timeframe",
-                                one.product.text(), plan_.timeframe));
+      throw Failure(
+          fmt::format("The prices of {} have no complete bar of {}. Upload its prices under Products, or use another timeframe",
+                      one.product.text(), plan_.timeframe));
     std::string text = std::string(exported_bar_header) + '\n';
     for (const BarObserved& bar : series_.at(one.product)) text.append(exported_bar_row(bar)).append("\n");
     write_private_file_atomically(folder_ / one.file, text);

@@ -6,6 +6,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/gateway/reads/reader_text.hpp"
 #include "node/account/bundle/bundle_checks.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
@@ -98,7 +99,9 @@ ConfigResult ConfigSnapshot::apply(const ConfigEdit& edit) const {
   if (!context_.request.idempotency_key.empty()) request["key"] = context_.request.idempotency_key;
   if (edit.sets_up_alerts) request["sets_up_alerts"] = true;
   if (edit.dry_run) request["dry_run"] = true;
-  return config_view<ConfigResult>(context_.mirrors.journal().ask(request, account_));
+  auto result = config_view<ConfigResult>(context_.mirrors.journal().ask(request, account_));
+  for (std::string& note : result.notes) note = without_command_advice(note);
+  return result;
 }
 
 }  // namespace tally

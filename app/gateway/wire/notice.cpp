@@ -57,12 +57,16 @@ std::string NoticeWriter::named(std::string_view words) const {
       const DisplayName* name = find(words.front(), id);
       text += name ? std::string_view(name->text) : id;
       length = std::min(id.size() + 2, words.size());
+    } else if (words.front() == '\'' && (text.empty() || text.ends_with(' '))) {  // a quotation of what somebody typed
+      length = words.find_first_of(std::string{'\'', investor_mark, subscription_mark}, 1);
+      length = length != std::string::npos && words[length] == '\'' ? length + 1 : 1;
+      text += words.substr(0, length);
     } else if (std::isalnum(static_cast<unsigned char>(words.front())) != 0) {
       length = static_cast<std::size_t>(std::ranges::find_if_not(words, is_id_character) - words.begin());
       while (std::isalnum(static_cast<unsigned char>(words[length - 1])) == 0) --length;
       const std::string word = unmarked_word(words.substr(0, length));
       const bool is_spelled_out = words.substr(length).starts_with(" (" + word + ')');  // as in "ann (Ann Smith)"
-      const bool is_own_name = text.ends_with("plan ") || text.ends_with('\'');         // a plan's name, or a quotation
+      const bool is_own_name = text.ends_with("plan ");
       text += is_own_name ? words.substr(0, length) : word;
       length += is_spelled_out && !is_own_name ? word.size() + 3 : 0;
     } else {

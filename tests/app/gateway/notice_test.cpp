@@ -1,6 +1,7 @@
 // What a person reads of a result, a refusal or a task.
 #include "app/gateway/wire/notice.hpp"
 
+#include "node/core/health.hpp"
 #include "node/core/remedies.hpp"
 #include "tests/app/gateway/plan_club.hpp"
 #include "tests/support/terminal_text.hpp"
@@ -83,6 +84,7 @@ TEST_CASE("No response to a command shows terminal text") {
       {false, "reversals", R"({"kind":"deposit","number":77,"reason":"typo"})", 422},
       {true, "commands", R"({"message":"WithdrawFunds","investor":"fay","amount":"500000"})", 422},
       {true, "commands", R"({"message":"WithdrawFunds","investor":"fay","amount":"30000","immediate":true})", 200},
+      {false, "flatten", R"({"confirm":true})", 200},
       {false, "rearm", R"({"reason":""})", 400},
   };
   PlanClub club;
@@ -117,4 +119,22 @@ TEST_CASE("A remedy that needs a terminal is kept apart, and only for the staff"
 TEST_CASE("An id that is an ordinary word stays a word, and an investor learns no other name") {
   CHECK(writer_for(Role::operator_).text(phrase("fay will pay {}", InvestorId("will"))) == "Fay Lindqvist will pay Will Ode.");
   CHECK(writer_for(Role::investor, "will").named(Phrase(InvestorId("fay")).plain) == "fay");
+}
+
+TEST_CASE("A problem from a node of an earlier release gets the catalogue's actions") {
+  const HealthProblem old{.code = "ORDER_IN_DOUBT", .subject = "o-7", .remedy = "Run `tally broker resolve o-7`."};
+  const std::vector<SuggestedAction> actions = old.remedy_phrase().actions;
+  CHECK(std::ranges::count(actions, SuggestedAction{"RESOLVE_ORDER", {"o-7"}}) == 1);
+}
+
+TEST_CASE("The summary of an overdue exit warns against selling twice") {
+  const Notice notice =
+      writer_for(Role::operator_).task("EXIT_OVERDUE", "An exit is overdue.", remedy_for("EXIT_OVERDUE", "SPY"));
+  CHECK_THAT(notice.summary, Catch::Contains("never while an order is open"));
+}
+
+TEST_CASE("The refusal of a name quotes it unchanged, and says what is allowed") {
+  PlanClub club;
+  const HttpReply reply = club.command(club.ada, R"({"message":"DepositFunds","investor":"mary fay","amount":"1"})");
+  CHECK_THAT(notice_in(reply).summary, Catch::Contains("'mary fay'") && Catch::Contains("without spaces"));
 }
