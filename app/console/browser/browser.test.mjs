@@ -203,7 +203,7 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   assert.ok(await page.getByRole('button', { name: 'Confirm', exact: true }).isDisabled());
   await page.getByRole('button', { name: 'Back', exact: true }).click();
   await page.getByRole('button', { name: 'Review…' }).click();
-  await page.getByRole('list', { name: 'Preview' }).getByText('Reversed the deposit of 690.00 by bob').waitFor();
+  await page.getByRole('region', { name: 'Preview' }).getByText(/^The deposit \(690\.00 by \w.*\) is undone/).waitFor();
   assert.notEqual(deposits(), before);
   await page.getByRole('button', { name: 'Confirm', exact: true }).click();
   await page.locator('dialog [role=status] > button.main').click();

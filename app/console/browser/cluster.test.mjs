@@ -43,8 +43,8 @@ test('When the leader dies, an investor sees their actors move, and can continue
   const at_follower = await cluster.page(follower, 'ann');
   await visit(at_leader, 'investors/ann');
   await visit(at_follower, 'actors');
-  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader ${old_leader} `));
-  await header_shows(at_leader, /^Up to date /);
+  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader ${old_leader}$`));
+  await header_shows(at_leader, /^Up to date$/);
   await actor_runs_on(at_follower, old_leader);
   const offer = at_leader.getByRole('link', { name: `Continue on node ${follower}` });
 
@@ -52,7 +52,7 @@ test('When the leader dies, an investor sees their actors move, and can continue
   await banner(at_leader, 'Node down.');
   await shows(at_leader.locator('header .mode'), /^paper$/i);
   await offer.waitFor();
-  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader [${cluster.others(old_leader).join('')}] `));
+  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader [${cluster.others(old_leader).join('')}]$`));
   await actor_runs_on(at_follower, cluster.leader(follower));
 
   await cluster.crash(old_leader, ['console']);
@@ -87,7 +87,7 @@ test('Without a quorum no role sees a healthy account, and an operator can still
     await header_shows(page, page === operator ? /^No leader .*Data age \d+ s$/ : /^No leader$/);
     await shows(page.locator('header .mode'), /^paper$/i);
   }
-  await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
+  await operator.locator('.open-alerts [data-code=NO_LEADER]').waitFor();
   assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Up to date|Trading is enabled|actors are running/i);
   await visit(operator, 'cluster');
   await shows(operator.getByRole('figure'), /^No leader (.*Unreachable Lag unknown){2}/);
@@ -103,7 +103,7 @@ test('Without a quorum no role sees a healthy account, and an operator can still
 
   await cluster.healthy();
   await shows(operator.locator('main'), /has seen no price/); // the report was requested again
-  for (const page of pages) await header_shows(page, /^Up to date$/);
+  for (const page of pages) await header_shows(page, /^Up to date/);
 });
 
 test('A lost broker connection is shown to an investor, and raises an alert that an operator acknowledges', limit, async () => {
@@ -114,16 +114,17 @@ test('A lost broker connection is shown to an investor, and raises an alert that
   await cluster.kill(cluster.venue);
   await banner(investor, 'Broker disconnected.');
   await operator.getByLabel('Health').getByText('The broker is disconnected, so no order is sent').waitFor();
-  await operator.locator('.remedy', { hasText: 'the keys with tally broker check' }).waitFor();
-  assert.equal(await investor.locator('.remedy').count(), 0);
+  await operator.locator('.banner').getByText('For the server’s administrator').click();
+  await shows(operator.locator('.banner'), /the keys with tally broker check/);
+  assert.equal(await investor.locator('.banner details').count(), 0);
   await visit(operator, 'alerts');
-  const alert = operator.locator('.open-alerts li', { hasText: 'BROKER_DISCONNECTED' });
+  const alert = operator.locator('.open-alerts [data-code=BROKER_DISCONNECTED]');
   await alert.getByRole('button', { name: 'Acknowledge' }).click();
   await alert.waitFor({ state: 'detached' });
   await header_shows(operator, /^Broker disconnected /);
 
   await cluster.start_venue();
-  await header_shows(investor, /^Up to date /);
+  await header_shows(investor, /^Up to date$/);
 });
 
 test('An investor sees a halt that an operator ordered on another node, until trading resumes', limit, async () => {
@@ -135,7 +136,7 @@ test('An investor sees a halt that an operator ordered on another node, until tr
   await operator.getByRole('button', { name: 'Resume…' }).click();
   await operator.getByLabel('Reason').fill('test over');
   await operator.keyboard.press('Enter');
-  await header_shows(investor, /^Up to date /);
+  await header_shows(investor, /^Up to date$/);
 });
 
 // This test is last, because the fourth node never starts.

@@ -99,8 +99,8 @@ test('A manager takes a new account from its first product to its first month en
   // 8,000 × 1 % ÷ 5 % buys 15 shares at 101. They are worth 103 on 26 January.
   await strategy.play_prices(manager, '2024-01-26');
   await shows(equity(investor), /^10,030\.00/);
-  await visit(investor, 'investors?show=performance');
   await shows(investor.getByRole('region', { name: 'Holdings' }), /ACME .* Weight 15\.4 % Value 1,545\.00/);
+  await visit(investor, 'investors?show=performance');
   await shows(
     investor.getByRole('table', { name: 'Open positions' }),
     /ACME trend Long 15 .* 101\.00 103\.00 \+30\.00 \+1\.98 % 95\.95 no order/,

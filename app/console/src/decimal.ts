@@ -100,6 +100,9 @@ export function price(text: string): string {
 /** Formats a ratio as a percentage: "0.01" becomes "1 %". */
 export const percent = (text: string, places = 1): string => `${grouped(to_text(exact(rounded(times(text, '100'), places))))} %`;
 
+/** Formats a ratio in percent, without the unit: "0.01" with one place becomes "1.0". */
+export const hundredths = (text: string, places: number, with_sign = false): string =>
+  (with_sign ? signed : money)(times(text, '100'), places);
+
 /** Formats a ratio as a percentage with exactly two decimal places: "0.01" becomes "+1.00 %". */
-export const fixed_percent = (text: string, with_sign: boolean): string =>
-  `${(with_sign ? signed : money)(times(text, '100'), 2)} %`;
+export const fixed_percent = (text: string, with_sign: boolean): string => `${hundredths(text, 2, with_sign)} %`;

@@ -1,7 +1,7 @@
 // Describes a journal message in one line. Events of an investor's actors get a sentence, and other messages list their fields.
 // Pure.
 import type { FactKind } from './api';
-import { grouped, percent, rounded, sign, signed, size, sum } from './decimal';
+import { grouped, percent, places_of, sign, signed, size } from './decimal';
 import { kind_title } from './fact_forms';
 import { field_title, fields_summary } from './message_text';
 import { capitalized } from './rules';
@@ -38,7 +38,7 @@ const move_text = ({ quantity, product, from, to }: Fields): string => `${figure
 const other_changes: Fields = { cash_drift: 'Assigned difference', transfer: 'Transfer' };
 
 function change_text(title: string, { product, currency, quantity = '0', cash = '0', unpaid = '0' }: Body): string {
-  const amount = (of: string): string => `${signed(sum(rounded(of, 8)))} ${currency ?? ''}`.trim();
+  const amount = (of: string): string => `${signed(of, places_of(of) > 8 ? 8 : undefined)} ${currency ?? ''}`.trim();
   const changes = listed(
     sign(quantity) !== 0 && `position ${signed(quantity)}`,
     sign(cash) !== 0 && `cash ${amount(cash)}`,

@@ -4,7 +4,7 @@ import type { FlattenTold } from './api';
 import { post_to_account, useRequest } from './request';
 import { Quantity } from './parts/figures';
 import { useSubscriptionTitles } from './parts/investor_name';
-import { ServerLines } from './parts/server_text';
+import { NoticeBody } from './parts/notice';
 import { ErrorNotice } from './parts/shown';
 
 type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
@@ -27,7 +27,7 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
   );
 }
 
-export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTold }): JSX.Element {
+export function ClosingPositions({ of: { positions, notice } }: { of: FlattenTold }): JSX.Element {
   const title_of = useSubscriptionTitles();
   return (
     <div role="status">
@@ -50,7 +50,7 @@ export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTo
           </li>
         ))}
       </ul>
-      <ServerLines of={remarks} className="muted" />
+      <NoticeBody of={notice} />
     </div>
   );
 }

@@ -1,9 +1,9 @@
 // Converts the parts of an investment plan to text, and to and from the editor's fields. Pure. The server validates the whole
 // plan.
 import type { PlanPart, PlanRow } from './api';
-import { compare, minus, percent, rounded, sign, size, sum } from './decimal';
+import { compare, percent, rounded, sign, size } from './decimal';
 import { holding_source } from './sources';
-import { percentage_to_edit, read_number, read_percentage } from './typed_number';
+import { percentage_to_edit, read_number, read_percentage, total_of } from './typed_number';
 
 export const products_in = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== '');
 
@@ -50,8 +50,7 @@ export const numbers_of = (draft: PartDraft) => ({
 
 /** The running total of the weights that can be read. */
 export function weight_total(drafts: PartDraft[]): { total: string; remark: string; is_excessive: boolean } {
-  const total = sum(...drafts.map((draft) => numbers_of(draft).weight.value ?? '0'));
-  const rest = minus('1', total);
+  const { total, rest } = total_of(drafts.map((draft) => numbers_of(draft).weight));
   const amount = percent(size(rest), 7);
   const remark = [`That is ${amount} too much.`, 'Nothing stays cash.', `The other ${amount} stays cash.`][sign(rest) + 1]!;
   return { total: percent(total, 7), remark, is_excessive: sign(rest) < 0 };

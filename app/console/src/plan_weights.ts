@@ -1,6 +1,6 @@
 // A portfolio's weights against its plan, as the lines to display. Pure.
 import type { ActualWeight, PlanPart, PlanRow, PortfolioWeights } from './api';
-import { minus, money, ratio, rounded, sign, signed, sum, times } from './decimal';
+import { hundredths, rounded, sign } from './decimal';
 import { abridged, is_held } from './plan_parts';
 
 export type WeightLine = {
@@ -8,7 +8,7 @@ export type WeightLine = {
   source?: string; // missing for a held part
   colour: string; // a CSS variable
   target?: string;
-  mark?: string; // the target as a fraction of the whole equity, like the actual weight
+  mark?: number; // where the target is drawn: as a fraction of the whole equity, like the actual weight
   actual: ActualWeight;
   reserved?: string; // the weight of the rest of a source's capital, unless it rounds to zero; negative under leverage
   share: string; // the actual and the reserved weight together
@@ -22,21 +22,19 @@ const line_of = (name: string, colour: string, actual = nothing): WeightLine => 
 
 /** The parts in the plan's order, the cash, and any money outside the plan. Without `weights`, the lines have only targets. */
 export function weight_lines(plan: Pick<PlanRow, 'parts' | 'cash_weight'>, weights?: PortfolioWeights): WeightLine[] {
-  const { equity = '0', outside = nothing, cash } = weights ?? {};
-  const in_plan = minus(equity, outside.value); // as in a rebalance
-  const aim = (target: string) => ({ target, mark: times(target, minus('1', outside.weight ?? '0')) });
+  const { outside = nothing, cash } = weights ?? {};
+  const aim = (target: string) => ({ target, mark: Number(target) * (1 - Number(outside.weight ?? 0)) });
   const part_line = (part: PlanPart, index: number): WeightLine => {
     const own = weights?.parts[index]; // after an edit, the plan may arrive before its weights
     const line = line_of(abridged(part.products, 3), `--series-${index % part_colours}`, own);
     const reserved = own?.reserved.weight ?? '0';
-    const planned_share = own && sign(in_plan) > 0 ? ratio(sum(own.value, own.reserved.value), in_plan, 9) : undefined;
     return {
       ...line,
       source: is_held(part) ? undefined : part.source,
       ...aim(part.weight),
       reserved: sign(rounded(reserved, 3)) === 0 ? undefined : reserved,
-      share: sum(line.share, reserved),
-      drift: planned_share && minus(planned_share, part.weight),
+      share: own?.with_reserve ?? '0',
+      drift: own?.drift,
     };
   };
   return [
@@ -47,16 +45,16 @@ export function weight_lines(plan: Pick<PlanRow, 'parts' | 'cash_weight'>, weigh
 }
 
 /** One decimal place, as `tally plan show` prints it. */
-export const weight_text = (weight: string | undefined): string => (weight === undefined ? '–' : `${money(times(weight, '100'), 1)} %`);
+export const weight_text = (weight: string | undefined): string => (weight === undefined ? '–' : `${hundredths(weight, 1)} %`);
 
 /** In percentage points. */
 export const drift_text = (drift: string | undefined, with_sign = false): string =>
-  drift === undefined ? '–' : `${(with_sign ? signed : money)(times(drift, '100'), 1)} pp`;
+  drift === undefined ? '–' : `${hundredths(drift, 1, with_sign)} pp`;
 
 export type Slice = { start: number; length: number };
 
 /** Lays weights end to end, in percent of a bar or a ring. A negative weight has no length, and the others then shrink to fit. */
-export function slices_of(weights: (string | undefined)[]): Slice[] {
+export function slices_of(weights: (string | number | undefined)[]): Slice[] {
   const lengths = weights.map((weight) => Math.max(0, Number(weight ?? 0)));
   const scale = 100 / Math.max(1, lengths.reduce((total, length) => total + length, 0));
   let end = 0;

@@ -8,7 +8,7 @@ import { is_operator, useMe } from './me';
 import { CheckField } from './parts/command_dialog';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
-import { InvestorNames } from './parts/investor_name';
+import { InvestorNames, useNames } from './parts/investor_name';
 import { NoticeBody } from './parts/notice';
 import { ErrorNotice } from './parts/shown';
 import { useRoute } from './route';
@@ -194,8 +194,9 @@ type HaltScope = { kind: string; name: string };
 /** Without `scope`, it resumes the whole account. */
 export function ResumeDialog({ scope, close }: { scope?: HaltScope; close: () => void }): JSX.Element {
   const { account } = useRoute();
+  const name_of = useNames();
   return (
-    <Dialog title={scope ? `Resume trading for this ${scope.kind}` : `Resume trading in ${account}`} close={close}>
+    <Dialog title={scope ? `Resume trading for the ${scope.kind} ${name_of(scope.name)}` : `Resume trading in ${account}`} close={close}>
       <p>Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.</p>
       <ResumeForm scope={scope} done={close} />
     </Dialog>

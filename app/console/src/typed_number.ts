@@ -1,5 +1,5 @@
 // Reader for numbers that a user types. It never guesses: a comma is a decimal mark in half the world. Pure.
-import { compare, ratio, times } from './decimal';
+import { compare, minus, ratio, sum, times } from './decimal';
 
 /** Either `value`, a plain decimal, or a `problem` with the `readings` that the user may have meant. Blank text has neither. */
 export type TypedNumber = { value?: string; problem?: string; readings: string[] };
@@ -64,3 +64,9 @@ export function read_percentage(typed: string, sign: NumberRules['sign'] = 'posi
 
 /** The inverse of `read_percentage`. */
 export const percentage_to_edit = (fraction: string): string => times(fraction, '100');
+
+/** The sum of the typed fractions that can be read, and what it lacks of 1. */
+export function total_of(fractions: TypedNumber[]): { total: string; rest: string } {
+  const total = sum(...fractions.map(({ value = '0' }) => value));
+  return { total, rest: minus('1', total) };
+}

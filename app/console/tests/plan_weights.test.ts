@@ -10,10 +10,13 @@ const plan = { parts: [part('tally:hold', 'SPY', '0.6'), part('desk', 'GLD', '0.
 
 function portfolio(equity: number, spy: number, gld: number, reserved: number, outside = 0): PortfolioWeights {
   const of = (value: number) => ({ value: String(value), weight: equity > 0 ? String(value / equity) : undefined });
-  const parts = [
-    { ...of(spy), reserved: of(0) },
-    { ...of(gld), reserved: of(reserved) },
-  ];
+  const part_of = (value: number, reserve: number, target: number) => ({
+    ...of(value),
+    reserved: of(reserve),
+    with_reserve: of(value + reserve).weight,
+    drift: equity > 0 ? ((value + reserve) / (equity - outside) - target).toFixed(9) : undefined,
+  });
+  const parts = [part_of(spy, 0, 0.6), part_of(gld, reserved, 0.3)];
   const cash = of(equity - spy - gld - reserved - outside);
   return { equity: String(equity), pnl: '0', parts, outside: of(outside), cash, idle_cash: '0' };
 }
@@ -40,7 +43,7 @@ test('Money outside the plan has a line, and causes no drift', () => {
     'Outside the plan | – | 50.0 % | –',
   ]);
   const [{ mark, share } = {}] = weight_lines(plan, portfolio(2000, 600, 300, 0, 1000));
-  assert.deepEqual([mark, share], ['0.3', '0.3']);
+  assert.deepEqual([mark, share], [0.3, '0.3']);
 });
 
 test('Without equity, or before its weights have arrived, a plan has only targets', () => {

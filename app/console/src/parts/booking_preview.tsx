@@ -15,7 +15,7 @@ export function Preview({ answer, problem }: { answer?: Previewed; problem?: Pro
   if ('trades' in answer) return <PlannedTrades of={answer} />;
   return (
     <>
-      {answer.questions.map((question) => (
+      {('notice' in answer ? [] : answer.questions).map((question) => (
         <p key={question} role="alert">
           <strong>
             <ServerText of={question} />

@@ -43,3 +43,10 @@ export function InvestorNames({ children }: { children: ReactNode }): JSX.Elemen
 }
 
 export const InvestorName = ({ of }: { of: string }): JSX.Element => <bdi title={of}>{useNames()(of)}</bdi>;
+
+/** Whom or what alerts concern. */
+export function Subjects({ of }: { of: string[] }): JSX.Element {
+  const [name_of, title_of] = [useNames(), useSubscriptionTitles()];
+  const names = of.filter(Boolean).map((id) => (name_of(id) === id ? title_of(id) : name_of(id)));
+  return <span className="muted">{names.length > 0 && `(${names.join(', ')})`}</span>;
+}

@@ -58,7 +58,7 @@ function WeightBar({ of: line, full }: { of: WeightLine; full: number }): JSX.El
       <rect className="track" width="100%" />
       <rect className="reserved" width={place(Number(line.share))} />
       <rect width={place(Math.min(Number(line.actual.weight ?? 0), Number(line.share)))} />
-      {line.mark && <line x1={place(Number(line.mark))} x2={place(Number(line.mark))} y2="100%" />}
+      {line.mark !== undefined && <line x1={place(line.mark)} x2={place(line.mark)} y2="100%" />}
     </svg>
   );
 }
@@ -82,7 +82,7 @@ export const ActualShare = ({ of: { actual, reserved } }: { of: WeightLine }): J
 );
 
 export function WeightTable({ lines, label }: Props & { label: string }): JSX.Element {
-  const full = 1.05 * Math.max(0.01, ...lines.flatMap(({ share, mark = '0' }) => [Number(share), Number(mark)]));
+  const full = 1.05 * Math.max(0.01, ...lines.flatMap(({ share, mark = 0 }) => [Number(share), mark]));
   return (
     <div className="chart weights">
       <PlainTable label={label}>

@@ -33,7 +33,8 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
       {book.answer ? (
         <div className="fields" role="status">
           <p>
-            {book.answer.transfer === '0' ? 'The deposits are booked.' : 'Nothing is booked until a second operator approves it.'}
+            {book.answer.transfer === '0' ? 'The deposits are booked.' : 'Nothing is booked until a second operator approves it.'}{' '}
+            Their total is <Money of={book.answer.total} />.
           </p>
           <button className="main" onClick={close}>
             Close

@@ -1,9 +1,10 @@
 // An investor's holdings: one row for each product, then cash and unpaid amounts. The values add up to the equity.
 import { useState, type ReactNode } from 'react';
 import type { HoldingRow, StatementRow } from '../api';
-import { money, sign, size, times } from '../decimal';
+import { sign, size } from '../decimal';
 import { emptied_parts, other_rows, part_title, product_rows } from '../holding_rows';
 import type { ProductRow, RowFigures, SumRow } from '../holding_rows';
+import { weight_text } from '../plan_weights';
 import { is_operator, is_staff, useMe } from '../me';
 import { Disclosure } from '../parts/disclosure';
 import { Gain, Money, Quantity } from '../parts/figures';
@@ -75,8 +76,6 @@ function PlanLine({ investor }: { investor: string }): JSX.Element | null {
   );
 }
 
-const share_text = (ratio: string): string => `${money(times(ratio, '100'), 1)} %`;
-
 const Cell = ({ name, label, children }: { name: keyof RowFigures; label: string; children: ReactNode }): JSX.Element | null =>
   children ? (
     <span className={`figure ${name}`}>
@@ -88,10 +87,10 @@ const Cell = ({ name, label, children }: { name: keyof RowFigures; label: string
 const Amounts = ({ of: { weight, target, value, pnl } }: { of: RowFigures }): JSX.Element => (
   <div className="right">
     <Cell name="weight" label="Weight">
-      {weight && share_text(weight)}
+      {weight && weight_text(weight)}
     </Cell>
     <Cell name="target" label="Target">
-      {target && share_text(target)}
+      {target && weight_text(target)}
     </Cell>
     <Cell name="value" label="Value">
       {value && <Money of={value} />}

@@ -27,7 +27,7 @@ type CollectProps = { of?: string; plan?: string; close: () => void };
 /** Without `of`, it collects from all investors, or from those of `plan`. */
 export function CollectFees({ of: investor = '', plan, close }: CollectProps): JSX.Element {
   const name = useNames()(investor);
-  const [from_all, set_from_all] = useState(true);
+  const [from_all, set_from_all] = useState(!investor);
   const collect = useRequest((key, scope: object) => command({ message: 'CollectFees', ...scope }, key));
   const scope = from_all ? { plan } : { investor };
   const everybody = plan ? `all investors of the plan ${plan}` : 'all investors';

@@ -6,7 +6,7 @@ import { differences_of, no_differences } from '../differences';
 import { ActorPanel } from '../parts/actor';
 import { Ended } from '../parts/alert_ended';
 import { Gain, Money, MoneyPlaces, Price, Quantity, Percentage } from '../parts/figures';
-import { InvestorName, useNames, useSubscriptionTitles } from '../parts/investor_name';
+import { InvestorName, Subjects } from '../parts/investor_name';
 import { WhenLoaded } from '../parts/shown';
 import { Table } from '../parts/table';
 import { OpenPositions } from '../parts/trades';
@@ -264,8 +264,6 @@ function OpenOrders(): JSX.Element {
 }
 
 function Alerts(): JSX.Element {
-  const title_of = useSubscriptionTitles();
-  const name_of = useNames();
   const alerts = useWatch('alerts');
   return (
     <section>
@@ -285,8 +283,7 @@ function Alerts(): JSX.Element {
                   <When at={first.at} date seconds={false} entry={first.offset} />
                   <span>
                     <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
-                    {first.summary}{' '}
-                    <span className="muted">{subjects.map((id) => (name_of(id) === id ? title_of(id) : name_of(id))).join(', ')}</span>
+                    {first.summary} <Subjects of={subjects} />
                   </span>
                 </li>
               ))}

@@ -3,6 +3,7 @@ import { command, useRequest } from '../request';
 import { is_operator, useMe } from '../me';
 import { useHasEnded } from '../parts/alert_ended';
 import { DatedText } from '../parts/calendar';
+import { Subjects } from '../parts/investor_name';
 import { ErrorNotice } from '../parts/shown';
 import { useRoute } from '../route';
 import { moment } from '../time';
@@ -21,9 +22,9 @@ export function OpenAlerts(): JSX.Element | null {
       <h2>Critical alerts</h2>
       <ul className="plain transfers">
         {rows.map(({ rule, subject, summary, at: raised, count }) => (
-          <li key={`${rule} ${subject}`}>
+          <li key={`${rule} ${subject}`} data-code={rule}>
             <div>
-              <DatedText of={summary} />
+              <DatedText of={summary} /> <Subjects of={[subject]} />
               <p className="muted">
                 Raised {count === '1' ? '' : `${count} times, last `}on {moment(raised)}
               </p>

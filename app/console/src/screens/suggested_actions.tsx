@@ -31,6 +31,7 @@ type Context = {
   bookings: RecentBooking[];
   drifts: DriftRow[];
   missed: PositionMismatch[];
+  concerned: string[]; // the subscriptions that the task lists
   subscriptions: HoldingRow[];
   close: () => void;
 };
@@ -64,8 +65,8 @@ const late_entry =
 
 const late_entries =
   (accept: boolean): Target =>
-  ({ missed, close }, source, product) => {
-    const rows = missed.filter((row) => row.source === source && row.product === product);
+  ({ missed, concerned, close }) => {
+    const rows = missed.filter((row) => concerned.includes(row.subscription)); // others may have left the position on purpose
     return rows.length > 0 ? <LateEntry rows={rows} accept={accept} close={close} /> : undefined;
   };
 
@@ -145,12 +146,12 @@ const targets: Partial<Record<ActionKind, Target>> = {
 export type Offer = { label: string; target: JSX.Element | string };
 
 /** Returns a function that finds the offers for a list of actions. Only an operator gets any. */
-export function useOffers(needed: boolean, close: () => void): (actions: SuggestedAction[]) => Offer[] {
+export function useOffers(needed: boolean, close: () => void): (actions: SuggestedAction[], concerned?: string[]) => Offer[] {
   const me = useMe();
   const { screen, rest } = useRoute();
   const here = to(screen || 'now', ...rest);
   const watches = needed && is_operator(me);
-  const context: Context = {
+  const context = {
     me,
     name_of: useNames(),
     title_of: useSubscriptionTitles(watches),
@@ -161,11 +162,11 @@ export function useOffers(needed: boolean, close: () => void): (actions: Suggest
     subscriptions: useWatch(watches && 'subscriptions', {}, 'now').rows,
     close,
   };
-  return (actions) => {
+  return (actions, concerned = []) => {
     const offers = new Map<string, Offer>();
     for (const { kind, arguments: args } of watches ? known_actions(actions) : []) {
       const { label, screen: place } = action_rows[kind];
-      const target = kind in targets ? targets[kind]?.(context, ...args) : to(place);
+      const target = kind in targets ? targets[kind]?.({ ...context, concerned }, ...args) : to(place);
       if (target && target !== here && !offers.has(label)) offers.set(label, { label, target });
     }
     return [...offers.values()];

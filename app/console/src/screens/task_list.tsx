@@ -4,6 +4,7 @@ import type { StatusProblem } from '../api';
 import { label_of } from '../condition';
 import { is_operator, useMe } from '../me';
 import { DatedText } from '../parts/calendar';
+import { Subjects } from '../parts/investor_name';
 import { NoticeDetails } from '../parts/notice';
 import { to } from '../route';
 import { useCondition } from '../status';
@@ -21,13 +22,13 @@ export function TaskList(): JSX.Element {
   const offers_for = useOffers(waiting.length > 0, () => set_dialog(undefined));
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert, notice } = task;
-    const offers = is_alert ? [] : offers_for(notice.actions);
+    const offers = is_alert ? [] : offers_for(notice.actions, task.subscriptions);
     return (
       <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
         <div>
           <strong>{label_of(task)}</strong>
           <p>
-            <DatedText of={notice.summary} />
+            <DatedText of={notice.summary} /> {is_alert && <Subjects of={[subject]} />}
           </p>
           <NoticeDetails of={notice} />
         </div>
