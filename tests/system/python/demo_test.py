@@ -41,6 +41,15 @@ class Demo(ProgramTest):
         subprocess.run([sys.executable, "verify_statement.py", "cid/2024-09.html", "cid/2024-09.proof.json", roots["2024-09"]],
                        cwd=self.folder / "sealed", check=True, capture_output=True)
 
+        def fay():
+            line = json.loads(self.tally("statement", "fay", "--json"))["investors"][0]
+            return float(line["withdrawals"]), sum(float(part["position"]) for part in line["subscriptions"])
+
+        withdrawn, shares = fay()
+        self.tally("investor", "withdraw", "fay", 9000, "--immediate")
+        self.eventually(lambda: fay()[0] == withdrawn + 9000)  # without any further price
+        self.assertLess(fay()[1], shares)
+
     def test_a_year_of_other_prices_breaks_no_limit(self):
         note = json.loads(self.tally("demo", "--year", "--seed", 2, "--json"))
         self.assertEqual((note["sound"], note["happened"]["risk_rejections"], note["trading_stopped"]), (True, 0, []))

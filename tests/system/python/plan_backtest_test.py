@@ -199,7 +199,7 @@ class OnANode(PlanTest, AccountTest, Console):
     def test_the_console_equals_the_command_line(self) -> None:
         self.serve("data")
         self.refuses("no such plan", "plans/backtest", plan="other")
-        self.refuses("A has no price file", "plans/backtest", plan="main")
+        self.refuses("A has no price file", "plans/backtest", plan="main", recorded=False)
         for name in CLOSES:
             self.upload(name, (self.folder / f"{name.lower()}.csv").read_text())
         self.change("deployments", draft=new(TREND, "C"))

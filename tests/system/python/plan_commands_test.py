@@ -284,7 +284,9 @@ class Commands(PlanAccount):
         terminal = Terminal(self, *options[:-1], "--risk=all", "--data=asked")
         terminal.answer(("How much to invest", "800"))
         terminal.expect("New deposits of me follow it")
-        self.assertEqual(json.loads(self.tally("plan", "show", "main", "--json", "--data=asked")), plan | {"investors": ["me"]})
+        followed = json.loads(self.tally("plan", "show", "main", "--json", "--data=asked"))
+        self.assertEqual([row.pop("weights")["total"]["equity"] for row in (plan, followed)], ["0", "1000"])
+        self.assertEqual(followed, plan | {"investors": ["me"]})
 
 
 class HeldParts(PlanAccount):
