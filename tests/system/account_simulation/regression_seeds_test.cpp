@@ -308,3 +308,5 @@ TEST_CASE("Fractions that complete a lot during an entry leave it its stop ratio
 TEST_CASE("A rebalance may sell another holder's fraction, at no cost to them") { check_seeds(savings_kind, {1410131}); }
 
 TEST_CASE("A sale for a fee leaves an overdraft to the dividend that will repay it") { check_seeds(savings_kind, {1410562}); }
+
+TEST_CASE("Unassigned income does not lower the hold for an unassigned cost") { check_seeds(faults_kind, {1420125, 1420319}); }

@@ -124,6 +124,11 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
     replaced_costs_[drift->drift] = drift->origin ? replaced_costs_[drift->origin->replaces] : Money{};
     replaced_costs_[drift->drift] = cost_max(*drift);
   }
+  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::cash) {
+    const CashDrift before = cash_drifts_[drift->origin->replaces];
+    const Money net = drift->amount - drift->origin->unexplained;
+    cash_drifts_[drift->drift] = {net, before.costs + std::max(before.net - net, Money{})};
+  }
   if (const auto* cleared = std::get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
   const auto* completed = std::get_if<ReconciliationCompleted>(&event);
   if (!completed || !reported_cash_.contains(completed->request)) return;
@@ -137,7 +142,8 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
 
 Money SolvencyChecks::cost_max(const DriftDetected& drift) const {
   if (drift.kind == DriftKind::cash) {
-    const Money cost = std::max(drift.origin->unexplained - drift.amount, Money{});
+    const CashDrift& sums = cash_drifts_.at(drift.drift);  // a product's income may belong to other holders than its costs
+    const Money cost = drift.product.empty() ? std::max(-sums.net, Money{}) : sums.costs;
     return drift.currency.empty() ? cost : std::max(-drift.origin->cash.value_or(Money{}), Money{});
   }
   if (drift.kind != DriftKind::position) return {};

@@ -62,7 +62,11 @@ class SolvencyChecks {
   std::map<ProductId, std::set<Price>> prices_;  // all prices seen so far
   Money peak_equity_;                            // the books' highest equity, at the best of those prices
   std::set<std::uint64_t> unpriced_drifts_;
-  std::map<std::uint64_t, Money> reported_cash_;   // by request
+  std::map<std::uint64_t, Money> reported_cash_;  // by request
+  struct CashDrift {
+    Money net{}, costs{};  // of the reports in this drift and in those that it replaces
+  };
+  std::map<std::uint64_t, CashDrift> cash_drifts_;
   std::map<std::uint64_t, Money> replaced_costs_;  // by drift: the possible cost of the position drift that it continues
   Money suspense_max_;                             // as of the last reconciliation
   bool is_reconciling_ = false;                    // the current input is the broker's response to a reconciliation query
