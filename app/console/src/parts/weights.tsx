@@ -116,7 +116,7 @@ export function WeightTable({ lines, label }: Props & { label: string }): JSX.El
         </tbody>
       </PlainTable>
       <p className="muted">
-        The mark on a bar is its target. Drift is the distance from it in percentage points (pp).
+        The mark on a bar is its target. Drift is the distance from it in percentage points (pp). Unpaid income and fees count as cash here.
         {lines.some(({ reserved }) => reserved && sign(reserved) > 0) &&
           ' Reserved money waits for a signal, and counts towards its part.'}
         {lines.some(({ target }) => !target) && ' Targets and drift leave out the money outside the plan, as a rebalance does.'}

@@ -81,7 +81,6 @@ export function PlanPage({ of: plan, dialogs }: { of: PlanRow; dialogs: DialogSl
               <WeightRings lines={lines} />
               <WeightTable label="Weights" lines={lines} />
             </div>
-            {followers.length > 0 && <p className="muted">The cash includes unpaid income, and unpaid fees are deducted from it.</p>}
           </section>
           <section>
             <h2>Investors</h2>
