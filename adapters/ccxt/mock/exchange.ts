@@ -201,7 +201,7 @@ export abstract class MockExchange implements MockBroker {
     return { last, bid: subtract(last, "0.1"), ask: add(last, "0.1") };
   }
 
-  protected listing(symbol: string): Listing {
+  listing(symbol: string): Listing {
     return this.listings.find((listing) => listing.symbol === symbol) as Listing;
   }
 

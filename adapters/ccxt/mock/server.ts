@@ -41,6 +41,8 @@ export function createMock() {
     requests: () => ({ count: server.broker.requests, whole_lists: server.broker.wholeLists }),
     funding: (params: { symbol: string; rate: string }) => server.broker.payFunding(params.symbol, params.rate),
     liquidate: (params: { symbol: string; price: string }) => server.broker.liquidate(params.symbol, params.price),
+    /** Gives a market an id that an adapter which has loaded the markets does not know. */
+    rename_market: ({ symbol, id }: { symbol: string; id: string }) => void Object.assign(server.broker.listing(symbol), { id }),
     manual_order: (terms: ManualTerms) => void placeManually(terms),
     manual_trade({ time, price, ...terms }: ManualTerms & { price: string; time?: string }) {
       server.broker.account.fill(placeManually(terms), { quantity: terms.quantity, price, time });

@@ -25,7 +25,7 @@ import { barSource, findTimeframe, historyPage } from "./bars.js";
 import { type Dialect, eachSymbol } from "./dialect.js";
 import { listPage } from "./paging.js";
 import { fetchQuote } from "./quote.js";
-import { optional, required, toOrder } from "./translate.js";
+import { inSymbols, optional, required, toOrder } from "./translate.js";
 import { LimitOnlyRefusal, type Transport } from "./transport.js";
 
 const marketsAgeMsMax = 60_000;
@@ -138,20 +138,23 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(async () => {
       const from = this.dialect.clock.earliest(since);
       const { rows, next } = await listPage(
-        this.dialect.fills(symbols),
+        this.dialect.trades(symbols),
         from,
         cursor,
         Math.max(Date.now(), this.dialect.clock.now()),
       );
-      return { rows: rows.filter((fill) => symbols.includes(fill.symbol) && Date.parse(fill.time) >= from), next };
+      const wanted = inSymbols(rows, symbols).filter((trade) => (trade.timestamp ?? from) >= from);
+      return { rows: await this.dialect.toFills(wanted), next };
     });
   }
 
   async facts({ since, cursor }: ListQuery) {
     if (!this.dialect.perpetual) return { rows: [] };
     const symbols = this.knownSymbols();
-    const { rows, next } = await this.transport.run(() => listPage(this.dialect.facts(symbols), Date.parse(since), cursor));
-    return { rows: rows.filter((fact) => symbols.includes(fact.symbol ?? "")), next };
+    return this.transport.run(async () => {
+      const { rows, next } = await listPage(this.dialect.payments(symbols), Date.parse(since), cursor);
+      return { rows: inSymbols(rows, symbols).map((payment) => this.dialect.toFact(payment)), next };
+    });
   }
 
   time() {
@@ -170,7 +173,7 @@ export class CcxtAdapter implements Adapter {
       const { totals, margin } = await this.dialect.wallet();
       const baseOf = (symbol: string) => this.exchange.market(symbol).base ?? "";
       const positions = perpetual
-        ? await this.dialect.positions(symbols)
+        ? inSymbols(await this.dialect.positions(symbols), symbols).map((row) => this.dialect.toPosition(row))
         : symbols.map((symbol) => ({ symbol, quantity: totals.total(baseOf(symbol)) }));
       // Exchanges omit an empty balance, but the host compares only the currencies that are listed.
       const currencies = new Set([currency, ...symbols.map((symbol) => this.exchange.market(symbol).quote ?? currency)]);

@@ -16,10 +16,6 @@ const rowsMax = 1000;
 const forcedOrdersMax = 100;
 const rememberedOrdersMax = 10_000;
 
-function toClearanceFee(fact: Fact): Fact {
-  return { ...fact, id: fact.id.replace("funding", "clearance"), kind: "other", text: "liquidation clearance fee" };
-}
-
 export class BinanceDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
   /** Binance's rate limit is per minute. This burst is enough to query thirty pairs without a pause. */
@@ -87,22 +83,30 @@ export class BinanceDialect extends Dialect {
     return this.exchange.fetchOrder("", symbol, { clientOrderId }).catch(unlessNotFound);
   }
 
-  override fills(symbols: string[]): Listing<Fill> {
+  override trades(symbols: string[]): Listing<ccxt.Trade> {
     if (!this.perpetual) return { keys: symbols, fetch: (range) => this.spotTrades(range) };
-    const fetch = async (range: Range) => {
-      const { rows, rest } = await this.trades(range);
-      return { rows: await this.markLiquidations(range.key, rows), rest };
-    };
-    return { keys: symbols, ...perpetualLimits, fetch };
+    return { keys: symbols, ...perpetualLimits, fetch: (range) => this.tradesIn(range) };
   }
 
-  override facts(): Listing<Fact> {
+  /** A page has only one symbol. */
+  override async toFills(trades: ccxt.Trade[]): Promise<Fill[]> {
+    const fills = trades.map(toFill);
+    return this.perpetual && fills[0] ? this.markLiquidations(fills[0].symbol, fills) : fills;
+  }
+
+  override payments(): Listing<ccxt.FundingHistory> {
     const fetch = async (range: Range) => {
       const { key: incomeType, from, to: until } = range;
-      const facts = (await this.exchange.fetchFundingHistory(undefined, from, rowsMax, { until, incomeType })).map(toFunding);
-      return halvedIfFull(range, incomeType === "FUNDING_FEE" ? facts : facts.map(toClearanceFee), rowsMax);
+      const payments = await this.exchange.fetchFundingHistory(undefined, from, rowsMax, { until, incomeType });
+      return halvedIfFull(range, payments, rowsMax);
     };
     return { keys: ["FUNDING_FEE", "INSURANCE_CLEAR"], ...perpetualLimits, fetch };
+  }
+
+  override toFact(payment: ccxt.FundingHistory): Fact {
+    const fact = toFunding(payment);
+    if (payment.info.incomeType !== "INSURANCE_CLEAR") return fact;
+    return { ...fact, id: fact.id.replace("funding", "clearance"), kind: "other", text: "liquidation clearance fee" };
   }
 
   /** For perpetuals, ccxt's total is the margin balance, which includes unrealized P&L. */
@@ -134,25 +138,25 @@ export class BinanceDialect extends Dialect {
     );
   }
 
-  private async trades(range: Range): Promise<Slice<Fill>> {
+  private async tradesIn(range: Range): Promise<Slice<ccxt.Trade>> {
     const trades = await this.exchange.fetchMyTrades(range.key, range.from, rowsMax, { until: range.to });
-    return halvedIfFull(range, trades.map(toFill), rowsMax);
+    return halvedIfFull(range, trades, rowsMax);
   }
 
   /**
    * A request with a time range covers one day at most. For a longer range, first request the newest trades without a range,
    * which is usually enough.
    */
-  private async spotTrades(range: Range): Promise<Slice<Fill>> {
+  private async spotTrades(range: Range): Promise<Slice<ccxt.Trade>> {
     const [day, ...older] = newestWindow(range, dayMs);
     if (older.length === 0 || range.token) {
-      const { rows, rest = [] } = await this.trades(day);
+      const { rows, rest = [] } = await this.tradesIn(day);
       return { rows, rest: [...rest, ...older] };
     }
     const trades = await this.exchange.fetchMyTrades(range.key, undefined, rowsMax);
     const oldest = trades[0]?.timestamp ?? 0;
     const complete = trades.length < rowsMax || oldest < range.from;
-    return { rows: trades.map(toFill), rest: complete ? [] : [{ ...range, to: oldest, token: "by day" }] };
+    return { rows: trades, rest: complete ? [] : [{ ...range, to: oldest, token: "by day" }] };
   }
 
   private async markLiquidations(symbol: string, fills: Fill[]): Promise<Fill[]> {

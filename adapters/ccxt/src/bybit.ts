@@ -118,25 +118,32 @@ export class BybitDialect extends Dialect {
   }
 
   /** By default ccxt requests only the execution type Trade, which omits liquidations. */
-  override fills(symbols: string[]): Listing<Fill> {
+  override trades(symbols: string[]): Listing<ccxt.Trade> {
     const fetch = async (range: Range) => {
       const params = { until: range.to, cursor: range.token, execType: undefined };
       const trades = await this.exchange.fetchMyTrades(range.key, range.from, 100, params);
-      const fills = trades.filter(({ info }) => !["Funding", "Settle"].includes(info.execType)).map(toExecution);
+      const fills = trades.filter(({ info }) => !["Funding", "Settle"].includes(info.execType));
       return continuedAt(range, fills, nextCursor(trades));
     };
     return { keys: symbols, ...historyLimits, fetch };
   }
 
-  /** ccxt passes on Bybit's `execFee`, which is positive for a payment, and always names USDT as its currency. */
-  override facts(symbols: string[]): Listing<Fact> {
+  override async toFills(trades: ccxt.Trade[]): Promise<Fill[]> {
+    return trades.map(toExecution);
+  }
+
+  override payments(symbols: string[]): Listing<ccxt.FundingHistory> {
     const fetch = async (range: Range) => {
       const params = { until: range.to, cursor: range.token, limit: 100 };
       const payments = await this.exchange.fetchFundingHistory(range.key, range.from, undefined, params);
-      const facts = payments.map((row) => ({ ...toFunding(row), amount: negate(plain(row.amount)), currency: this.currency }));
-      return continuedAt(range, facts, nextCursor(payments));
+      return continuedAt(range, payments, nextCursor(payments));
     };
     return { keys: symbols, ...historyLimits, fetch };
+  }
+
+  /** ccxt passes on Bybit's `execFee`, which is positive for a payment, and always names USDT as its currency. */
+  override toFact(payment: ccxt.FundingHistory): Fact {
+    return { ...toFunding(payment), amount: negate(plain(payment.amount)), currency: this.currency };
   }
 
   override async wallet(): Promise<Wallet> {
@@ -151,14 +158,17 @@ export class BybitDialect extends Dialect {
     return { totals, margin: { equity, available: subtract(equity, used), maintenance: plain(own.totalPositionMM) } };
   }
 
+  override positions(symbols: string[]): Promise<ccxt.Position[]> {
+    return eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]));
+  }
+
   /** USDC perpetuals settle their P&L into the wallet every session, so `sessionAvgPrice` is the effective entry price. */
-  override async positions(symbols: string[]): Promise<Position[]> {
-    const positions = await eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]));
-    return positions.map((row) => ({ ...toPosition(row), entry_price: optional(row.info.sessionAvgPrice || row.entryPrice) }));
+  override toPosition(row: ccxt.Position): Position {
+    return { ...toPosition(row), entry_price: optional(row.info.sessionAvgPrice || row.entryPrice) };
   }
 
   override async hedged(symbols: string[]): Promise<boolean> {
-    return (await eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]))).some((position) => position.hedged);
+    return (await this.positions(symbols)).some((position) => position.hedged);
   }
 
   /** Bybit returns the newest candles of a range, so the range must not be longer than a page. */

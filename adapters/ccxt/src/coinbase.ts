@@ -2,11 +2,11 @@
 import type * as ccxt from "ccxt";
 import { add, multiply } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
-import { AdapterError, type Check, type Fill, isoTime, type NewOrder, type TimeInForce } from "../../kit/protocol.js";
+import { AdapterError, type Check, isoTime, type NewOrder, type TimeInForce } from "../../kit/protocol.js";
 import { Balances } from "./balances.js";
 import { Dialect, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
 import { continuedAt, type Listing, type Range } from "./paging.js";
-import { required, toFill } from "./translate.js";
+import { required } from "./translate.js";
 
 const limit = 100;
 const accountsPerPage = 250;
@@ -106,13 +106,13 @@ export class CoinbaseDialect extends Dialect {
   }
 
   /** One list covers all pairs. A reversal or correction changes only the balance here, so the reconciliation finds it. */
-  override fills(): Listing<Fill> {
+  override trades(): Listing<ccxt.Trade> {
     const fetch = async (range: Range) => {
       const request = { start_sequence_timestamp: isoTime(range.from - 1), limit, cursor: range.token };
       const response = await this.coinbase.v3PrivateGetBrokerageOrdersHistoricalFills(request);
       requireComplete(response);
       const trades = this.exchange.parseTrades(response.fills);
-      const fills = trades.filter(({ info }) => (info.trade_type ?? "FILL") === "FILL").map(toFill);
+      const fills = trades.filter(({ info }) => (info.trade_type ?? "FILL") === "FILL");
       return continuedAt(range, fills, trades.length > 0 ? response.cursor : undefined);
     };
     return { fetch };
@@ -132,9 +132,9 @@ export class CoinbaseDialect extends Dialect {
   }
 
   /** ccxt misses the quantity of a FOK order, and reports a failed order as cancelled. */
-  private parseOrder(row: { status: string; order_configuration: Record<string, { base_size?: number }> }): ccxt.Order {
+  private parseOrder(row: { status: string; order_configuration?: Record<string, { base_size?: number }> }): ccxt.Order {
     const order = this.exchange.parseOrder(row);
-    const amount = Object.values(row.order_configuration)[0]?.base_size;
+    const amount = Object.values(row.order_configuration ?? {})[0]?.base_size;
     return { ...order, amount, status: row.status === "FAILED" ? "rejected" : order.status };
   }
 }

@@ -243,30 +243,39 @@ export class Dialect {
     return [];
   }
 
-  /** The listing may include other symbols and older fills. */
-  fills(symbols: string[]): Listing<Fill> {
+  /** The listing may include other symbols and older trades. */
+  trades(symbols: string[]): Listing<ccxt.Trade> {
     const { limit = 100, untilDays = 7 } = this.features("fetchMyTrades");
     return {
       keys: symbols,
       spanMs: untilDays * dayMs,
       fetch: async (range) => {
         const trades = await this.exchange.fetchMyTrades(range.key, range.from, limit, { until: range.to });
-        return halvedIfFull(range, trades.map(toFill), limit);
+        return halvedIfFull(range, trades, limit);
       },
     };
   }
 
+  /** Translates the wanted trades of one page. */
+  async toFills(trades: ccxt.Trade[]): Promise<Fill[]> {
+    return trades.map(toFill);
+  }
+
   /** Lists funding payments. Called for perpetuals only. The listing may include other symbols. */
-  facts(symbols: string[]): Listing<Fact> {
+  payments(symbols: string[]): Listing<ccxt.FundingHistory> {
     const limit = 100;
     return {
       keys: symbols,
       spanMs: 7 * dayMs,
       fetch: async (range) => {
         const payments = await this.exchange.fetchFundingHistory(range.key, range.from, limit, { until: range.to });
-        return halvedIfFull(range, payments.map(toFunding), limit);
+        return halvedIfFull(range, payments, limit);
       },
     };
+  }
+
+  toFact(payment: ccxt.FundingHistory): Fact {
+    return toFunding(payment);
   }
 
   async wallet(): Promise<Wallet> {
@@ -274,9 +283,13 @@ export class Dialect {
     return { totals: Balances.from(total && Object.entries(total), (row) => row) };
   }
 
-  /** Called for perpetuals only. */
-  async positions(symbols: string[]): Promise<Position[]> {
-    return (await this.exchange.fetchPositions(symbols)).map(toPosition);
+  /** Called for perpetuals only. The list may include other symbols. */
+  positions(symbols: string[]): Promise<ccxt.Position[]> {
+    return this.exchange.fetchPositions(symbols);
+  }
+
+  toPosition(position: ccxt.Position): Position {
+    return toPosition(position);
   }
 
   /** Whether the account keeps separate long and short positions (hedge mode), or undefined if that is unknown. */

@@ -2,11 +2,11 @@
 import type * as ccxt from "ccxt";
 import { machineTime } from "../../kit/broker_clock.js";
 import { divide } from "../../kit/decimal.js";
-import { type Check, type Fill, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
+import { type Check, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
 import { Balances } from "./balances.js";
 import { Dialect, type FeeRate, type Wallet } from "./dialect.js";
 import { continuedAt, type Listing, type Range } from "./paging.js";
-import { optional, toFill } from "./translate.js";
+import { optional } from "./translate.js";
 
 const tradesPerPage = 50;
 
@@ -80,12 +80,12 @@ export class KrakenDialect extends Dialect {
   }
 
   /** The list covers all pairs, newest first. A trade that arrives between two pages repeats a row, but hides none. */
-  override fills(): Listing<Fill> {
+  override trades(): Listing<ccxt.Trade> {
     const fetch = async (range: Range) => {
       const ofs = Number(range.token ?? 0);
       const request = { start: Math.max(0, Math.floor(range.from / 1000) - 1), consolidate_taker: "false", ofs };
       const trades = await this.exchange.fetchMyTrades(undefined, undefined, undefined, request);
-      return continuedAt(range, trades.map(toFill), trades.length < tradesPerPage ? undefined : String(ofs + trades.length));
+      return continuedAt(range, trades, trades.length < tradesPerPage ? undefined : String(ofs + trades.length));
     };
     return { fetch };
   }

@@ -82,18 +82,22 @@ export class OkxDialect extends Dialect {
     return orders.map((order) => ({ ...order, filled: 0 }));
   }
 
-  /** One list covers all pairs, newest first. A block trade has no order id. */
-  override fills(): Listing<Fill> {
+  /** One list covers all pairs, newest first. */
+  override trades(): Listing<ccxt.Trade> {
     const fetch = async (range: Range) => {
       const request = { instType: "SPOT", begin: range.from - 1, limit, after: range.token };
       const { data } = await this.okx.privateGetTradeFillsHistory(request);
-      const fills = this.exchange.parseTrades(data).map((trade) => ({
-        ...toFill({ ...trade, order: trade.order ?? `bill-${trade.info.billId}` }),
-        client_id: trade.info.clOrdId || undefined,
-      }));
-      return continuedAt(range, fills, data[limit - 1]?.billId);
+      return continuedAt(range, this.exchange.parseTrades(data), data[limit - 1]?.billId);
     };
     return { retentionMs: 89 * dayMs, fetch };
+  }
+
+  /** A block trade has no order id. */
+  override async toFills(trades: ccxt.Trade[]): Promise<Fill[]> {
+    return trades.map((trade) => ({
+      ...toFill({ ...trade, order: trade.order ?? `bill-${trade.info.billId}` }),
+      client_id: trade.info.clOrdId || undefined,
+    }));
   }
 
   /** ccxt's total is the equity, which includes the P&L of derivatives and the funds of OKX's trading bots. */

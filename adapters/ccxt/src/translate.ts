@@ -17,6 +17,13 @@ export function required<Value>(value: Value | undefined, name: string): Value {
   return value;
 }
 
+/**
+ * Selects the rows to translate. A list may cover the whole account, and ccxt leaves a row incomplete if it does not know its
+ * market. A row without any symbol may be ours, so its translation must fail.
+ */
+export const inSymbols = <Row extends { symbol?: string }>(rows: Row[], symbols: string[]): Row[] =>
+  rows.filter(({ symbol }) => symbol === undefined || symbols.includes(symbol));
+
 const sideOf = (side: string | undefined): Side => (side === "buy" || side === "sell" ? side : required<Side>(undefined, "side"));
 
 function statusOf(order: ccxt.Order, complete: boolean): OrderStatus {

@@ -67,6 +67,22 @@ for (const [exchange, symbol] of markets) {
     assert.equal(await count(40), recent + 3 + recent / 10);
   });
 
+  test(`${exchange} ${symbol}: trades, orders and positions in a market that ccxt does not list hide none of ours`, async () => {
+    const other = symbol.replace("BTC", "ETH");
+    const { mock, adapter, place, trade } = await connect(exchange, symbol, {}, { symbols: [symbol, other] });
+    await trade();
+    await place({ type: "limit", limit_price: "30000" });
+    mock.rename_market({ symbol: other, id: "AAPLxEUR" });
+    const manual = { symbol: other, side: "buy", quantity: "0.001" } as const;
+    for (let row = 0; row < 120; row++) mock.manual_trade({ ...manual, price: "100" });
+    mock.manual_order(manual);
+    if (symbol === perpetual) for (const held of [symbol, other]) mock.funding({ symbol: held, rate: "0.0001" });
+    const query = { since: ago(hourMs) };
+    const lists = [await allFills(adapter, query), await adapter.openOrders(), (await adapter.account()).positions];
+    for (const rows of symbol === perpetual ? [...lists, await allFacts(adapter, query)] : lists)
+      assert.equal(rows.map((row) => row.symbol).join(), symbol);
+  });
+
   test(`${exchange} ${symbol}: the instrument has the exchange's rules`, async () => {
     const [instrument] = await (await connect(exchange, symbol)).adapter.instruments();
     const lots = { binance: "0.00001", bybit: "0.000001", kraken: "0.00000001", okx: "0.00000001", coinbase: "0.00000001" };
@@ -96,6 +112,12 @@ for (const exchange of ["bybit", "okx", "coinbase"])
     assert.equal((await adapter.openOrders()).length, 103);
     has(await adapter.order({ ...first, order_id: undefined }), { order_id: first.order_id });
   });
+
+test("coinbase: a trade without a symbol is an error, because it may be ours", async () => {
+  const { mock, adapter } = await connect("coinbase", spot);
+  mock.configure({ nextResponse: { path: "/fills", body: { fills: [{ trade_id: "1", order_id: "2" }] } } });
+  await fails(adapter.fills({ since: ago(hourMs) }), "unknown", /no symbol/);
+});
 
 test("coinbase: a list that is withheld is an error, and not an empty one", async () => {
   const { mock, adapter } = await connect("coinbase", spot);
