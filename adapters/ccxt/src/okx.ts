@@ -18,7 +18,8 @@ export class OkxDialect extends Dialect {
   override readonly burstMs = 200;
   override readonly retryAfterMs = 2000;
   override readonly uncertainErrors = /"(code|sCode)":\s*"(50004|50013|50026|51016|51149)"/;
-  override readonly certainErrors = /"sCode":\s*"51\d{3}"/;
+  /** Every other code of an order, except 0, is a refusal. */
+  override readonly certainErrors = /"sCode":\s*"[1-9]\d*"/;
   override readonly lateErrors = /"(code|sCode)":\s*"(50036|50102|50112)"/;
   override readonly tooLargeErrors = /"sCode":\s*"(51185|5120[123])"/;
   override readonly haltErrors = /"sCode":\s*"51022"/;

@@ -167,6 +167,20 @@ for (const [exchange, region, environment, message] of [
     await assert.rejects(adapter.time(), { message });
   });
 
+test("okx: every code of an order is a refusal, unless it leaves the outcome open", async () => {
+  const { mock, place } = await connect("okx", spot);
+  const outcomes = {
+    rejected: ["54109", "50028", "51155", "59113"],
+    unknown: ["0", "50004", "50013", "50026", "51016", "51149"],
+  };
+  for (const outcome of ["rejected", "unknown"] as const)
+    for (const sCode of outcomes[outcome]) {
+      const body = { code: "1", msg: "", data: [{ ordId: "", sCode, sMsg: "the reason" }] };
+      mock.configure({ nextResponse: { path: "/batch-orders", body } });
+      await fails(place(), outcome, /the reason/);
+    }
+});
+
 test("okx: the error for an unknown key mentions the region", async () => {
   const { mock, adapter } = await connect("okx", spot);
   mock.configure({ nextResponse: { path: "/balance", status: 401, body: { code: "50119", msg: "API key doesn't exist" } } });
