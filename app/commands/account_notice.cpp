@@ -13,6 +13,7 @@
 #include "node/account/access/node_access.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/health.hpp"
+#include "node/core/remedies.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/storage/starting_point.hpp"
 
@@ -104,6 +105,16 @@ std::string trading_mode_label(const DataDirectory& data, Symbol account) {
 }
 
 }  // namespace
+
+std::string for_same_account(std::string text, const Where& where) {
+  const std::string data = where.data || where.profile ? data_directory(where).path.string() : "";
+  return with_options(std::move(text), {data, where.account.value_or("")});
+}
+
+std::string command_for_same_account(const std::string& command, const Where& where) {
+  const std::string quoted = for_same_account('`' + command + '`', where);
+  return quoted.substr(1, quoted.size() - 2);
+}
 
 std::string full_path(const DataDirectory& data) {
   std::error_code no_working_directory;

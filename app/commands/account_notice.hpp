@@ -14,6 +14,10 @@ void announce_account(const std::string& command, const Where& where);
 // Returns a warning if `data` holds the demo account that tallyd creates by default, and otherwise an empty string.
 std::string demo_account_warning(const DataDirectory& data);
 
+// Adds the options that selected the account to each `tally ...` in the text, so that a suggested command reaches the same one.
+std::string for_same_account(std::string text, const Where& where);
+std::string command_for_same_account(const std::string& command, const Where& where);  // for one command without backticks
+
 bool is_demo_account(const DataDirectory& data);  // that account, or the one of `tally demo`
 
 bool changes_account(const std::string& command);  // false only if the command is known not to

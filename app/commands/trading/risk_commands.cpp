@@ -6,6 +6,7 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "app/commands/account_notice.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/row_table.hpp"
 #include "app/commands/trading/scope_options.hpp"
@@ -24,6 +25,10 @@ namespace {
 namespace json = boost::json;
 
 OperatorId operator_of(const CommandLine& line) { return parsed<OperatorId>(line.by, "--by"); }
+
+std::string confirmation_command(const CommandLine& line, const RiskState& state) {
+  return command_for_same_account("tally risk resume --confirm " + std::to_string(state.rearm_count), line.where);
+}
 
 void print_budgets(const RiskUsage& usage, Money unit) {
   const auto or_none = [unit](const std::optional<Money>& amount) { return amount ? money_text(*amount, unit) : "none"; };
@@ -78,7 +83,7 @@ void show(const CommandLine& line) {
   for (const SignalSourceId strategy : state.switched_off)
     standing.row({"  switched off", "strategy " + std::string(strategy.text())});
   if (state.rearm_pending)
-    standing.row({"  resume pending", "tally risk resume --confirm " + std::to_string(state.rearm_count)});
+    standing.row({"  resume pending", confirmation_command(line, state)});
   standing.row({"cash", money_text(state.cash, unit)});
   standing.row({"equity", money_text(usage.equity, unit)});
   standing.row({"peak equity", money_text(valued.peak, unit)});
@@ -169,7 +174,7 @@ void rearm(const CommandLine& line, const ResumeOptions& options, const TradingS
   ShardReading reading(*node->journal(), node->account());
   const RiskState& state = reading.state<RiskAuthority>(node->account());
   if (!line.json && state.rearm_pending)
-    std::cout << "New entries stay halted until you confirm: tally risk resume --confirm " << state.rearm_count << '\n';
+    std::cout << "New entries stay halted until you confirm: " << confirmation_command(line, state) << '\n';
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "actors/risk_authority/scopes.hpp"
+#include "app/commands/account_notice.hpp"
 #include "app/commands/trading/scope_options.hpp"
 #include "app/commands/submit.hpp"
 #include "app/terminal_user.hpp"
@@ -30,8 +31,8 @@ std::chrono::milliseconds stop_command_timeout(const StopOptions& options) { ret
 
 json::array remarks_json(const std::vector<std::string>& remarks) { return json::array(remarks.begin(), remarks.end()); }
 
-void print_remarks(const std::vector<std::string>& remarks) {
-  for (const std::string& remark : remarks) std::cout << remark << '\n';
+void print_remarks(const CommandLine& line, const std::vector<std::string>& remarks) {
+  for (const std::string& remark : remarks) std::cout << for_same_account(remark, line.where) << '\n';
 }
 
 // Returns a sentence that explains how the unfinished work continues after this command exits.
@@ -39,7 +40,7 @@ std::string unfinished_work_hint(const CommandLine& line, const char* activity, 
   if (!LineSocket::connect(data_directory(line.where).socket()))
     return std::string("No node is running. Start tallyd to continue ") + activity + '.';
   return std::string("The node will continue ") + activity +
-         (is_entity_stopped ? " after you resume the stopped entity (see `tally tree`)." : ".");
+         for_same_account(is_entity_stopped ? " after you resume the stopped entity (see `tally tree`)." : ".", line.where);
 }
 
 std::unique_ptr<NodeAccess> open_account_to_stop(const CommandLine& line) try {
@@ -78,13 +79,12 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
     std::cout << "There were no open entry orders.\n";
   else
     table.print(std::cout, on_terminal());
-  print_remarks(stopped.remarks);
-  std::cout << "To resume: tally risk resume"
-            << (halt.scope.kind == ScopeKind::account
-                    ? std::string()
-                    : " --" + std::string(boost::describe::enum_to_string(halt.scope.kind, "?")) + " " +
-                          std::string(halt.scope.name.text()))
-            << " --reason TEXT\n";
+  print_remarks(line, stopped.remarks);
+  const std::string scope = halt.scope.kind == ScopeKind::account
+                                ? std::string()
+                                : " --" + std::string(boost::describe::enum_to_string(halt.scope.kind, "?")) + " " +
+                                      std::string(halt.scope.name.text());
+  std::cout << "To resume: " << command_for_same_account("tally risk resume" + scope + " --reason TEXT", line.where) << '\n';
 }
 
 void run_halt_command(const CommandLine& line, const StopOptions& options) {
@@ -96,7 +96,7 @@ void run_halt_command(const CommandLine& line, const StopOptions& options) {
   if (!stopped.all)
     throw CommandFailed(exit_failed, "new entries are halted, but some entry orders are still open. " +
                                          unfinished_work_hint(line, "cancelling them", stopped.waits) +
-                                         " Check with `tally order list --open`.");
+                                         for_same_account(" Check with `tally order list --open`.", line.where));
 }
 
 void print_positions(const CommandLine& line, const FlattenPositions& command, const Flattened& flattened) {
@@ -123,7 +123,7 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
     if (position.left != Quantity{} && is_closed(position))
       std::cout << id.text() << " keeps " << position.left.text() << ' ' << position.product.text()
                 << " as dust, which is too small to trade.\n";
-  print_remarks(flattened.remarks);
+  print_remarks(line, flattened.remarks);
 }
 
 bool confirm_flatten(const TradingScope& scope, const ClosedPositions& positions) {
@@ -153,7 +153,7 @@ void run_flatten_command(const CommandLine& line, const StopOptions& options) {
   if (!flattened.all)
     throw CommandFailed(exit_failed, "some positions are still open. " +
                                          unfinished_work_hint(line, "closing them", flattened.waits) +
-                                         " Check with `tally statement`.");
+                                         for_same_account(" Check with `tally statement`.", line.where));
 }
 
 std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, const char* reason) {
