@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 #include <sstream>
 
 #include "messages/nearest_name.hpp"
@@ -166,6 +167,11 @@ std::string instead_of(const std::string& word, const CommandText& at, const Com
       elsewhere = command.name;
   });
   if (!elsewhere.empty()) return elsewhere;
+  // Two swapped letters are the likeliest slip, although they are as far from the name as two wrong ones.
+  const auto is_swapped = [&](const std::string& name) {
+    return std::ranges::is_permutation(name, word) && letters_between(name, word) == 2;
+  };
+  if (std::ranges::any_of(candidates, is_swapped)) std::erase_if(candidates, std::not_fn(is_swapped));
   const std::vector<std::string_view> names(candidates.begin(), candidates.end());
   const std::string nearest = names.empty() ? "" : nearest_name(word, names);
   return nearest.empty() || word.starts_with('-') ? nearest : at.name + ' ' + nearest;

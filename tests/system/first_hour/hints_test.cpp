@@ -9,6 +9,8 @@ TEST_CASE("An unknown word gets a one-line suggestion") {
   const Shell shell;
   const std::pair<const char*, const char*> rows[] = {
       {"statment", "Did you mean 'tally statement'?"},
+      {"hlat", "Did you mean 'tally halt'?"},
+      {"ahlt", "Did you mean 'tally halt'?"},
       {"signal sned --source s", "Did you mean 'tally signal send'?"},
       {"deposit bea 100", "Did you mean 'tally investor deposit'?"},
       {"backtest --stratgy x.yaml", "Did you mean '--strategy'?"},
