@@ -15,6 +15,7 @@
 #include "app/commands/investors/opening_import.hpp"
 #include "app/commands/parser/parsed.hpp"
 #include "app/setup/account_draft.hpp"
+#include "app/setup/backup_question.hpp"
 #include "app/setup/broker_access.hpp"
 #include "app/setup/broker_files.hpp"
 #include "app/setup/first_plan.hpp"
@@ -377,13 +378,9 @@ class AccountSetup {
 
   // A command line that gives every other answer is not asked.
   void ask_for_backups() const {
-    answer_question({"--backup", "Folder for automatic backups (its full path on another disk, or none)", "none"},
-                    answers_.backup, asks_details() && has_asked_question() && is_person_typing(), [&](const std::string& typed) {
-                      if (typed == "none" || typed == "no") return;
-                      if (answers_.backup.empty() && typed.find('/') == std::string::npos)
-                        throw BadRequest("type a path such as /media/ada/disk/tally, or none");
-                      set_backup_folder({draft_.path()}, prepare_backup_folder(data_, typed));
-                    });
+    const bool asks = asks_details() && has_asked_question() && is_person_typing();
+    if (const std::string folder = ask_for_backup_folder(data_, answers_.backup, asks); !folder.empty())
+      set_backup_folder({draft_.path()}, folder);
   }
 
   void ask_for_reinvestment() {

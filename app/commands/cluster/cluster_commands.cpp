@@ -5,10 +5,12 @@
 #include <iostream>
 #include <set>
 
+#include "app/backup/backup_folder.hpp"
 #include "app/cluster/certificates.hpp"
 #include "app/commands/cluster/cluster_address_command.hpp"
 #include "app/commands/cluster/cluster_member_commands.hpp"
 #include "app/setup/alert_setup.hpp"
+#include "app/setup/backup_question.hpp"
 #include "app/terminal_user.hpp"
 #include "node/cluster/access_list.hpp"
 #include "node/cluster/account_directory.hpp"
@@ -48,6 +50,7 @@ struct ClusterArguments {
   bool all = false;
   bool witness = false;
   AlertAnswers alerts;
+  std::string backup;
 };
 
 ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments& arguments) {
@@ -141,17 +144,34 @@ void init(const CommandLine& line, const ClusterArguments& arguments) {
   say_what_is_next(line, settings, data);
 }
 
+// Each node has its own backup folder and secrets. Without them, backups and alerts would pause when this node takes over.
+void set_up_joined_node(const CommandLine& line, const ClusterArguments& arguments, const DataDirectory& data,
+                        const std::vector<std::string>& notifiers) {
+  if (arguments.witness) return;
+  const bool may_ask = !line.json && is_person_typing();
+  offer_alerts_after_join(data.path, notifiers, arguments.alerts, may_ask);
+  try {
+    const std::string folder = ask_for_backup_folder(data, arguments.backup, may_ask && backup_folder_of(data).empty());
+    if (!folder.empty()) set_backup_folder(data, folder);
+  } catch (const CommandFailed& error) {
+    throw CommandFailed(error.code, std::string("this node has joined, but its backups are not set up: ") + error.what() +
+                                        "\nStart tallyd, and run `tally backup --automatic FOLDER` here.");
+  }
+}
+
 void join_by_token(const CommandLine& line, const ClusterArguments& arguments) {
   if (!arguments.via.empty() || !arguments.authority.empty() || !arguments.certificates.empty())
     throw CommandFailed(exit_usage, "a token cannot be combined with --via, --authority or --certificates. Omit them.");
   const DataDirectory data = data_directory(line.where);
   const JoinOptions options{arguments.name, arguments.listen, arguments.witness, arguments.announce};
   const JoinedCluster joined = join_with_token(data, arguments.token, options, arguments.keys);
-  if (!arguments.witness) offer_alerts_after_join(data.path, joined.notifiers, arguments.alerts, !line.json && is_person_typing());
+  set_up_joined_node(line, arguments, data, joined.notifiers);
   say_what_is_next(line, joined.settings, data);
 }
 
 void join(const CommandLine& line, const ClusterArguments& arguments) {
+  if (arguments.witness && !arguments.backup.empty())
+    throw CommandFailed(exit_usage, "a witness makes no backups. Omit --backup, and set a folder on another node.");
   if (!arguments.token.empty()) return join_by_token(line, arguments);
   if (arguments.name.empty() || arguments.listen.empty() || arguments.via.empty() || arguments.keys)
     throw CommandFailed(exit_usage, "TOKEN is required. Get one with `tally cluster invite` on a member. To join with a "
@@ -167,7 +187,7 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
   const consensus::Duty duty = arguments.witness ? consensus::Duty::witness : consensus::Duty::voter;
   settings.book = {{replication::node_identity(data.journal()), settings.name, settings.listen, duty, false, 0}};
   write_cluster_settings(data, settings);
-  if (!arguments.witness) offer_alerts_after_join(data.path, {}, arguments.alerts, !line.json && is_person_typing());
+  set_up_joined_node(line, arguments, data, {});
   say_what_is_next(line, settings, data);
 }
 
@@ -426,6 +446,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "found in a sibling data directory)");
   join_command.add_flag("--witness", arguments->witness,
                         "Join as a witness, which votes and stores the log but hosts no accounts");
+  join_command.add_option("--backup", arguments->backup,
+                          "Folder for this node's automatic backups, on another disk (default: a prompt, or none in a script)");
   add_alert_options(join_command, arguments->alerts);
   join_command.callback([&line, arguments] { join(line, *arguments); });
 

@@ -5,6 +5,7 @@ import shutil
 import time
 
 from machines import MachinesTest, free_address
+from setup_support import Shell
 from support import ROOT, main
 
 
@@ -34,6 +35,31 @@ class Members(MachinesTest):
         self.join("c", self.invite("b"))
         self.boot("c")
         self.await_voters("abc")
+
+    def test_a_person_is_asked_for_a_backup_folder_and_a_script_is_not(self):
+        def command(machine, options=""):
+            token = self.invite("a", f"--name a --listen {free_address()}" if machine == "b" else "")
+            return f"cluster join {token} --name {machine} --listen {free_address()} --data {self.home(machine)}/data {options}"
+
+        self.start_single()
+        shell = Shell(self)
+        self.write("typed", command("b"))  # a terminal limits the length of a line
+        shell.enter("tally $(cat typed)")
+        shell.answer(("Folder for automatic backups", "yes"), ("Folder for automatic backups", str(self.folder / "disk")))
+        shell.expect_exit(0)
+        self.boot("b")
+        self.await_voters("ab")
+        self.eventually(lambda: list(self.folder.glob("disk/tallystick-*/0*/SHA256SUMS")))
+
+        self.write("script.sh", "tally " + command("c"))
+        shell.enter("sh script.sh")
+        shell.expect_exit(0)
+        join = command("d")
+        self.assertIn("a witness makes no backups", self.on("d", f"{join} --witness --backup ../disk", 2))
+        self.assertRegex(self.on("d", f"{join} --backup data/copies", 2), "has joined.*inside the data directory")
+        self.on("d", f"{join} --backup ../other")
+        self.boot("d")
+        self.eventually(lambda: list(self.folder.glob("other/tallystick-*/0*/SHA256SUMS")))
 
     def test_an_invitation_token_works_once_and_failed_attempts_do_not_consume_it(self):
         self.assertIn("no node is running", self.on("a", "cluster invite", 5))
