@@ -43,6 +43,8 @@ void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quo
   const auto response = link.call("account");
   const adapter_wire::WireAccount account = adapter_wire::read_account(adapter_wire::WireObject(response));
   survey.cash = account.balance(symbols.currency());
+  for (const VenueBalance& balance : account.balances)  // a spot exchange lists its other coins as balances
+    if (balance.currency != symbols.currency() && balance.amount != Money{}) survey.other_holdings.push_back(balance.currency);
   for (const adapter_wire::WirePosition& position : account.positions) {
     if (position.quantity == Quantity{}) continue;
     const SymbolTable::Row* row = symbols.find(position.symbol);

@@ -102,6 +102,14 @@ class CcxtTest(AccountTest):
         for term in ("lot: 0.001", "margin: {fraction: "):
             self.assertIn(term, (self.folder / "data/profile.yaml").read_text())
 
+    def test_init_names_the_coins_that_stay_outside_the_books(self):
+        url = self.start_mock("okx", SPOT)
+        self.mock("credit", currency="DOT", amount="500")
+        self.write("okx-keys.yaml", json.dumps(self.keys)).chmod(0o600)
+        created = self.run_tally("init", "--broker=okx", "--keys=okx-keys.yaml", f"--product={SPOT}", "--money=real",
+                                 "--strategy=breakout", "--risk=0.01", f"--setting=url={url}", "--no-console", "--yes")
+        self.assertIn("It also holds DOT. ", created.stderr)
+
     def test_translation(self):
         self.assertRegex(run_node_tests(self, compiled("ccxt") / "test/main.js"), r"# pass [1-9]\d\d\n")
 
