@@ -40,6 +40,12 @@ bool is_within_folder(const fs::path& path, const fs::path& folder) {
   return (path / "").string().starts_with((folder / "").string());
 }
 
+fs::path mount_area_of(const fs::path& folder) {
+  for (const char* area : {"/media", "/run/media", "/mnt"})
+    if (is_within_folder(folder, area)) return area;
+  return {};
+}
+
 void refuse_unsafe_backup_folder(const DataDirectory& data, const fs::path& folder) {
   const fs::path real = fs::weakly_canonical(folder), area = mount_area_of(real);
   if (is_within_folder(real, fs::weakly_canonical(fs::absolute(data.path))))
@@ -103,12 +109,6 @@ bool on_one_disk(const fs::path& a, const fs::path& b) {
   return ::stat(a.c_str(), &left) == 0 && ::stat(b.c_str(), &right) == 0 && left.st_dev == right.st_dev;
 }
 
-fs::path mount_area_of(const fs::path& folder) {
-  for (const char* area : {"/media", "/run/media", "/mnt"})
-    if (is_within_folder(folder, area)) return area;
-  return {};
-}
-
 fs::path prepare_backup_folder(const DataDirectory& data, const std::string& typed) try {
   const char* const home = std::getenv("HOME");
   fs::path folder = fs::absolute(typed.starts_with("~/") && home ? home + typed.substr(1) : typed).lexically_normal();
@@ -149,7 +149,7 @@ void throw_backup_error(const std::system_error& error, const fs::path& folder) 
     case EDQUOT:
       throw Refused(cause + ". Free some space or choose another disk.");
     case EROFS:
-      throw Failure(cause + ". If the node runs as a service, run `tally service install` again. Otherwise check the disk.");
+      throw Failure(cause + ". Check the disk. If an older release installed your service, repeat `tally service install`.");
     case EACCES:
       throw Failure(cause + ". Choose a folder that belongs to the user of tallyd.");
     default:

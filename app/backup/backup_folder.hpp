@@ -31,8 +31,6 @@ void set_backup_folder(const DataDirectory& data, const std::string& folder);
 // Whether the folder is on the account's or the system's disk, or in memory.
 bool is_lost_with_machine(const DataDirectory& data, const std::filesystem::path& folder);
 bool on_one_disk(const std::filesystem::path& a, const std::filesystem::path& b);
-// /media, /run/media or /mnt if `folder` is in it, and otherwise empty.
-std::filesystem::path mount_area_of(const std::filesystem::path& folder);
 
 // Creates and checks a folder that the user typed. Returns its absolute path.
 std::filesystem::path prepare_backup_folder(const DataDirectory& data, const std::string& typed);

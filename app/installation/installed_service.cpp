@@ -10,7 +10,6 @@
 #include <iomanip>
 #include <sstream>
 
-#include "app/backup/backup_folder.hpp"
 #include "app/exit_code.hpp"
 #include "node/config/data_directory.hpp"
 #include "persistence/atomic_file.hpp"
@@ -22,7 +21,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* unit_directory = "/etc/systemd/system";
 
-// cfg/tallyd.service explains the settings that both units have.
+// cfg/tallyd.service explains the settings that both units have. This one may write wherever its owner may. A list of writable
+// paths would have to name the backup folder, and systemd starts no unit that names a path which root cannot inspect, as on FUSE.
 constexpr const char* personal_unit_template =
     R"(# `tally service install` writes this file. To change a setting, run `sudo systemctl edit {unit}`.
 [Unit]
@@ -49,9 +49,6 @@ OOMPolicy=continue
 TimeoutStopSec=60
 UMask=0077
 NoNewPrivileges=yes
-ProtectSystem=strict
-ProtectHome=read-only
-ReadWritePaths={writable}
 PrivateTmp=yes
 CapabilityBoundingSet=
 LockPersonality=yes
@@ -95,15 +92,6 @@ std::string quoted_for_unit(const std::vector<std::string>& words) {
   std::string line;
   for (const std::string& word : words) line.append(line.empty() ? "\"" : " \"").append(escaped_for_unit(word)).append("\"");
   return line;
-}
-
-// With "-", the service starts while a backup disk is unplugged. A removable disk is granted by the folder above its mount point,
-// because a bind mount inside it would keep the disk busy.
-std::vector<std::string> writable_paths(const InstalledService& service) {
-  std::vector<std::string> paths{service.data};
-  if (const std::string folder = backup_folder_of({service.data}); !folder.empty())
-    paths.push_back('-' + (mount_area_of(folder).empty() ? folder : mount_area_of(folder).string()));
-  return paths;
 }
 
 // The package always creates the directory, and closes it to other users. They can see only whether it has subdirectories (except
@@ -176,7 +164,6 @@ std::string unit_file_text(const InstalledService& service, const std::vector<st
                            const std::vector<std::string>& environment) {
   return fmt::format(fmt::runtime(personal_unit_template), fmt::arg("unit", service.unit), fmt::arg("owner", service.owner),
                      fmt::arg("default_account", service.data.string()), fmt::arg("data", quoted_for_unit({service.data})),
-                     fmt::arg("writable", quoted_for_unit(writable_paths(service))),
                      fmt::arg("folder", escaped_for_unit(service.data.parent_path())),
                      fmt::arg("program", quoted_for_unit({command.front()})), fmt::arg("command", quoted_for_unit(command)),
                      fmt::arg("environment", quoted_for_unit(environment)));

@@ -24,12 +24,13 @@ class Installation(MachineTest):
         self.assertEqual(node.wait(), 0)
         self.do("tally status", (0, 6), folder=self.elsewhere)
         unit = UNIT.read_text()
-        own = ("#", "User=", "StateDirectory", "WorkingDirectory=", "ExecStart=", "RequiresMountsFor=", "ProtectHome=")
+        own = ("#", "User=", "StateDirectory", "WorkingDirectory=", "ExecStart=", "RequiresMountsFor=", "ProtectHome=",
+               "ProtectSystem=")
         for line in (ROOT / "cfg/tallyd.service").read_text().splitlines():
             self.assertTrue(line.startswith(own) or line in unit.splitlines(), line)
-        for text in ('"--existing"', '"A=b"', '"PATH=/run/bin:', 'ReadWritePaths="/run/ada\'s 100%%/data"'):
+        for text in ('"--existing"', '"A=b"', '"PATH=/run/bin:', 'RequiresMountsFor="/run/ada\'s 100%%/data"'):
             self.assertIn(text, unit)
-        self.assertIn(f'/data" "-{self.elsewhere}"', unit)
+        self.assertNotRegex(unit, f"Paths=|ProtectHome|ProtectSystem|{self.elsewhere}")  # FUSE closes a folder to root
         self.assertNotIn("secret", unit)
         self.assertIn(f"enable tallyd-{ADA}", Path("/run/systemctl.log").read_text())
 
