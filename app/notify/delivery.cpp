@@ -2,10 +2,13 @@
 // that raises the alarm when the pings stop.
 #include "app/notify/delivery.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 
 #include "app/notify/notification_text.hpp"
+#include "app/notify/waking_priority.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
 #include "node/core/piped_process.hpp"
@@ -17,6 +20,17 @@ Severity severity_of(const Notification& notification) {
   if (notification.kind == NotificationKind::node_down) return Severity::critical;
   if (notification.kind == NotificationKind::shutdown && !notification.is_routine) return Severity::warning;
   return notification.alerts.empty() ? Severity::info : notification.alerts.front().newest.severity;
+}
+
+// A problem that is critical in the status may be reported only by its cause's warning, as a manual halt is.
+bool wakes_phone(const Notification& notification) {
+  const auto reports_critical_problem = [](const AlertGroup& group) {
+    const ProblemRow& row = row_of_code(group.newest.rule.text()).problem;
+    return group.newest.severity == Severity::warning && row.severity == Severity::critical &&
+           row.alert.kind == ProblemAlert::Kind::by_its_cause;
+  };
+  return severity_of(notification) == Severity::critical ||
+         (notification.for_operator && std::ranges::any_of(notification.alerts, reports_critical_problem));
 }
 
 std::string notification_json(const Notification& notification, const std::string& account) {
@@ -39,11 +53,12 @@ std::string notification_json(const Notification& notification, const std::strin
 }
 
 // curl reads the request from standard input, as a configuration file.
-std::string curl_request(const std::string& url, const std::string& body) {
+std::string curl_request(const std::string& url, const std::string& body, bool wakes) {
   if (body.empty()) return "url = \"" + url + "\"\n";
   std::string escaped;
   for (const char c : body) escaped += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
-  return "url = \"" + url + "\"\nheader = \"Content-Type: application/json\"\ndata-raw = \"" + escaped + "\"\n";
+  return "url = \"" + url + "\"\nheader = \"Content-Type: application/json\"\ndata-raw = \"" + escaped + "\"\n" +
+         (wakes ? "header = \"" + std::string(waking_header) + "\"\n" : "");
 }
 
 std::string last_error_line(std::string errors) {
@@ -69,16 +84,20 @@ std::string refusal_in_response(std::string_view output, bool is_switch) {
   return ok && ok->is_bool() && !ok->get_bool() ? "the service has no active monitor with this URL" : "";
 }
 
-DeliveryFailure send_body(const NotifyDestination& destination, const std::string& body, std::int64_t timeout_seconds) try {
+DeliveryFailure send_body(const NotifyDestination& destination, const std::string& body, std::int64_t timeout_seconds,
+                          bool wakes = false) try {
   if (std::string obstacle = destination_setup_error(destination); !obstacle.empty()) return {std::move(obstacle)};
   const bool webhook = destination.command.empty();
   constexpr std::size_t response_bytes_max = std::size_t{16} << 20;
   const std::vector<std::string> curl{"curl",         "--disable", "--silent", "--show-error", "--globoff", "--write-out",
                                       "%{http_code}", "--config",  "-"};
-  PipedProcess process(webhook ? curl : destination.command,
-                       webhook ? PipedOptions{.output_bytes_max = response_bytes_max} : PipedOptions{});
+  const WakingCommand command = webhook ? WakingCommand{curl}
+                                : wakes ? waking_command(destination.command)
+                                        : WakingCommand{destination.command};
+  PipedProcess process(command.words, webhook ? PipedOptions{.output_bytes_max = response_bytes_max}
+                                              : PipedOptions{.passed_file = command.configuration.number()});
   const PipeResponse response =
-      process.finish(webhook ? curl_request(webhook_url(destination), body) : body, std::chrono::seconds(timeout_seconds));
+      process.finish(webhook ? curl_request(webhook_url(destination), body, wakes) : body, std::chrono::seconds(timeout_seconds));
   if (response.outcome == PipeOutcome::timed_out)
     return {"there was no response within " + std::to_string(timeout_seconds) + " s"};
   if (response.outcome == PipeOutcome::flooded) return {webhook ? "the response is too long" : "the command printed too much"};
@@ -104,7 +123,7 @@ DeliveryFailure deliver(const NotifyDestination& destination, const Notification
   const std::string body = destination.command.empty() ? notification_json(notification, account)
                            : destination.json          ? notification_json(notification, account) + '\n'
                                                        : notification_text(notification, account);
-  return send_body(destination, body, timeout_seconds);
+  return send_body(destination, body, timeout_seconds, wakes_phone(notification));
 }
 
 DeliveryFailure ping_dead_mans_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds) {

@@ -102,9 +102,12 @@ PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions option
                      .own_process_group = true,
                      .close_other_files = true,
                      .environment = std::move(options.environment)};
+  if (options.passed_file >= 0) child.last_inherited_file = passed_file_number;
   child.prepare = [&] {
     return ::dup2(streams_->input.child_fd(), STDIN_FILENO) >= 0 && ::dup2(streams_->output.child_fd(), STDOUT_FILENO) >= 0 &&
-           ::dup2(streams_->errors.child_fd(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0;
+           ::dup2(streams_->errors.child_fd(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0 &&
+           (options.passed_file < 0 ||
+            (::dup2(options.passed_file, passed_file_number) >= 0 && ::fcntl(passed_file_number, F_SETFD, 0) == 0));
   };
   child_ = std::make_unique<ChildProcess>(command, child);
   for (StreamEnds* stream : {&streams_->input, &streams_->output, &streams_->errors}) stream->close_child_fd();

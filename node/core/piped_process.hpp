@@ -18,6 +18,8 @@ namespace tally {
 // The executable that a shell would run for `name` in `directory`. Empty if there is none.
 std::filesystem::path find_executable(const std::string& name, const std::filesystem::path& directory = ".");
 
+inline constexpr int passed_file_number = 3;
+
 struct PipedOptions {
   std::filesystem::path directory = ".";                  // the child's working directory
   std::optional<std::vector<std::string>> environment{};  // NAME=VALUE; inherited if unset
@@ -25,6 +27,7 @@ struct PipedOptions {
   int death_signal = 0;                                   // as in ChildOptions
   std::stop_token stop{};                                 // a stop request makes a waiting call time out quickly
   std::function<void()> beat{};                           // heartbeat callback, called while a call waits
+  int passed_file = -1;                                   // a descriptor that the child gets as passed_file_number
 };
 
 enum class PipeOutcome : std::uint8_t { done, ended, timed_out, flooded };

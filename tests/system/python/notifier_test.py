@@ -17,6 +17,7 @@ class Receiver(http.server.ThreadingHTTPServer):
     def __init__(self, test):
         super().__init__(("127.0.0.1", 0), Handler)
         self.status, self.refused, self.bodies, self.pings = 200, 0, [], 0
+        self.priorities = []  # the path, body and X-Priority header of each accepted message
         self.response, self.forbidden = b"OK", None  # the body of its responses, and a word that it refuses
         self.address = f"127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -46,6 +47,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             status = 400
         if status == 200:
             self.server.bodies.append(body)
+            self.server.priorities.append((self.path, body, self.headers["X-Priority"]))
         else:
             self.server.refused += 1
         self.send_response(status)
@@ -209,6 +211,52 @@ class NotifierTest(ProgramTest):
         config = self.configure({"name": "phone", "command": ["apprise", "--config", str(services)]})
         self.tally("notify", "test", "--config", config)
         self.assertIn("This destination works.", self.receiver.bodies[1]["message"])
+
+    def halt_with(self, is_ready, *destinations):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        self.start("tally", "notify", "run", "--config", self.configure(*destinations), "--data", "data")
+        self.eventually(is_ready)
+        self.tally("halt")  # a warning in the journal, but critical in the status
+
+    def test_only_a_critical_alert_reaches_ntfy_with_the_priority_that_wakes_a_phone(self):
+        def priorities(is_critical):
+            return {body.get("topic", path): priority for path, body, priority in self.receiver.priorities
+                    if ("TRADING_HALTED" in str(body)) == is_critical}
+
+        if not shutil.which("apprise"):
+            self.skipTest("apprise is not installed")
+        ntfy = f"ntfy://{self.receiver.address}"
+        self.write("phone.key", f"# phones\n{ntfy}/text\n={ntfy}/low?priority=low\n{ntfy}/high?priority=high")
+        self.write("phone.yml", f"urls:\n  - '{ntfy}/quoted'  # Ada\n  - {ntfy}/key:\n    - mode: private\n")
+        arguments = (["--config", "phone.key"], ["--config=phone.yml"], [f"{ntfy}/argument"])
+        self.halt_with(lambda: len(priorities(False)) == 7,
+                       *({"name": f"phone{at}", "command": ["apprise", *words]} for at, words in enumerate(arguments)))
+        self.eventually(lambda: len(priorities(True)) == 7)
+        usual = dict.fromkeys(("text", "quoted", "key", "argument"))
+        self.assertEqual(priorities(False), usual | {"low": "low", "high": "high", "/secret": None})
+        self.assertEqual(priorities(True), dict.fromkeys(usual, "max") | {"low": "max", "high": "high", "/secret": "5"})
+        self.stop_entity("ann")
+        self.eventually(lambda: any("ENTITY_STOPPED" in str(body) and priority == "max"
+                                    for _, body, priority in self.receiver.priorities))
+
+    def test_each_phone_service_gets_its_own_setting_and_no_secret_becomes_an_argument(self):
+        additions = {"pover://u@t0ken": "?priority=high", "pover://u@t0ken?priority=0": "&priority=high",
+                     "pover://u@t0ken?priority=emergency": "", "NTFYS://host/t0ken?mode=private": "&priority=max",
+                     "https://ntfy.sh/t0ken": "?priority=max", "tgram://1:t0ken/2": "",
+                     "tgram://1:t0ken/2?silent=yes": "&silent=no", "json://host/t0ken": "", "urls: [ntfy://t0ken]": ""}
+        usual = {"phone": "".join(f"{url}\n" for url in additions), "including": "include other.txt\nntfy://t0ken\n"}
+        stub = self.write("apprise", '#!/bin/sh\n{ echo "$*"; cat "$2" -; } > $3.new && mv $3.new $3.sent\n')  # sends nothing
+        stub.chmod(0o700)
+        self.halt_with(lambda: len(list(self.folder.glob("*.sent"))) == 2,
+                       *({"name": name, "command": [str(stub), "-c", str(self.write(name, text)), name]}
+                         for name, text in usual.items()))
+        for name, expected in (usual | {"phone": "".join(f"{url}{added}\n" for url, added in additions.items())}).items():
+            sent = self.folder / f"{name}.sent"
+            self.eventually(lambda: "TRADING_HALTED" in sent.read_text())
+            arguments, configuration = sent.read_text().split("\n", 1)
+            self.assertNotIn("t0ken", arguments)
+            self.assertEqual(configuration[:len(expected)], expected)
+            self.assertEqual((self.folder / name).read_text(), usual[name])
 
     def test_an_unusable_destination_is_explained(self):
         for destination, explanation in (({"name": "x"}, "either a webhook or a command"),
