@@ -151,7 +151,9 @@ void set_up_joined_node(const CommandLine& line, const ClusterArguments& argumen
   const bool may_ask = !line.json && is_person_typing();
   offer_alerts_after_join(data.path, notifiers, arguments.alerts, may_ask);
   try {
-    const std::string folder = ask_for_backup_folder(data, arguments.backup, may_ask && backup_folder_of(data).empty());
+    // A released script may have a terminal, and answers every earlier question by an option.
+    const bool is_scripted = arguments.alerts.phone && arguments.alerts.dead_mans_switch;
+    const std::string folder = ask_for_backup_folder(data, arguments.backup, may_ask && !is_scripted && backup_folder_of(data).empty());
     if (!folder.empty()) set_backup_folder(data, folder);
   } catch (const CommandFailed& error) {
     throw CommandFailed(error.code, std::string("this node has joined, but its backups are not set up: ") + error.what() +

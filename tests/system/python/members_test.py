@@ -5,6 +5,7 @@ import shutil
 import time
 
 from machines import MachinesTest, free_address
+from notifier_test import Receiver
 from setup_support import Shell
 from support import ROOT, main
 
@@ -53,6 +54,11 @@ class Members(MachinesTest):
 
         self.write("script.sh", "tally " + command("c"))
         shell.enter("sh script.sh")
+        shell.expect_exit(0)
+        self.write("url", f"http://{Receiver(self).address}/alerts")
+        (self.folder / "url").chmod(0o600)
+        self.write("typed", command("e", "--phone url --dead-mans-switch url"))  # as a script does through `ssh -t`
+        shell.enter("tally $(cat typed)")
         shell.expect_exit(0)
         join = command("d")
         self.assertIn("a witness makes no backups", self.on("d", f"{join} --witness --backup ../disk", 2))
