@@ -153,7 +153,8 @@ export class CcxtAdapter implements Adapter {
     const symbols = this.knownSymbols();
     return this.transport.run(async () => {
       const { rows, next } = await listPage(this.dialect.payments(symbols), Date.parse(since), cursor);
-      return { rows: inSymbols(rows, symbols).map((payment) => this.dialect.toFact(payment)), next };
+      const own = rows.filter(({ symbol = "" }) => symbols.includes(symbol)); // a payment without a symbol is no funding
+      return { rows: own.map((payment) => this.dialect.toFact(payment)), next };
     });
   }
 
