@@ -47,7 +47,8 @@ void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, A
                          either(phrase("Fact {} is {}: {}", number, status, title), phrase("The {} is {}", title, status)),
                          fact_time_text(fact.effective_at), details.empty() ? "" : " (" + details + ')'));
   if (recorded.status == FactStatus::scheduled)
-    return lines.push_back("It is booked when the account's clock reaches that time. It is now " + iso_time(recorded.at));
+    return lines.push_back(
+        phrase("It is booked when the account's clock reaches that time. It is now {}", iso_time(recorded.at)));
   FactShares shares;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
@@ -108,7 +109,7 @@ std::optional<ActionKind> next_action_of(const Transfer& transfer) {
 
 void add_transfer_lines(const Transfer& transfer, AnswerLines& lines) {
   if (transfer.command.policy && transfer.status == TransferStatus::approved)
-    return lines.push_back("The transfer policy is now: " + policy_text(transfer.command.policy->policy));
+    return lines.push_back(phrase("The transfer policy is now: {}", policy_text(transfer.command.policy->policy)));
   Phrase text =
       transfer_subject(transfer) + (transfer.status == TransferStatus::failed
                                         ? either(" is failed", " has failed")
@@ -223,7 +224,7 @@ std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer
       if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
       if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
-      if (const auto* amended = std::get_if<BooksAmended>(&body)) lines.push_back("Booked " + amended->title);
+      if (const auto* amended = std::get_if<BooksAmended>(&body)) lines.emplace_back("Booked " + amended->title);
       if (const auto* group = std::get_if<GroupUpdated>(&body))
         lines.push_back(holds_one_of<AddGroup, ChangeGroup>(command) ? group_line(*group) : as_detail(group_line(*group)));
       if (const auto* set = std::get_if<FeeTermsSet>(&body))
