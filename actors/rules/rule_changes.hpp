@@ -399,6 +399,8 @@ constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
 constexpr bool counts_order_costs(std::uint16_t rules) { return rules >= 11; }
 // A plan's trade needs no further command. A held part buys its currency, and a trade that a dry run refused awaits the approval.
 constexpr bool completes_plan_trades(std::uint16_t rules) { return rules >= 11; }
+// A cancelled entry that waited for its reversal's exit is not made when that exit's order ends.
+constexpr bool drops_entries_behind_exits(std::uint16_t rules) { return rules >= 11; }
 // A closed period's statements are sealed in layout 6.
 constexpr bool seals_sixth_layout(std::uint16_t rules) { return rules >= 11; }
 

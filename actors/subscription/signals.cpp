@@ -184,6 +184,7 @@ bool has_queued_entry(const State& state, const Moment& moment) {
   if (!state.intent->newer_signal) return false;
   if (!drops_ended_queued_entries(moment.rules) || !state.heard->is_final || !state.missed) return true;
   // A signal without a window ends only if its entry was pending.
+  if (drops_entries_behind_exits(moment.rules) && failures_of(state, text_of(Code::EXIT_OPEN)) > 0) return false;
   return !state.heard->has_window && state.missed->rule != rules::entry_expired &&
          failures_of(state, text_of(Code::QUOTE_MISSING)) == 0;
 }
