@@ -27,6 +27,7 @@ constexpr HistoryKind plans_with_faults_kind{"Plans invest*", plan_scenario_of};
 constexpr HistoryKind plans_with_accounting_kind{"Plans keep*", accounting_plan_scenario_of};
 constexpr HistoryKind lot_moves_kind{"Lots move*", moving_scenario_of};
 constexpr HistoryKind savings_kind{"Savings plans*", saving_scenario_of};
+constexpr HistoryKind manual_bookings_kind{"The reconciliation after*", booking_scenario_of};
 
 Coverage check_seeds(const HistoryKind& kind, std::initializer_list<std::uint64_t> seeds) {
   const std::string program = TALLY_BINARY_DIR "/test_account_simulation '" + std::string(kind.test) + "'";
@@ -310,3 +311,15 @@ TEST_CASE("A rebalance may sell another holder's fraction, at no cost to them") 
 TEST_CASE("A sale for a fee leaves an overdraft to the dividend that will repay it") { check_seeds(savings_kind, {1410562}); }
 
 TEST_CASE("Unassigned income does not lower the hold for an unassigned cost") { check_seeds(faults_kind, {1420125, 1420319}); }
+
+TEST_CASE("A pending deposit's loss at the price of a payout's sale is held back") {
+  check_seeds(manual_bookings_kind, {1420992});
+}
+
+TEST_CASE("A payout first reduces a position to its lowered leverage limit") { check_seeds(lot_moves_kind, {1420371}); }
+
+TEST_CASE("A withdrawal ends an entry that waits for its reversal's exit, although its quote has arrived") {
+  check_seeds(lot_moves_kind, {1420418});
+}
+
+TEST_CASE("A drift that shrinks without a price holds back the value of its change") { check_seeds(close_outs_kind, {1420732}); }

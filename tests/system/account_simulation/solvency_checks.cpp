@@ -122,6 +122,10 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
     reported_cash_[state->request] = *state->cash;
   if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) {
     replaced_costs_[drift->drift] = drift->origin ? replaced_costs_[drift->origin->replaces] : Money{};
+    const Quantity change = drift->difference - differences_[drift->origin ? drift->origin->replaces : 0];
+    differences_[drift->drift] = drift->difference;
+    if (drift->origin && drift->origin->replaces != 0 && !drift->origin->cash)  // the change may be a trade at any price
+      replaced_costs_[drift->drift] += abs(market_value(drift->product, broker_.price(drift->product), change));
     replaced_costs_[drift->drift] = cost_max(*drift);
   }
   if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::cash) {
@@ -129,7 +133,17 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
     const Money net = drift->amount - drift->origin->unexplained;
     cash_drifts_[drift->drift] = {net, before.costs + std::max(before.net - net, Money{})};
   }
-  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
+  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) {
+    HoldCauses causes = hold_causes();
+    for (const ProductMark& mark : cleared->marks)  // the payout's own sale may have set a worse mark than the broker's price
+      for (const auto& [subscription, book] : oracle_.subscriptions()) {
+        const auto value_at = [&, held = book.balances.position(mark.product)](Price price) {
+          return market_value(mark.product, price, held);
+        };
+        causes.investors[book.investor].equity += std::min(value_at(mark.price) - value_at(broker_.price(mark.product)), Money{});
+      }
+    causes.check(cleared->investor, cleared->held_back);
+  }
   const auto* completed = std::get_if<ReconciliationCompleted>(&event);
   if (!completed || !reported_cash_.contains(completed->request)) return;
   Money gap = oracle_.total().cash + transfers_.pending_payouts() - reported_cash_.at(completed->request);

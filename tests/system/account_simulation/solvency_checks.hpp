@@ -67,6 +67,7 @@ class SolvencyChecks {
     Money net{}, costs{};  // of the reports in this drift and in those that it replaces
   };
   std::map<std::uint64_t, CashDrift> cash_drifts_;
+  std::map<std::uint64_t, Quantity> differences_;  // of each position drift
   std::map<std::uint64_t, Money> replaced_costs_;  // by drift: the possible cost of the position drift that it continues
   Money suspense_max_;                             // as of the last reconciliation
   bool is_reconciling_ = false;                    // the current input is the broker's response to a reconciliation query

@@ -142,14 +142,21 @@ bool check_rebalanced_investor(AccountingWorld& world, InvestorId investor, cons
   return true;
 }
 
-// The equity behind the sold share of each position, less one lot of each.
-Money equity_behind_sales(const AccountingOracle& before, const AccountingOracle& after, InvestorId investor) {
+// The equity behind the sold share of each position, less one lot of each. A position above its leverage limit, which a change of
+// the plan has lowered, must first be reduced to that limit.
+Money equity_behind_sales(AccountingWorld& world, const AccountingOracle& before, InvestorId investor) {
   long double sum = 0;
   for (const auto& [subscription, earlier] : before.subscriptions()) {
-    const Quantity sold = abs(earlier.position) - abs(after.subscriptions().at(subscription).position) -
+    const Quantity sold = abs(earlier.position) - abs(world.oracle().subscriptions().at(subscription).position) -
                           accounting_universe().definition(earlier.product).lot;
-    if (earlier.investor == investor && sold > Quantity{})
-      sum += as_long_double(before.equity(earlier)) * as_long_double(sold) / as_long_double(abs(earlier.position));
+    if (earlier.investor != investor || sold <= Quantity{}) continue;
+    const Money equity = before.equity(earlier), value = dollar_value(world, earlier.product, earlier.position);
+    const auto part = world.plans().holdings().find(subscription);
+    const Money allowed =
+        part == world.plans().holdings().end() ? value : times_ratio(equity, part->second.terms.terms.leverage_max);
+    const long double excess_share =
+        value > allowed && allowed > Money{} ? 1 - as_long_double(allowed) / as_long_double(value) : 0;
+    sum += as_long_double(equity) * std::max(as_long_double(sold) / as_long_double(abs(earlier.position)) - excess_share, 0.0L);
   }
   return Money::whole(static_cast<std::int64_t>(sum));
 }
@@ -230,7 +237,7 @@ void check_undisturbed_payout(AccountingWorld& world, InvestorId investor, std::
 
   const Money total = *planned_equity_of(world, investor, plan), costs = abs(planned - total - amount);
   // A sale also repays the cash that a purchase has spent against an unpaid dividend.
-  if (const Money sold = equity_behind_sales(before, world.oracle(), investor);
+  if (const Money sold = equity_behind_sales(world, before, investor);
       sold > fraction_of(amount + costs + receivables, 105, 100) + fraction_of(planned, 1, 100))
     violate("a payout sells little more than it pays", investor, "sells", sold, "for", amount);
   const Money slack = fraction_of(total, 2, 100) + capital_of_dearest_lot(world, plan) + costs + receivables;
