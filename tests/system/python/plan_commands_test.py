@@ -176,7 +176,7 @@ class Commands(PlanAccount):
         self.prepare(venue="  perUnit: 0.1\n")
         self.assertEqual(self.as_previewed("investor add ann 10020")["estimated_cost"], "14")
         self.assertEqual(self.equity()["ann"], 10006)
-        self.assertRegex(self.do("investor add bob 80 --dry-run"), "Too small for one lot.*: bob-stocks-A")
+        self.assertRegex(self.do("investor add bob 80 --dry-run"), r"Too small for one lot.*: A\.")
         self.signal("bonds", "B", "flat")
         self.do("halt --reason test")
         self.assertRegex(self.do("investor add bob 1000 --dry-run"), "halted.*: bob-stocks-A.\nStays flat.*: bob-bonds-B")
