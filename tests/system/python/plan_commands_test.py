@@ -179,7 +179,7 @@ class Commands(PlanAccount):
         self.assertRegex(self.do("investor add bob 80 --dry-run"), r"Too small for one lot.*: A\.")
         self.signal("bonds", "B", "flat")
         self.do("halt --reason test")
-        self.assertRegex(self.do("investor add bob 1000 --dry-run"), "halted.*: bob-stocks-A.\nStays flat.*: bob-bonds-B")
+        self.assertRegex(self.do("investor add bob 1000 --dry-run"), "halted.*: A.\nStays flat.*: B")
 
     def test_the_preview_names_a_stale_price(self) -> None:
         self.prepare()
