@@ -1,14 +1,18 @@
 #include "persistence/atomic_file.hpp"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <array>
 #include <set>
 #include <system_error>
+#include <thread>
 
 #include "persistence/open_file.hpp"
+#include "persistence/written_file.hpp"
 
 namespace tally {
 namespace {
@@ -37,7 +41,23 @@ void sync_file_systems(std::span<const FileReplacement> files, std::filesystem::
   }
 }
 
+bool is_on_fuse(const std::filesystem::path& directory) {
+  struct statfs disk {};
+  return ::statfs(directory.c_str(), &disk) == 0 && disk.f_type == FUSE_SUPER_MAGIC;
+}
+
 }  // namespace
+
+void sync_written_file(const std::filesystem::path& file) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+    try {
+      return OpenFile(file, O_RDONLY).sync();
+    } catch (const std::system_error& error) {
+      if (error.code().value() != ENOENT || !is_on_fuse(file.parent_path()) || std::chrono::steady_clock::now() > deadline) throw;
+    }
+  }
+}
 
 void replace_files(std::span<const FileReplacement> files) {
   // A sync of the file system also waits for other programs' data, so it pays only for many files.
@@ -46,7 +66,7 @@ void replace_files(std::span<const FileReplacement> files) {
   if (in_bulk)
     sync_file_systems(files, &FileReplacement::staged);
   else
-    for (const FileReplacement& file : files) OpenFile(file.staged, O_RDONLY).sync();
+    for (const FileReplacement& file : files) sync_written_file(file.staged);
   std::set<std::filesystem::path> directories;
   for (const FileReplacement& file : files) {
     std::filesystem::rename(file.staged, file.target);
@@ -88,7 +108,8 @@ void sync_directory(const std::filesystem::path& directory) try {
   OpenFile(directory.empty() ? std::filesystem::path(".") : directory, O_RDONLY | O_DIRECTORY).sync();
 } catch (const std::system_error& error) {
   // Users also write results to network shares that cannot sync a directory, and to folders that they may not list.
-  if (error.code() != std::errc::invalid_argument && error.code() != std::errc::permission_denied) throw;
+  const int code = error.code().value();
+  if (code != EINVAL && code != ENOTSUP && code != ENOSYS && code != EACCES) throw;
 }
 
 }  // namespace tally

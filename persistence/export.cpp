@@ -17,6 +17,7 @@
 #include "persistence/line_file.hpp"
 #include "persistence/sha256.hpp"
 #include "persistence/staged_directory.hpp"
+#include "persistence/written_file.hpp"
 
 namespace tally {
 namespace {
@@ -271,6 +272,7 @@ Offset export_entries(const Journal& journal, Symbol shard, Offset from, Offset 
     });
   }
   lines.close();
+  sync_written_file(file);
   Offset next = from;
   read_lines(file, [&](std::string_view line) { next += entry_of_export_line(line)->offset == next ? 1 : 0; });
   if (next != last + 1) throw JournalError(file.string() + " lacks entry " + std::to_string(next) + ". Run `tally journal verify`");

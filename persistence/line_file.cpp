@@ -67,6 +67,7 @@ void LineWriter::line(std::string_view text) {
 void LineWriter::close() {
   state_->flush(ZSTD_e_end);
   state_->file.sync();
+  state_->file = OpenFile();  // on a cloud drive, a file can be read only after it was closed
 }
 
 void read_lines(const std::filesystem::path& path, const std::function<void(std::string_view)>& visit) {

@@ -1,6 +1,7 @@
 #include "persistence/staged_directory.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -44,8 +45,9 @@ void StagedDirectory::make_part(bool shared) {
     fs::remove_all(part_);
   }
   create_durable_directories(part_.parent_path());
-  fs::create_directory(part_);
-  if (!shared) fs::permissions(part_, fs::perms::owner_all, fs::perm_options::replace);
+  // chmod fails on FAT and on many network shares, but mkdir ignores the mode there.
+  if (::mkdir(part_.c_str(), shared ? 0777 : 0700) != 0 && errno != EEXIST)
+    throw fs::filesystem_error("cannot create directory", part_, std::error_code(errno, std::generic_category()));
   take();
 }
 
@@ -55,8 +57,10 @@ StagedDirectory::~StagedDirectory() {
 }
 
 void StagedDirectory::commit() {
-  for (const fs::directory_entry& inside : fs::recursive_directory_iterator(part_))
-    if (inside.is_directory() || inside.is_regular_file()) OpenFile(inside.path(), O_RDONLY).sync();
+  for (const fs::directory_entry& inside : fs::recursive_directory_iterator(part_)) {
+    if (inside.is_directory()) sync_directory(inside.path());
+    if (inside.is_regular_file()) OpenFile(inside.path(), O_RDONLY).sync();
+  }
   sync_directory(part_);
   if (!fs::exists(directory_)) {
     fs::rename(part_, directory_);

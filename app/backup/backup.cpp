@@ -87,8 +87,9 @@ std::vector<fs::path> files_in(const fs::path& directory) {
 
 void require_free_bytes(const fs::path& where, std::uint64_t bytes, std::uint64_t reserve) {
   bytes += std::uint64_t{1} << 20;   // what is written about them
-  const std::uint64_t free = fs::space(where).available;
-  if (free >= bytes + reserve) return;
+  const fs::space_info space = fs::space(where);
+  const std::uint64_t free = space.available;
+  if (space.capacity == 0 || free >= bytes + reserve) return;   // some network shares report no size
   throw CommandFailed(exit_refused,
                       "not enough disk space: " + std::to_string(bytes >> 20) + " MiB needed, " + std::to_string(free >> 20) +
                           " MiB free" +

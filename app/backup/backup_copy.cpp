@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
-#include <functional>
 
 #include "app/backup/summed_files.hpp"
 #include "files/time_text.hpp"
@@ -38,10 +37,10 @@ void read_copy_note(BackupCopy& copy) {
   if (!copy.is_damaged) copy.note = backup_note_in(text);
 }
 
-Damaged damaged_copy(const BackupCopy& copy, const fs::path& file, const std::function<bool(const BackupCopy&)>& is_spared) {
-  std::string advice = "Every copy beside it needs that file, so use another backup";
+Damaged damaged_copy(const BackupCopy& copy, const fs::path& file, CopyCheck& check) {
+  std::string advice = "Every copy beside it is damaged too, so use another backup";
   for (const BackupCopy& other : copies_of_series(copy.series))
-    if (!other.is_damaged && is_spared(other)) advice = "Try --copy " + other.name() + ", of " + iso_time(other.note.at);
+    if (check.can_restore(other)) advice = "Try --copy " + other.name() + ", of " + iso_time(other.note.at);
   return Damaged{
       fmt::format("the copy {} is damaged: {} is missing or does not match its checksum. {}. If the account still "
                   "exists, delete that file and run `tally backup`.",
@@ -49,23 +48,21 @@ Damaged damaged_copy(const BackupCopy& copy, const fs::path& file, const std::fu
 }
 
 void join_export_pieces(const BackupCopy& copy, Symbol shard, const fs::path& to) {
+  CopyCheck check;
+  const CopyCheck::Export exported = check.export_of(copy, shard);
+  if (!exported.damaged.empty()) throw damaged_copy(copy, exported.damaged, check);
   const Offset end = copy.note.committed.at(shard);
-  Offset next = 1;
-  const auto damaged = [&](const ExportPiece& piece) {
-    return damaged_copy(copy, piece.file, [&](const BackupCopy& other) {
-      return !other.note.committed.contains(shard) || other.note.committed.at(shard) < piece.first;
-    });
-  };
+  Offset written = 0;
   fs::create_directories(to.parent_path());
   LineWriter joined(to);
-  for (const ExportPiece& piece : copy.pieces(shard)) {
-    if (piece.first > next) throw damaged(export_piece(copy.export_of(shard), next, piece.first - 1));
-    if (!piece.is_intact()) throw damaged(piece);
+  for (const ExportPiece& piece : exported.pieces) {
+    Offset offset = piece.first;
     read_lines(piece.file, [&](std::string_view line) {
-      if (next++ <= end) joined.line(line);
+      if (offset > written && offset <= end) joined.line(line);
+      ++offset;
     });
+    written = piece.last;
   }
-  if (next <= end) throw damaged(export_piece(copy.export_of(shard), next, end));
   joined.close();
 }
 
@@ -129,10 +126,42 @@ fs::path BackupCopy::directory() const { return series / fmt::format("{:08}", nu
 
 fs::path BackupCopy::export_of(Symbol shard) const { return series / backup_export_name / directory_name(shard); }
 
+fs::path BackupCopy::spare_export_of(Symbol shard) const { return series / "spare" / directory_name(shard); }
+
 std::vector<ExportPiece> BackupCopy::pieces(Symbol shard) const {
   std::vector<ExportPiece> all = export_pieces_in(export_of(shard)).needed;
   std::erase_if(all, [&](const ExportPiece& piece) { return piece.first > note.committed.at(shard); });
   return all;
+}
+
+CopyCheck::Export CopyCheck::export_of(const BackupCopy& copy, Symbol shard) {
+  std::vector<ExportPiece> all = copy.pieces(shard);
+  std::ranges::move(export_pieces_in(copy.spare_export_of(shard)).needed, std::back_inserter(all));
+  const Offset end = copy.note.committed.at(shard);
+  Export found;
+  for (Offset next = 1; next <= end; next = found.pieces.back().last + 1) {
+    const auto holds_next = [&](const ExportPiece& piece) { return piece.first <= next && next <= piece.last; };
+    const auto intact = std::ranges::find_if(all, [&](const ExportPiece& piece) {
+      if (holds_next(piece) && !is_intact_.contains(piece.file)) is_intact_[piece.file] = piece.is_intact();
+      return holds_next(piece) && is_intact_.at(piece.file);
+    });
+    if (intact == all.end()) {
+      const auto damaged = std::ranges::find_if(all, holds_next);
+      found.damaged = (damaged == all.end() ? export_piece(copy.export_of(shard), next, end) : *damaged).file;
+      break;
+    }
+    found.pieces.push_back(*intact);
+  }
+  return found;
+}
+
+bool CopyCheck::can_restore(const BackupCopy& copy) try {
+  const auto matches = [&](const auto& file) { return content_hash(read_file(copy.directory() / file.first)) == file.second; };
+  const auto is_complete = [&](const auto& shard) { return export_of(copy, shard.first).damaged.empty(); };
+  return !copy.is_damaged && std::ranges::all_of(listed_sums(copy.directory()), matches) &&
+         std::ranges::all_of(copy.note.committed, is_complete);
+} catch (const std::runtime_error&) {
+  return false;
 }
 
 std::vector<fs::path> backup_series_in(const fs::path& folder) {
@@ -196,8 +225,8 @@ BackupCopy chosen_copy(const fs::path& folder, const std::string& name) {
           fmt::format("\n  --copy {}  {}  {}", copy.name(), copy.is_damaged ? "" : iso_time(copy.note.at), copy.accounts());
     throw BadRequest(folder.string() + " holds different books, such as two accounts or a trial restore. Choose one:" + choices);
   }
-  if (found.front().is_damaged)
-    throw damaged_copy(found.front(), found.front().directory() / BackupNote::file_name, [](const BackupCopy&) { return true; });
+  if (CopyCheck check; found.front().is_damaged)
+    throw damaged_copy(found.front(), found.front().directory() / BackupNote::file_name, check);
   return found.front();
 }
 

@@ -1,7 +1,8 @@
 // The incremental copies in a backup folder, and how to read them. See docs/internals/formats/backup.md.
 //
 // A copy is a full backup's directory without the checkpoint. The copies of one series share a journal export instead, and each
-// one's backup.json tells where in that export it ends.
+// one's backup.json tells where in that export it ends. A spare export reaches to the newest monthly copy, so that no single file
+// can spoil all copies.
 #pragma once
 
 #include <map>
@@ -35,8 +36,24 @@ struct BackupCopy {
   std::string accounts() const;
   std::filesystem::path directory() const;
   std::filesystem::path export_of(Symbol shard) const;
+  std::filesystem::path spare_export_of(Symbol shard) const;
   // The pieces that hold its entries. The last one may hold later entries too.
   std::vector<ExportPiece> pieces(Symbol shard) const;
+};
+
+// Checks the files of copies on the disk, and reads each piece that they share only once.
+class CopyCheck {
+ public:
+  struct Export {
+    std::vector<ExportPiece> pieces{};  // intact, and in order. They may overlap
+    std::filesystem::path damaged{};    // the piece that would continue them, if they end too early
+  };
+
+  Export export_of(const BackupCopy& copy, Symbol shard);
+  bool can_restore(const BackupCopy& copy);
+
+ private:
+  std::map<std::filesystem::path, bool> is_intact_;
 };
 
 // `folder` may itself be a series, or a directory of one.

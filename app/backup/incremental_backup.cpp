@@ -21,6 +21,7 @@
 #include "persistence/export.hpp"
 #include "persistence/open_file.hpp"
 #include "persistence/replication/identity.hpp"
+#include "persistence/written_file.hpp"
 
 namespace tally {
 namespace {
@@ -91,6 +92,9 @@ class CopyWriter {
   BackupReport write(const fs::path& first_series, Time now) {
     for (int attempt = 1; !open_series(first_series.string() + (attempt == 1 ? "" : '-' + std::to_string(attempt)));) ++attempt;
     copy_.note.at = Time{now.ns - now.ns % ns_per_s};
+    const std::vector<BackupCopy> copies = copies_of_series(copy_.series);
+    for (const BackupCopy* first : first_of_each(retention_periods[0], copies))
+      if (retention_periods[0].of(first->note.at) == retention_periods[0].of(now)) monthly_ = first->note;
     remove_unfinished();  // of an interrupted backup
     try {
       for (const Symbol shard : journal_->shards()) write_shard(shard);
@@ -109,7 +113,8 @@ class CopyWriter {
   bool open_series(const fs::path& series) {
     make_backup_directory(series);
     make_backup_directory(series / backup_export_name);
-    lock_ = OpenFile(series / "lock", O_RDWR | O_CREAT);
+    // Many network shares can neither lock a file nor open it again for writing. The kernel locks a directory by itself.
+    lock_ = OpenFile(series, O_RDONLY | O_DIRECTORY);
     if (!lock_.try_lock())
       throw Unreachable("another backup to " + series.string() + " is in progress. Retry when it has finished.");
     const std::vector<BackupCopy> copies = copies_of_series(series);
@@ -127,6 +132,14 @@ class CopyWriter {
     return false;
   }
 
+  // One of a shard's two exports.
+  struct Export {
+    Symbol shard;
+    fs::path directory;
+
+    std::vector<ExportPiece> pieces() const { return export_pieces_in(directory).needed; }
+  };
+
   std::vector<ExportPiece> pieces_of(Symbol shard) const { return export_pieces_in(copy_.export_of(shard)).needed; }
 
   bool continues_export(Symbol shard) const {
@@ -140,23 +153,30 @@ class CopyWriter {
   void write_shard(Symbol shard) {
     const Offset end = journal_->committed(shard);
     if (end == 0) return;
-    make_backup_directory(copy_.export_of(shard));
-    remove_redundant_pieces(shard);
-    reread_some_pieces(shard);
-    Offset next = 1;
-    for (const ExportPiece& piece : pieces_of(shard)) {
-      if (next < piece.first) repair(shard, export_piece(copy_.export_of(shard), next, piece.first - 1));
-      next = piece.last + 1;
-    }
-    for (const std::uint64_t bytes : merged_piece_bytes) merge_pieces(shard, bytes);
-    export_range(shard, next, end);
+    write_export({shard, copy_.export_of(shard)}, end);
+    const auto monthly_ends = monthly_ ? monthly_->committed : std::map<Symbol, Offset>{{shard, end}};
+    make_backup_directory(copy_.spare_export_of(shard).parent_path());
+    write_export({shard, copy_.spare_export_of(shard)}, monthly_ends.contains(shard) ? monthly_ends.at(shard) : 0);
     copy_.note.committed[shard] = end;
     report_.shards.push_back({shard, end});
   }
 
+  void write_export(const Export& to, Offset end) {
+    make_backup_directory(to.directory);
+    remove_redundant_pieces(to);
+    reread_some_pieces(to);
+    Offset next = 1;
+    for (const ExportPiece& piece : to.pieces()) {
+      if (next < piece.first) repair(to, export_piece(to.directory, next, piece.first - 1));
+      next = piece.last + 1;
+    }
+    for (const std::uint64_t bytes : merged_piece_bytes) merge_pieces(to, bytes);
+    export_range(to, next, end);
+  }
+
   // Rereads the last piece, and a bounded share of the others from a random start, so that successive backups cover them all.
-  void reread_some_pieces(Symbol shard) {
-    const std::vector<ExportPiece> pieces = pieces_of(shard);
+  void reread_some_pieces(const Export& to) {
+    const std::vector<ExportPiece> pieces = to.pieces();
     const std::uint64_t start = replication::fresh_number() / 2;
     std::uint64_t bytes_left =
         iso_date(previous_.note.at) == iso_date(copy_.note.at) ? reread_bytes_otherwise : reread_bytes_daily;
@@ -165,39 +185,39 @@ class CopyWriter {
       const std::uint64_t bytes = fs::file_size(piece.file);
       if (bytes > bytes_left && &piece != &pieces.back()) continue;
       bytes_left -= std::min(bytes, bytes_left);
-      if (!piece.is_intact()) repair(shard, piece);
+      if (!piece.is_intact()) repair(to, piece);
     }
   }
 
   // The entries may need several pieces. The damaged one stays until they are all written.
-  void repair(Symbol shard, const ExportPiece& lost) {
+  void repair(const Export& to, const ExportPiece& lost) {
     spdlog::warn("{} is damaged or missing, and is written again. Check that disk", lost.file.string());
-    export_range(shard, lost.first, lost.last);
+    export_range(to, lost.first, lost.last);
     if (!lost.is_intact()) fs::remove(lost.file);
   }
 
-  void merge_pieces(Symbol shard, std::uint64_t bytes) {
-    const std::vector<ExportPiece> pieces = pieces_of(shard);
+  void merge_pieces(const Export& to, std::uint64_t bytes) {
+    const std::vector<ExportPiece> pieces = to.pieces();
     const std::span<const ExportPiece> run = pieces_to_merge(pieces, bytes);
     if (run.empty()) return;
     std::string content;
     for (const ExportPiece& piece : run) {
-      if (!piece.is_intact()) return repair(shard, piece);
+      if (!piece.is_intact()) return repair(to, piece);
       content += read_file(piece.file);
     }
     OpenFile(begin_piece(), O_WRONLY | O_CREAT | O_EXCL).write(content);
-    finish_piece(export_piece(copy_.export_of(shard), run.front().first, run.back().last));
-    remove_redundant_pieces(shard);
+    finish_piece(export_piece(to.directory, run.front().first, run.back().last));
+    remove_redundant_pieces(to);
   }
 
-  void remove_redundant_pieces(Symbol shard) const {
-    for (const ExportPiece& piece : export_pieces_in(copy_.export_of(shard)).redundant) fs::remove(piece.file);
+  static void remove_redundant_pieces(const Export& to) {
+    for (const ExportPiece& piece : export_pieces_in(to.directory).redundant) fs::remove(piece.file);
   }
 
-  void export_range(Symbol shard, Offset first, Offset end) {
+  void export_range(const Export& to, Offset first, Offset end) {
     while (first <= end) {
-      const Offset last = export_entries(*journal_, shard, first, end, begin_piece());
-      finish_piece(export_piece(copy_.export_of(shard), first, last));
+      const Offset last = export_entries(*journal_, to.shard, first, end, begin_piece());
+      finish_piece(export_piece(to.directory, first, last));
       first = last + 1;
     }
   }
@@ -210,9 +230,14 @@ class CopyWriter {
   // A piece gets its name only after it was read back, because it then replaces those that it contains.
   void finish_piece(const ExportPiece& piece) {
     const FileReplacement replacement{copy_.series / unfinished_piece, piece.file};
-    OpenFile(replacement.staged, O_RDONLY).sync();
+    sync_written_file(replacement.staged);
     if (!ExportPiece{replacement.staged, piece.first, piece.last}.is_intact()) throw unverified_file(piece.file);
-    replace_files({&replacement, 1});
+    try {
+      replace_files({&replacement, 1});
+    } catch (const fs::filesystem_error&) {  // some shares cannot rename over the damaged piece
+      if (!fs::remove(piece.file)) throw;
+      replace_files({&replacement, 1});
+    }
     count_written(piece.file);
   }
 
@@ -231,13 +256,15 @@ class CopyWriter {
     write_file(SummedFiles::list_name, sums);  // from now on, the copy exists
   }
 
-  // An unchanged file is a hard link to the previous copy's, if the file system has those.
+  // An unchanged file is a hard link to the previous copy's, if the file system has those. A month's first copy has
+  // files of its own.
   void write_file(const fs::path& name, const std::string& content) {
     fs::path file = copy_.directory();
     for (const fs::path& part : name.parent_path()) make_backup_directory(file /= part);
     file /= name.filename();
     const fs::path earlier = previous_.directory() / name;
-    if (is_on_disk(earlier, content) && ::link(earlier.c_str(), file.c_str()) == 0) return sync_directory(file.parent_path());
+    if (monthly_ && is_on_disk(earlier, content) && ::link(earlier.c_str(), file.c_str()) == 0)
+      return sync_directory(file.parent_path());
     write_private_file_atomically(file, content);
     if (!is_on_disk(file, content)) throw unverified_file(file);
     count_written(file);
@@ -277,7 +304,8 @@ class CopyWriter {
   const std::optional<std::string> cursors_;  // read before the journal, so that no cursor is ahead of it
   const std::shared_ptr<const Journal> journal_;
   OpenFile lock_;
-  BackupCopy previous_;  // the newest intact copy. If there is none, it has the number 0 and no files
+  BackupCopy previous_;                // the newest intact copy. If there is none, it has the number 0 and no files
+  std::optional<BackupNote> monthly_;  // of this month's first copy, unless that is being written
   BackupCopy copy_;
   BackupReport report_;
 };

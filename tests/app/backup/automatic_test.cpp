@@ -1,4 +1,5 @@
 // The timing, retention and storage of automatic backups.
+#include <fstream>
 #include <thread>
 
 #include "app/backup/incremental_backup.hpp"
@@ -130,7 +131,8 @@ TEST_CASE_METHOD(BackedUpJournal, "A copy writes only the recent changes, and ev
   for (const fs::path& file : foreign) write_file_atomically(file, "not ours");
   for (const int day : {25, 25, 26, 26, 31, 31}) {
     grow(data, 5);
-    CHECK(back_up(data, day).bytes < first / 10);
+    const bool begins_month = day == 31 && chosen_copy(folder, "").note.at < backup_day(31);  // which links no file
+    CHECK(back_up(data, day).bytes - (begins_month ? 100'000 : 0) < first / 10);
   }
   std::vector<Offset> ends;
   for (const BackupCopy& copy : copies_of_series(series)) ends.push_back(restored_end(copy.name()));
@@ -180,6 +182,52 @@ TEST_CASE_METHOD(BackedUpJournal, "A damaged copy is refused, and the next backu
   CHECK(restored_end(spared) == (at == 1 ? 5 : 10));
   back_up(data, 2);
   CHECK(restored_end() == 15);
+}
+
+TEST_CASE_METHOD(BackedUpJournal, "One damaged file spoils at most one monthly copy, and the check finds every spoiled copy") {
+  grow(data, 5);
+  write_file_atomically(data.path / "broker-terms.yaml", std::string(100, '#'));
+  for (const int day : {0, 31, 32}) {
+    back_up(data, day);
+    grow(data, 5);
+  }
+  const fs::path series = backup_series_in(folder).at(0);
+  const auto restores = [&](const BackupCopy& copy) {
+    try {
+      return restored_end(copy.name()) == copy.note.committed.at(Symbol("demo"));
+    } catch (const Failure&) {
+      return false;
+    }
+  };
+  for (const fs::directory_entry& file : fs::recursive_directory_iterator(series)) {
+    if (!file.is_regular_file() || file.file_size() == 0) continue;
+    CAPTURE(file.path());
+    const auto flip_bit = [&] {  // in place, so that it reaches every hard link
+      std::string content = read_file(file.path());
+      content[content.size() / 2] ^= 1;
+      std::ofstream(file.path(), std::ios::in | std::ios::binary) << content;
+    };
+    flip_bit();
+    int monthly_spoiled = 0;
+    for (const BackupCopy& copy : copies_of_series(series)) {
+      const bool is_valid = !copy.is_damaged && restores(copy);
+      CHECK(CopyCheck().can_restore(copy) == is_valid);
+      monthly_spoiled += !is_valid && copy.number <= 2 ? 1 : 0;
+    }
+    CHECK(monthly_spoiled <= (file.path().extension() == ".zst" ? 0 : 1));
+    flip_bit();
+  }
+}
+
+TEST_CASE_METHOD(BackedUpJournal, "The next backup writes a missing spare export") {
+  grow(data, 5);
+  back_up(data);
+  const BackupCopy monthly = chosen_copy(folder, "");
+  fs::remove_all(monthly.spare_export_of(Symbol("demo")).parent_path());
+  grow(data, 5);
+  back_up(data, 1);
+  fs::remove(pieces().needed.at(0).file);
+  CHECK(restored_end() == 10);
 }
 
 TEST_CASE_METHOD(BackedUpJournal, "A restored or rolled-back node never replaces better copies") {

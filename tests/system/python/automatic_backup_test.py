@@ -1,12 +1,15 @@
 """Automatic backups of a running node, as an operator sets them up, loses their disk and restores them."""
 
 import ctypes
+import fcntl
 import json
+import os
+import re
 import subprocess
 from pathlib import Path
 
 from service_rig import ServiceTest
-from support import main
+from support import TALLY, main
 
 CLONE_NEWNS = 0x20000
 
@@ -49,6 +52,16 @@ class AutomaticBackups(ServiceTest):
         self.boot("b")
         self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
         self.assertIn("no backup folder", self.attempt("backup").stderr)
+
+    def test_the_list_marks_the_copies_that_a_damaged_file_has_spoiled(self) -> None:
+        self.tally("init", "--yes", "--no-console", "--backup", "disk")
+        for investor in ("ann", "bob"):
+            self.tally("investor", "deposit", investor, 5)
+            self.tally("backup")
+        max(self.folder.glob("disk/*/export/*/*.zst"), key=lambda piece: piece.name).write_bytes(b"damaged")
+        copies = json.loads(self.tally("restore", "--from=disk", "--list", "--json"))
+        self.assertEqual([copy["damaged"] for copy in copies], [False, True])
+        self.assertIn("DAMAGED", self.tally("restore", "--from=disk", "--list"))
 
     def test_a_disk_that_fills_up_or_is_unmounted_raises_an_alert_and_keeps_its_copies(self) -> None:
         def shell(script: str) -> None:
@@ -110,6 +123,44 @@ class AutomaticBackups(ServiceTest):
         self.assertIn("bob", self.tally("statement", "--data=new"))
         (newest / "profile.yaml").write_text("changed")
         self.assertIn("does not match its checksum", self.run_tally("restore", "--from=disk", "--verify").stderr)
+
+    def test_a_share_needs_no_links_permissions_size_or_second_opening_of_a_file(self) -> None:
+        def back_up(*arguments: str, faults: str) -> None:
+            """Fails calls as gvfs and rclone do, and checks the rules of theirs that strace cannot enforce."""
+            existing, writing = set(map(str, share.rglob("*"))), set()
+            subprocess.run(["strace", "-y", "-o", "calls", *faults.split(), TALLY, "backup", *arguments],
+                           cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+            for line in (self.folder / "calls").read_text().splitlines():
+                if opened := re.match(rf"openat.* = \d+<({share}.*)>$", line):
+                    self.assertNotIn(opened[1], writing)
+                    if "O_RDONLY" not in line:
+                        self.assertNotIn(opened[1], existing)
+                        writing.add(opened[1])
+                elif closed := re.match(r"close\(\d+<(.*)>", line):
+                    writing.discard(closed[1])
+
+        if subprocess.run("strace -o /dev/null true", shell=True).returncode != 0:
+            self.skipTest("failing syncs (strace may not trace here)")
+        share = self.folder.resolve() / "share"
+        self.tally("init", "--yes", "--no-console", "--backup", share)
+        limits = f"-e inject=/^(link|linkat|f?chmod|fchmodat)$:error=EOPNOTSUPP -e inject=statfs:poke_exit=@arg2={'00' * 40}"
+        for investor in ("ann", "bob"):
+            self.tally("investor", "deposit", investor, 5)
+            back_up(faults=limits)
+        back_up("--to", str(share / "full"), faults=limits)
+        back_up("--to", str(share / "second"),
+                faults=f"-P {share} -P {share}/.second.part/checkpoint -e inject=fsync:error=EOPNOTSUPP")
+        piece = max(share.glob("tallystick-*/export/main/*.zst"))
+        piece.write_text("damaged")
+        back_up(faults=f"-P {piece.parents[2]}/new.zst -e inject=/^rename:error=EEXIST:when=1")
+        for number, backup in enumerate((share / "full", share / "second", share)):
+            self.tally("restore", "--from", backup, f"--data=new{number}")
+            self.assertIn("bob", self.tally("statement", f"--data=new{number}"))
+
+        series = os.open(piece.parents[2], os.O_RDONLY)
+        self.addCleanup(os.close, series)
+        fcntl.flock(series, fcntl.LOCK_EX)
+        self.assertIn("another backup", self.run_tally("backup").stderr)
 
     def test_a_node_starts_on_an_imported_journal_whose_fees_differ_from_its_profile(self) -> None:
         self.write("x.csv", "date,open,high,low,close,volume\n" + "".join(f"2024-01-0{day},9,9,9,9,1\n" for day in range(1, 9)))
