@@ -399,9 +399,15 @@ constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
 constexpr bool counts_order_costs(std::uint16_t rules) { return rules >= 11; }
 // A plan's trade needs no further command. A held part buys its currency, and a trade that a dry run refused awaits the approval.
 constexpr bool completes_plan_trades(std::uint16_t rules) { return rules >= 11; }
+// If the broker has an order from another copy of the account, this copy sends and cancels nothing.
+constexpr bool detects_second_copies(std::uint16_t rules) { return rules >= 11; }
+// A split takes the broker's position also if that is rounded to fewer decimals than the lot has.
+constexpr bool takes_coarse_rounding(std::uint16_t rules) { return rules >= 11; }
 // A cancelled entry that waited for its reversal's exit is not made when that exit's order ends.
 constexpr bool drops_entries_behind_exits(std::uint16_t rules) { return rules >= 11; }
 // A closed period's statements are sealed in layout 6.
 constexpr bool seals_sixth_layout(std::uint16_t rules) { return rules >= 11; }
+// After a restore, a payout that was made may overdraw its investor.
+constexpr bool accepts_lost_payouts(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally

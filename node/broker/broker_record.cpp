@@ -362,20 +362,31 @@ void BrokerRecord::apply(const FactReported& reported, Time at) {
   add_supplementary_report(at, reported);
   // The next state corrects this estimate. Until then, an exit in new shares must not look like a reversal.
   if (const AccountFact& split = *reported.fact; split.kind == FactKind::split && split.new_shares > 0 && split.old_shares > 0 &&
-                                                 coverage_.reconciled != Time{} && instruments_.contains(split.product)) {
+                                                 coverage_.reconciled != Time{} && instruments_.contains(split.product) &&
+                                                 !repeats_split(reported)) {
     const Int128 lot = std::max<Int128>(instruments_.at(split.product).lot.units(), 1);
     Quantity& held = held_[split.product];
     held = split.broker_position.value_or(Quantity::from_units(held.units() * split.new_shares / split.old_shares / lot * lot));
   }
-  for (const ClientOrderId& id : open_) convert_stop(orders_.at(id).order, *reported.fact);
+  for (const ClientOrderId& id : open_) convert_stop(orders_.at(id).order, reported);
   booked_facts_.emplace_back(at, reported);
   if (booked_facts_.size() > facts_kept_max) booked_facts_.pop_front();
 }
 
-void BrokerRecord::convert_stop(DeskOrder& order, const AccountFact& split) {
+// A broker may report a split again under another id, to add its rounding.
+bool BrokerRecord::repeats_split(const FactReported& reported) const {
+  const auto first = std::ranges::find_if(booked_facts_, [&](const auto& booked) {
+    const AccountFact& fact = *booked.second.fact;
+    return fact.kind == FactKind::split && fact.product == reported.fact->product &&
+           fact.effective_at == reported.fact->effective_at;
+  });
+  return first != booked_facts_.end() && first->second.id != reported.id;
+}
+
+void BrokerRecord::convert_stop(DeskOrder& order, const FactReported& split) const {
   OrderCommanded& stop = order.command;
-  if (stop.batch.kind == BatchKind::stop && stop.batch.product == split.product)
-    stop.quantity = stop_quantity_after(split, stop.commanded_at, stop.quantity, order.filled);
+  if (stop.batch.kind == BatchKind::stop && stop.batch.product == split.fact->product && !repeats_split(split))
+    stop.quantity = stop_quantity_after(*split.fact, stop.commanded_at, stop.quantity, order.filled);
 }
 
 void BrokerRecord::add_supplementary_report(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }

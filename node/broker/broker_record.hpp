@@ -144,7 +144,8 @@ class BrokerRecord {
   void apply(const PlacementDecided& decided);
   void apply(const JournalExtracted& extract, Time at);
   void restore(const ExtractedOrder& order, Time at);
-  static void convert_stop(DeskOrder& order, const AccountFact& split);
+  bool repeats_split(const FactReported& reported) const;
+  void convert_stop(DeskOrder& order, const FactReported& split) const;
   void add_placement(Known& tracked, const Placement& placement);
   void add_name(Known& tracked, const std::string& name);
   std::vector<const Trade*> unbooked_trades(const ExtractedOrder& order) const;

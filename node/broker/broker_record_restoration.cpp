@@ -159,7 +159,7 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
     count(trade->first, trade->second);
   }
   if (added && !extracted.closed)  // the account may lack these splits
-    for (const auto& [recorded_at, reported] : booked_facts_) convert_stop(order, *reported.fact);
+    for (const auto& [recorded_at, reported] : booked_facts_) convert_stop(order, reported);
   if ((added && extracted.closed) || order.leaves() <= Quantity{}) close(tracked, at);
 }
 

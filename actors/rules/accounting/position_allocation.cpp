@@ -70,25 +70,35 @@ Money fee_with_rounding(const AccountFact& fact, Money exact, Money unit, Positi
   return fact.broker_fee.value_or(Money{}) - (abs(difference) > unit ? Money{} : difference);
 }
 
-// Returns the account's position after the corporate action, in lots. The broker's figure is used if it is within one lot of the
+// The unit to which the broker may have rounded: a lot, or the last decimal of its position, up to a whole share.
+Quantity rounding_unit(const AccountFact& fact, const AllocationTerms& terms) {
+  Int128 unit = terms.lot.units();
+  if (terms.coarse_rounding && fact.kind == FactKind::split && fact.broker_position)
+    while (unit * 10 <= Quantity::whole(1).units() && fact.broker_position->units() % (unit * 10) == 0) unit *= 10;
+  return Quantity::from_units(unit);
+}
+
+// Returns the account's position after the corporate action, in lots. The broker's figure is used if it is a rounding of the
 // exact position. `exact` and the lot size `step` are scaled by `old_shares`, to keep them integers.
-Int128 broker_lots(const AccountFact& fact, Int128 exact, Int128 step, Quantity lot, PositionAllocation& result) {
+Int128 broker_lots(const AccountFact& fact, Int128 exact, Int128 step, const AllocationTerms& terms, PositionAllocation& result) {
   const Int128 truncated = exact / step;
   if (!fact.broker_position) return truncated;
+  const Quantity lot = terms.lot;
+  const Int128 unit = checked_product(rounding_unit(fact, terms).units(), fact.old_shares);
   const Int128 reported = fact.broker_position->units() / lot.units();
   const Int128 distance = checked_product(reported, step) - exact;
-  const Int128 lots = distance > -step && distance < step ? reported : truncated;
+  const Int128 lots = distance > -unit && distance < unit ? reported : truncated;
   result.unexplained_quantity = *fact.broker_position - Quantity::from_units(lots * lot.units());
   return lots;
 }
 
 // Returns the cash that the account receives in lieu of a fractional share. Nothing is paid if the issuer rounded up. The broker
-// sells the fraction later at another price, so its amount is accepted up to twice the value of a lot.
+// sells the fraction later at another price, so its amount is accepted up to twice the value of a rounding unit.
 Money cash_in_lieu(const AccountFact& fact, Money value, bool rounded_up, const AllocationTerms& terms,
                    PositionAllocation& result) {
   const Money expected = rounded_up ? Money{} : nearest_unit(value, terms.unit);
   if (!fact.broker_amount) return expected;
-  const Money lot_value = abs(notional(fraction_price(fact), terms.lot, terms.multiplier));
+  const Money lot_value = abs(notional(fraction_price(fact), rounding_unit(fact, terms), terms.multiplier));
   const bool plausible = result.fraction != Quantity{} && abs(*fact.broker_amount) <= lot_value + lot_value + terms.unit;
   if (!plausible) result.unexplained += *fact.broker_amount - expected;
   return plausible ? *fact.broker_amount : expected;
@@ -139,9 +149,12 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
   for (const Int128 position : positions) exact.push_back(checked_product(position, fact.new_shares));
   const Int128 net = checked_product(fact.quantity.value_or(net_position(holders)).units(), fact.new_shares);
   const Int128 step = checked_product(terms.lot.units(), fact.old_shares);
-  const Int128 total = broker_lots(fact, net, step, terms.lot, result);
-  const std::vector<Int128> lots = round_to_steps(fact, holders, exact, step, total, time_for_ties(fact, terms));
+  const Int128 total = broker_lots(fact, net, step, terms, result);
   result.fraction = Quantity::from_units(net - total * step);
+  // The net side shares a rounding of a lot or more in proportion.
+  std::vector<Int128> kept = shares_of(abs(result.fraction).units() < step ? 0 : total * step - net, net_side_of(positions));
+  for (std::size_t i = 0; i < kept.size(); ++i) kept[i] += exact[i];
+  const std::vector<Int128> lots = round_to_steps(fact, holders, kept, step, total, time_for_ties(fact, terms));
 
   const auto value_of = [&](Int128 fraction) {
     const Money scaled_up = notional(fraction_price(fact), Quantity::from_units(fraction), terms.multiplier);

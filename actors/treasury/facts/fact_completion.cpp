@@ -238,7 +238,8 @@ accounting::AllocationTerms allocation_terms(const TreasuryState& state, const A
   const HeldMarket& market = state.markets.at(has_share_ratio(fact.kind) && !fact.into.empty() ? fact.into : fact.product);
   const auto listed = state.facts.by_product.find(fact.product);  // a fact from before the upgrade keeps its allocation
   const bool is_older = listed != state.facts.by_product.end() && fact.effective_at <= listed->second.newest_under_rules_6;
-  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, breaks_ties_by_date(state.rules) && !is_older};
+  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, breaks_ties_by_date(state.rules) && !is_older,
+          takes_coarse_rounding(state.rules)};
 }
 
 std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split) {

@@ -75,6 +75,31 @@ TEST_CASE("S2, S3: a reverse split allocates leftover shares by largest remainde
   a.check_books();
 }
 
+TEST_CASE("A split of fractions takes the broker's position if that is a rounding, also after the split was booked") {
+  const auto [reported, booked] = GENERATE(table<const char*, const char*>({{"6.666666667", "6.666666667"},
+                                                                            {"6.6667", "6.6667"},
+                                                                            {"6", "6"},
+                                                                            {"7", "7"},
+                                                                            {"6.68", "6.666666666"},
+                                                                            {"8", "6.666666666"}}));
+  CAPTURE(reported);
+  FactAccount a;
+  a.terms.lot = Quantity::from_units(1);
+  a.configure();
+  a.price("10");
+  a.hold({{"ann", "15", "10"}, {"bob", "5", "10"}});
+  AccountFact split = a.split(1, 3);
+  if (GENERATE(false, true)) REQUIRE(a.report(split).empty());
+  split.broker_position = Quantity::parse(reported);
+  REQUIRE(a.report(split).empty());
+  const Quantity ann = a.of("ann").position, bob = a.of("bob").position;
+  CHECK(ann + bob == Quantity::parse(booked));
+  CHECK(abs(ann - bob - bob - bob) <= Quantity::from_units(3));
+  const auto gain = [&](const char* name) { return a.equity(name) - Money::whole(FactAccount::capital); };
+  CHECK(abs(gain("ann") - gain("bob") - gain("bob") - gain("bob")) < one_cent);
+  a.check_books();
+}
+
 TEST_CASE("A dividend on a split's ex-date is per old or per new share, in either order of booking") {
   FactAccount a;
   a.hold({{"ann", "100"}});
