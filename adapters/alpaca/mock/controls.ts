@@ -6,6 +6,8 @@ import { newYorkDate } from "../src/calendar.js";
 import { MockAlpaca } from "./broker.js";
 import { activityId, type ChainedOrder, type MockActivity, uuid, wireOrder } from "./wire.js";
 
+type SplitTerms = { symbol: string; new_rate: string; old_rate: string };
+
 export function createMock() {
   const server = new MockServer(({ symbols }) => new MockAlpaca(symbols));
   const today = () => newYorkDate(Date.now());
@@ -98,11 +100,16 @@ export function createMock() {
 
     split_prices: ({ symbol }: { symbol: string }) => announceSplit(symbol, "2", "1"),
 
-    split({ symbol, new_rate, old_rate }: { symbol: string; new_rate: string; old_rate: string }) {
-      const { account } = server.broker;
-      announceSplit(symbol, new_rate, old_rate);
+    announce_split: ({ symbol, new_rate, old_rate }: SplitTerms) => announceSplit(symbol, new_rate, old_rate),
+
+    /** `rounded` is the new position, which is otherwise cut off at nine decimals. `cash` is paid in lieu of the rest. */
+    split({ symbol, new_rate, old_rate, rounded, cash = "0" }: SplitTerms & { rounded?: string; cash?: string }) {
+      const { account, market } = server.broker;
+      const announced = [...market.actions.forwardSplits, ...market.actions.reverseSplits];
+      if (!announced.some((split) => split.symbol === symbol && split.exDate.getTime() === Date.parse(today())))
+        announceSplit(symbol, new_rate, old_rate);
       const { quantity, entry } = account.position(symbol);
-      const after = truncate(divide(multiply(quantity, new_rate), old_rate), 9);
+      const after = rounded ?? truncate(divide(multiply(quantity, new_rate), old_rate), 9);
       account.setPosition(symbol, after, divide(multiply(entry, old_rate), new_rate));
       // A reverse split cancels every stop. A forward split adjusts only the sell stops.
       for (const stop of account.orders) {
@@ -113,7 +120,8 @@ export function createMock() {
           stop.stop_price = round(divide(multiply(stop.stop_price, old_rate), new_rate), "0.01");
         }
       }
-      for (const qty of [negate(quantity), after]) post({ activityType: "SPLIT", symbol, qty, netAmount: "0" });
+      post({ activityType: "SPLIT", symbol, qty: negate(quantity), netAmount: "0" });
+      post({ activityType: "SPLIT", symbol, qty: after, netAmount: cash });
     },
 
     /** Opens or closes the market, which changes back after `for_ms`. */
@@ -127,6 +135,14 @@ export function createMock() {
 
     hard_to_borrow({ symbol, hard = true }: { symbol: string; hard?: boolean }) {
       server.broker.hardToBorrow[hard ? "add" : "delete"](symbol);
+    },
+
+    /** A position from before the adapter's time. */
+    hold: ({ symbol, quantity, entry }: { symbol: string; quantity: string; entry: string }) =>
+      server.broker.account.setPosition(symbol, quantity, entry),
+
+    fractional_trading({ enabled }: { enabled: boolean }) {
+      server.broker.fractionalTrading = enabled;
     },
 
     not_fractionable({ symbol }: { symbol: string }) {

@@ -9,6 +9,7 @@ import {
   type Emit,
   type Instrument,
   type OrderReference,
+  type Position,
   type Setup,
 } from "../../kit/protocol.js";
 import { marketHours } from "./calendar.js";
@@ -58,7 +59,19 @@ async function instruments(client: Client, sender: OrderSender, symbols: string[
   });
 }
 
-async function account(client: Client, symbols: string[]): Promise<Account> {
+/** A check also lists the other holdings and the entry prices, from which `tally init` takes the account over. */
+function toPositions(positions: trading.Position[], { symbols, purpose }: Setup): Position[] {
+  return positions.flatMap(({ symbol, side, qty, avgEntryPrice }) => {
+    const isOwn = symbols.includes(symbol);
+    if (!isOwn && purpose !== "check") return [];
+    // Shares that were transferred in may have no entry price yet.
+    const isPriced = isOwn && purpose === "check" && avgEntryPrice && sign(avgEntryPrice) > 0;
+    const quantity = side === "short" ? negate(abs(qty)) : plain(qty);
+    return [{ symbol, quantity, ...(isPriced && { entry_price: plain(avgEntryPrice) }) }];
+  });
+}
+
+async function account(client: Client, setup: Setup): Promise<Account> {
   const [account, positions] = await Promise.all([
     client.query((trading) => trading.account.getAccount()),
     client.query((trading) => trading.positions.getAllOpenPositions()),
@@ -68,9 +81,7 @@ async function account(client: Client, symbols: string[]): Promise<Account> {
   return {
     accrued_fees: sign(accrued) > 0 ? accrued : undefined,
     balances: [{ currency: account.currency ?? "USD", amount: plain(required(account.cash, "cash")) }],
-    positions: positions
-      .filter(({ symbol }) => symbols.includes(symbol))
-      .map(({ symbol, side, qty }) => ({ symbol, quantity: side === "short" ? negate(abs(qty)) : plain(qty) })),
+    positions: toPositions(positions, setup),
     margin: {
       equity,
       available: subtract(equity, account.initialMargin ?? "0"),
@@ -158,7 +169,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     time: async () => (await client.query((trading) => trading.clock.legacyClock())).timestamp.toISOString(),
     quote: ({ symbol }) => quote(client, symbol),
     async account() {
-      const state = await account(client, symbols);
+      const state = await account(client, setup);
       held = new Set(state.positions.map((position) => position.symbol));
       return state;
     },

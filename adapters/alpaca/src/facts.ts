@@ -1,6 +1,6 @@
 // Fees, dividends, splits and the other account activities that are not trades.
 import type { marketData } from "@alpacahq/alpaca-trade-api";
-import { abs, compare, plain, sign } from "../../kit/decimal.js";
+import { abs, compare, divide, multiply, negate, plain, sign, truncate } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Fact, isoTime, type Page } from "../../kit/protocol.js";
 import { dayMs, newYorkTime, utcDate } from "./calendar.js";
@@ -28,6 +28,7 @@ const translationsPerPage = 10;
 const dateOf = (activity: Activity): Date => required(activity.date, "date");
 const startOf = (date: Date): string => isoTime(newYorkTime(utcDate(date)));
 const isNear = (a: Date, b: Date): boolean => Math.abs(a.getTime() - b.getTime()) <= slackMs;
+const isExecuted = (activity: Activity): boolean => (activity.status ?? "executed") === "executed";
 /** The description is on the wire, but not in the SDK's types. */
 const descriptionOf = (activity: Activity): string => (typeof activity.description === "string" ? activity.description : "");
 
@@ -70,6 +71,21 @@ function toSplitFact({ id, symbol, exDate, newRate, oldRate }: marketData.Forwar
   return { id, kind: "split", time: startOf(exDate), symbol, ...wholeRatio(newRate, oldRate) };
 }
 
+/**
+ * The position after a split, if Alpaca has not simply cut it off at nine decimals. Alpaca lists the removal of the old shares and
+ * the addition of the new ones. Unless a description tells them apart, the ratio shows which is the larger.
+ */
+function roundedPosition({ new_shares = "1", old_shares = "1" }: Fact, rows: Activity[]): string | undefined {
+  const size = (row: Activity) => abs(row.qty ?? "0");
+  const rank = (row: Activity) => Number(/^ADD\b/.test(descriptionOf(row))) - Number(/^REMOVE\b/.test(descriptionOf(row)));
+  const [removed, added, ...more] = rows.sort(
+    (a, b) => rank(a) - rank(b) || compare(size(a), size(b)) * compare(new_shares, old_shares),
+  );
+  if (!removed?.qty || !added?.qty || more.length > 0) return undefined;
+  const cutOff = truncate(divide(multiply(negate(removed.qty), new_shares), old_shares), 9);
+  return compare(added.qty, cutOff) === 0 ? undefined : plain(added.qty);
+}
+
 export class Facts {
   /** A cache by activity id, which saves requests. */
   private readonly translated = new Map<string, Fact[]>();
@@ -91,7 +107,7 @@ export class Facts {
     for (const activity of remaining) {
       const posted = activity.createdAt?.getTime() ?? dateOf(activity).getTime() + 2 * dayMs;
       // A cancellation or correction changes only the balance here, so the reconciliation finds it.
-      if (posted < since || (activity.status ?? "executed") !== "executed") continue;
+      if (posted < since || !isExecuted(activity)) continue;
       const id = activityId(activity);
       const known = this.translated.get(id);
       const found = known ?? (await this.translate(activity, activities));
@@ -112,7 +128,7 @@ export class Facts {
     const isCash =
       [dividends, taxes, fees, interest].some((types) => types.includes(type)) && activity.activitySubType !== "SDIV";
     const quantity = symbol && !isCash && activity.qty && sign(activity.qty) !== 0 ? plain(activity.qty) : undefined;
-    if (symbol && type === "SPLIT") return this.split(activity, symbol, common);
+    if (symbol && type === "SPLIT") return this.split(activity, symbol, common, activities);
     if ((transfers.includes(type) && !quantity) || (sign(amount) === 0 && !quantity)) return [];
     if (interest.includes(type)) return [{ ...common, kind: "interest", symbol: undefined }];
     if (isTransferFee(activity)) return [{ ...common, kind: "fee", transfer: transferBeside(activity, activities) }];
@@ -161,8 +177,8 @@ export class Facts {
     return exDate ? { time: startOf(exDate), pay_time: startOf(paid), per_unit: perUnit } : {};
   }
 
-  // A split is listed as a removal and an addition of shares, without its ratio. Both rows give the same fact.
-  private async split(activity: Activity, symbol: string, row: Omit<Fact, "kind"> & { amount: string }) {
+  // A split is listed as a removal and an addition of shares, without its ratio. Both rows give the same facts.
+  private async split(activity: Activity, symbol: string, row: Omit<Fact, "kind"> & { amount: string }, activities: Activity[]) {
     const date = dateOf(activity);
     const pages = await this.corporateActions(symbol, "forward_split,reverse_split", date, slackMs);
     const split = pages.flatMap(splitsIn).find((split) => isNear(split.exDate, date));
@@ -171,7 +187,12 @@ export class Facts {
       return undefined;
     }
     const fact = toSplitFact(split);
-    return sign(row.amount) === 0 ? [fact] : [fact, { ...row, kind: "cash_in_lieu" } satisfies Fact];
+    const isPart = (other: Activity) =>
+      other.activityType === "SPLIT" && other.symbol === symbol && isExecuted(other) && isNear(dateOf(other), date);
+    const position = roundedPosition(fact, activities.filter(isPart));
+    // The host may have booked the announcement already, and ignores an id that it has seen.
+    const facts: Fact[] = position ? [fact.id, `${fact.id}:rounded`].map((id) => ({ ...fact, id, position })) : [fact];
+    return sign(row.amount) === 0 ? facts : [...facts, { ...row, kind: "cash_in_lieu" } satisfies Fact];
   }
 
   private async announced(since: number): Promise<Fact[]> {

@@ -562,3 +562,49 @@ test("the check of fractions fails with a short position, or if Alpaca has disab
   broker.fractionalTrading = false;
   assert.match(await failures(), /Enable fractional trading/);
 });
+
+test("if the sale of a fraction is refused, the whole shares are sold under the same client id", async () => {
+  const { adapter, mock, broker, order, trade } = await start(fractional);
+  const exit = (quantity: string) => order({ side: "sell", quantity, reduce_only: true });
+  await trade({ quantity: "10.4" });
+  mock.fault({ kind: "lose_request" });
+  await assert.rejects(adapter.place(exit("10.4")), { code: "unknown" });
+  mock.fractional_trading({ enabled: false });
+  await assert.rejects(adapter.place(order({ quantity: "1.4" })), { code: "rejected" });
+  await assert.rejects(adapter.place(exit("0.4")), { code: "rejected", message: /disabled.*close the fraction at Alpaca/ });
+  const sale = exit("10.4");
+  await adapter.place(sale);
+  const sales = broker.account.orders.slice(1).map((row) => [row.client_id, row.quantity]);
+  assert.deepEqual(sales, [[sale.client_id, "10"]]);
+});
+
+for (const [held, new_rate, old_rate, rounded] of [
+  ["20", "1", "3", "6.666666667"],
+  ["10.4", "4", "3", "13.8667"],
+  ["-20", "1", "3", "-7"],
+  ["2", "1", "3", "0"],
+] as const)
+  test(`a split of ${held} shares into ${rounded} is reported again with that position, after its announcement`, async (context) => {
+    const { adapter, mock } = await start(fractional);
+    stopClock(context, newYorkTime("2025-07-02", "10:00"));
+    const split = { symbol: "AAPL", new_rate, old_rate };
+    mock.hold({ symbol: "AAPL", quantity: held, entry: "100" });
+    mock.announce_split(split);
+    const [announced] = await allFacts(adapter, { since: "2025-07-01T00:00:00Z" });
+    mock.split({ ...split, rounded });
+    const facts = await allFacts(adapter, { since: "2025-07-01T00:00:00Z" });
+    assert.deepEqual(
+      facts.filter(({ id }) => id !== announced?.id).map((fact) => ({ ...fact, id: announced?.id })),
+      [{ ...announced, position: rounded }],
+    );
+  });
+
+test("only a check lists the other holdings and the entry prices that Alpaca knows", async () => {
+  for (const purpose of ["check", "trade"] as const) {
+    const { adapter, mock } = await start({ purpose, symbols: ["AAPL", "MSFT"] }, ["AAPL", "MSFT", "ELSE"]);
+    for (const [symbol, entry] of Object.entries({ AAPL: "80.5", MSFT: "0", ELSE: "70" }))
+      mock.hold({ symbol, quantity: "3", entry });
+    const rows = (await adapter.account()).positions.map((row) => Object.values(row).join(" "));
+    assert.deepEqual(rows, purpose === "check" ? ["AAPL 3 80.5", "MSFT 3", "ELSE 3"] : ["AAPL 3", "MSFT 3"]);
+  }
+});

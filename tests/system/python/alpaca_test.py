@@ -120,6 +120,18 @@ class Alpaca(BrokerTest):
         profile.write_text(profile.read_text().replace("0.000000001", "1"))
         self.assertIn("not a multiple of the new lot size", self.run_tally("config", "apply").stderr)
 
+    def test_a_take_over_names_the_other_holdings_and_books_the_entry_prices(self):
+        self.mock = MockProcess(self, "alpaca")
+        url = self.mock("start", symbols=["SPY", "ELSE"], currency="USD", settings={}, mishaps=False)["settings"]["mockUrl"]
+        self.mock("hold", symbol="SPY", quantity="10", entry="61.25")
+        self.mock("hold", symbol="ELSE", quantity="300", entry="50")
+        created = self.run_tally("init", "--broker=alpaca", "--keys=alpaca-keys.yaml", "--product=SPY", "--opening-balances=all",
+                                 f"--setting=mockUrl={url}", "--no-console", "--yes")
+        self.assertIn("It also holds ELSE. ", created.stderr)
+        self.assertIn(",SPY,10,61.25,", (self.folder / "data/opening-balances.csv").read_text())
+        self.start_node("data")
+        self.eventually(lambda: self.run_tally("reconcile").returncode == 0)
+
     def test_conformance(self):
         finished = subprocess.run(
             [os.environ["TALLY"], "broker", "conformance", "--config", "broker.yaml", "--kills",
@@ -365,6 +377,46 @@ class AlpacaFractions(StopTest):
         self.await_order("stop", "13")
         self.await_clean_books()
         self.assertEqual(sum(self.positions().values()), Decimal("13.866666666"))
+
+    def split_while_off(self, held, **terms):
+        self.start_ten_days_ago()
+        self.open_with_fractions()
+        self.buy(held)
+        self.await_order("stop", "10")
+        self.shut_down()
+        self.pass_hours(240)
+        self.mock("split", symbol="SPY", **terms)
+
+    def test_a_split_takes_the_brokers_rounding_and_converts_the_stop_once(self):
+        self.split_while_off("10.400000001", new_rate="3", old_rate="2", rounded="15.600000002")
+        self.fill(self.await_order("stop", "15"), "60")
+        self.mock("market", open=True)
+        self.boot()
+        self.fill(self.await_order("market", "0.600000002"), "60")
+        self.assert_flat_after(orders=3)
+        self.assertNotIn("the rest of the order was not placed", self.do("journal tail --count 1000 --json"))
+
+    def test_a_split_that_pays_for_the_fraction_is_shared_in_proportion(self):
+        self.split_while_off("10.4", new_rate="1", old_rate="3", rounded="3", cash="140")
+        self.boot()
+        self.wait(lambda: sum(self.positions().values()) == 3)
+        self.await_clean_books()
+        self.assertAlmostEqual(self.positions()["ann"], Decimal("1.8"), places=6)
+        cost, in_lieu, value = 1040, 140, 300  # the mock's price stays at 100
+        self.assertAlmostEqual(self.equity()["ann"], 60000 + Decimal("0.6") * (in_lieu + value - cost), delta=Decimal("0.01"))
+        self.do("replay --verify")
+
+    def test_the_whole_shares_of_an_exit_are_sold_if_its_fraction_is_refused(self):
+        self.open_with_fractions()
+        self.buy("10.4")
+        self.await_order("stop", "10")
+        self.mock("fractional_trading", enabled=False)
+        self.send("flat")
+        self.fill(self.await_order("market", "10"))
+        self.await_alert("FORCED_FLAT_UNFILLED")
+        self.wait(lambda: "close the fraction at Alpaca" in self.do("order list --json"))
+        self.assertAlmostEqual(self.positions()["ann"], Decimal("0.24"), places=6)
+        self.await_clean_books()
 
     def test_a_short_signal_only_exits(self):
         self.open_with_fractions()
