@@ -51,10 +51,18 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
   return FactRefusal{hold->rule, hold->reason};
 }
 
-// The sales for a lost withdrawal are assigned after it, so it may overdraw the free cash until the restore ends.
+// The sales for a lost withdrawal are assigned after it, so it may overdraw the free cash until the restore ends. A payout
+// that has left the broker is a fact, so it may also exceed the equity. A typing error exceeds it by more than the broker lacks.
 std::optional<FactRefusal> check_lost_withdrawal(const TreasuryState& state, InvestorIndex investor, Money amount, Money refund) {
   const Money equity = -whole_units(-equity_of(state, investor) - refund, state.minimum_unit).whole;
   if (amount <= equity) return std::nullopt;
+  if (accepts_lost_payouts(state.rules)) {
+    const Money absent = std::max(missing_cash(state), state.proof.doubt ? state.proof.doubt->range.absent : Money{});
+    if (!state.balance_reported || amount - equity <= absent) return std::nullopt;
+    return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +
+                                                    ", and the broker's balance does not show a larger payout. Check the amount, "
+                                                    "or record all deposits and reconcile first"};
+  }
   return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +
                                                   ". Check the amount, or record their deposits and assign their fills first"};
 }

@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/fees/fee_formula.hpp"
+#include "actors/treasury/fees/fee_history.hpp"
+#include "actors/treasury/fees/fee_restatement.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/plans/lost_flows.hpp"
 #include "actors/treasury/plans/plans.hpp"
@@ -182,6 +186,40 @@ void move_deposits(std::vector<WaitingInvestment>& from, std::vector<WaitingInve
   std::erase_if(from, [&](const WaitingInvestment& deposit) { return may_move(deposit) && deposit.amount == Money{}; });
 }
 
+// The bank dates a payout days after the lost node had booked it. A leaver paid no management fee for those days, so the newest
+// days lose their fee as far as it has overdrawn them. Their last trade and the backup are the limits.
+void refund_fees_after_leaving(InvestorId investor, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const InvestorIndex index = state.account_index.at(investor);
+  Money overdraft = -equity_of(state, index);
+  Time earliest = state.restore.since.value_or(Time{});
+  bool was_paid = false;
+  for (const auto& [serial, booking] : bookings_of_restore(state)) {
+    const auto row = booking.rows.lower_bound({investor, {}});
+    if (booking.reversed_by || row == booking.rows.end() || row->first.first != investor) continue;
+    was_paid = was_paid || booking.id.kind == BookingKind::withdrawal;
+    if (booking.drift && row->second.quantity != Quantity{}) earliest = std::max(earliest, booking.drift->origin.last_at);
+  }
+  if (!was_paid || overdraft <= Money{}) return;
+  std::set<std::uint64_t> days;
+  const std::vector<const FeeBasisRecorded*> history = assessments_in_order(state.fees.history);
+  for (auto day = history.rbegin(); day != history.rend() && (*day)->effective_at > earliest; ++day)
+    for (const FeeBasis& row : std::ranges::equal_range((*day)->rows, investor, {}, &FeeBasis::investor)) {
+      if (row.kind != FactKind::management_fee || (*day)->occasion != FeeOccasion::day_end) continue;
+      const Money fee = daily_management_fee(row.equity, row.rate);
+      if (fee <= Money{} || fee > overdraft + overdraft) continue;
+      overdraft -= fee;
+      days.insert((*day)->assessment);
+    }
+  if (days.empty()) return;
+  const auto waive = [&days](const FeeBasisRecorded& basis, FeeBasis& row) {
+    if (row.kind == FactKind::management_fee && days.contains(basis.assessment)) row.rate = {};
+  };
+  book_restated_fees(replay_fees(state, {.revision = {.payers = {investor}, .revise = waive, .from = draft.now()}}), nullptr,
+                     draft);
+  draft.review();
+}
+
 }  // namespace
 
 FactRefusal restore_refusal() {
@@ -247,6 +285,8 @@ void Treasury::decide(const State& state, const RestoreEnded&, const Moment& mom
   }
   TreasuryDraft draft(state, moment, out);
   for (InvestmentDue& due : steps) draft(std::move(due));
+  if (!accepts_lost_payouts(moment.rules)) return;
+  for (const InvestorId investor : investors) refund_fees_after_leaving(investor, draft);
 }
 
 // If an undo has started the hold again, the owners of the undone assignment need their capital moved too.

@@ -118,8 +118,8 @@ std::vector<DriftShare> shares_in(const DriftAsked& asked, NodeAccess& node) {
   return shares;
 }
 
-// Applies the options for a fill that a restored backup lacks. Returns whether the shares are an estimate.
-bool divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveDrift& command) {
+// Applies the options for a fill that a restored backup lacks. Returns a warning if the shares may not be the original ones.
+std::string divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveDrift& command) {
   const auto journal = node.journal();
   AdmissionContext context{&*journal, node.account()};
   const ReconciliationState& state = context.reading().state<Reconciliation>(node.account());
@@ -130,7 +130,7 @@ bool divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveDrift& c
   if (!asked.source.empty() && (!fill || !asked.plan.empty() || !asked.shares.empty()))
     throw CommandFailed(exit_usage, "--source needs the number of a fill that `tally drift list` shows after a restore, and no "
                                     "other owner.");
-  if (!fill || fill != reconciling::oldest_open_fill(state, fill->product)) return false;  // the account denies it, or it is a retry
+  if (!fill || fill != reconciling::oldest_open_fill(state, fill->product)) return "";  // the account denies it, or it is a retry
   const SignalSourceId source = parsed_if<SignalSourceId>(asked.source, "--source").value_or(SignalSourceId{});
   if (asked.pro_rata) command.shares = pro_rata_shares(*fill, source, context);
   if (asked.pro_rata && command.shares.empty())
@@ -157,7 +157,8 @@ bool divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveDrift& c
     throw CommandFailed(exit_usage, error + ". Check the owners. If it was a short sale, add --short.");
   if (const std::string refusal = command.investor ? sole_owner_refusal(*fill, *command.investor, context) : ""; !refusal.empty())
     throw CommandFailed(exit_usage, "--investor: " + refusal);
-  return planned.is_estimate;
+  if (!planned.distance.empty()) return planned.distance + ". Its shares are an estimate, in proportion to those trades";
+  return planned.is_estimate ? "these shares are an estimate, because the lost decision could not be reproduced" : "";
 }
 
 void resolve(const CommandLine& line, const DriftAsked& asked) {
@@ -176,11 +177,11 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
     throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together. Pass only one.");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
-  const bool is_estimate = divide_lost_fill(asked, *node, command);
+  const std::string warning = divide_lost_fill(asked, *node, command);
   submit_and_print(line, *node, command);
-  if (is_estimate)
-    std::cerr << "warning: these shares are an estimate, because the lost decision could not be reproduced. Each owner gets "
-                 "the fill's price. If you know the original shares, use `tally undo`, and state them with --share.\n";
+  if (!warning.empty())
+    std::cerr << "warning: " << warning << ". Each owner gets the fill's price. If it had other owners, or if you know the "
+              << "original shares, use `tally undo`, and state them with --share.\n";
 }
 
 void add_price_commands(Command app, CommandLine& line) {

@@ -163,7 +163,7 @@ HttpAnswer close_period_response(RequestContext& context) {
   const auto journal = node->journal();
   if (check != SealCheck{}) source.journal = journal.get();
   ClosePeriod command = prepare_close(source, input.period, {input.note.value_or(""), input.allow_stale.value_or(false), check});
-  const std::string warning = open_periods_warning(source, input.period);
+  const std::string warning = closing_warning(source, input.period);
   command.key = fresh_key();  // a period closes once, which makes a retry safe
   command.by = OperatorId(context.who.name);
   require_booked(submit_once(*node, command, "console:" + context.who.name).answer, command);

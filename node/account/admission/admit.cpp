@@ -7,6 +7,7 @@
 #include "actors/rules/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/rules/price_jump.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -71,6 +72,18 @@ void add_fact_warnings(const AccountFact& fact, AdmissionContext& context) {
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
   std::ranges::move(plausibility_warnings_for(treasury, fact, context.market->mark(fact.product)),
                     std::back_inserter(context.notes));
+}
+
+void add_price_warning(const ResolveDrift& command, AdmissionContext& context) {
+  if (!context.journal || !command.price) return;
+  const TreasuryState& books = context.reading().state<Treasury>(context.account);
+  const auto drift = books.drifts.find(command.drift);
+  const auto market = drift == books.drifts.end() ? books.markets.end() : books.markets.find(drift->second.product);
+  if (market == books.markets.end()) return;
+  const std::optional<Price> mark = market->second.price;
+  if (mark && is_price_jump(*mark, *command.price, Ratio::whole(2)))
+    context.notes.push_back("the price of " + command.price->text() + " is far from the last mark price of " + mark->text() +
+                            ". Check it for a typing error");
 }
 
 // A broker process reports a trade's fee as a fact or as a drift, depending on its version and on what it knows of the trade.
@@ -144,6 +157,7 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
     return AdmissionRefusal{cluster_upgrade_needed_error};
   if (fact) complete_fact(*fact, context);
   if (fact) add_fact_warnings(*fact->fact, context);
+  if (const auto* assignment = std::get_if<ResolveDrift>(&command)) add_price_warning(*assignment, context);
   if (!context.can_record(command)) return AdmissionRefusal{cluster_upgrade_needed_error};
   return std::nullopt;
 }

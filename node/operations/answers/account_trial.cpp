@@ -59,16 +59,6 @@ std::vector<Phrase> drift_assignment_lines(const CommandAnswer& answer) {
   return lines;
 }
 
-void warn_of_implausible_drift_price(const ResolveDrift& command, const TreasuryState& books, std::vector<std::string>& notes) {
-  const auto drift = books.drifts.find(command.drift);
-  if (!command.price || drift == books.drifts.end()) return;
-  const auto market = books.markets.find(drift->second.product);
-  if (market == books.markets.end() || !market->second.price) return;
-  if (const Price mark = *market->second.price; is_price_jump(mark, *command.price, Ratio::whole(2)))
-    notes.push_back("the price of " + command.price->text() + " is far from the last mark price of " + mark.text() +
-                    ". Check it for a typing error");
-}
-
 }  // namespace
 
 AccountDryRun::AccountDryRun(const Where& where)
@@ -101,8 +91,6 @@ CommandAnswer AccountDryRun::run(Message command) {
   }
   if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
   CommandAnswer answer{{}, {}, std::move(context.notes)};
-  if (const auto* assignment = std::get_if<ResolveDrift>(&command))
-    warn_of_implausible_drift_price(*assignment, reading_.state<Treasury>(opened_.account), answer.notes);
   std::vector<Message> input;
   // Only once, because a previewed stock split converts the stored prices.
   if (unrecorded_.empty()) market_.capture(command, input);

@@ -15,15 +15,7 @@ namespace {
 
 constexpr std::int64_t same_decision_ns = 300 * ns_per_s;  // the orders of one decision fill within this time
 
-// How far the lost quotes can move an order from its estimate, apart from rounding.
-constexpr std::int64_t price_gap_percent = 10;  // of the order, which was sized at another price than its fill's
-constexpr std::int64_t equity_gap_percent = 2;  // of the resized positions, because other products are valued at their close
-
 }  // namespace
-
-std::int64_t explained_gap(std::size_t owners, std::int64_t traded, std::int64_t resized) {
-  return static_cast<std::int64_t>(owners) + (traded * price_gap_percent + resized * equity_gap_percent) / 100;
-}
 
 std::int64_t sum_of_lots(const LotCounts& lots) { return std::accumulate(lots.begin(), lots.end(), std::int64_t{0}); }
 

@@ -18,9 +18,6 @@ struct PlannedHolder {
 std::int64_t sum_of_lots(const LotCounts& lots);
 LotCounts lots_in_proportion(const LotCounts& weights, std::int64_t total);
 
-// The difference in lots between an order and its estimate that rounding and the lost quotes can explain.
-std::int64_t explained_gap(std::size_t owners, std::int64_t traded, std::int64_t resized);
-
 // Adds or removes `lots`, so that the sizes come closest to the proportions of the targets. Empty if that is impossible.
 LotCounts level_lots(const std::vector<PlannedHolder>& holders, Int128 lots, bool adds);
 
@@ -39,6 +36,10 @@ struct LostOrder {
   std::vector<const Booking*> lost_payments() const;
   // Includes the further orders of the same decision.
   std::int64_t lots_of_decision() const;
+  // In lots, from this order or from its whole decision, whichever is closer.
+  std::int64_t distance_from(std::int64_t lots) const {
+    return std::min(std::abs(size - lots), std::abs(lots_of_decision() - lots));
+  }
   // `left` has the owners' lots of the whole order. The fill takes its part of what the order's earlier fills have left.
   std::vector<DriftShare> shares_of_fill(const std::vector<PlannedHolder>& owners, LotCounts left) const;
 

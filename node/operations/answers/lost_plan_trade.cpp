@@ -1,12 +1,17 @@
-// Checks a lost order against the trade that its supposed owners would have made, and divides it if the two are close.
+// Divides a lost order in proportion to the trades that its owners would have made. The order is a fact, so a different size is
+// reported, and not refused.
 #include "node/operations/answers/lost_plan_trade.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "actors/reconciliation/restore.hpp"
+#include "actors/rules/payments/small_balance.hpp"
+#include "actors/rules/payments/transfer_match.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "node/operations/answers/lost_rebalance.hpp"
+#include "messages/money_text.hpp"
+#include "node/operations/answers/lost_plan_order.hpp"
 #include "node/operations/answers/lost_signal.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -14,12 +19,40 @@ namespace tally {
 namespace restoring {
 namespace {
 
+std::string distance_text(const LostOrder& order, std::string_view owners, std::int64_t expected) {
+  return fmt::format("the fill's order traded {} {}, but {} would have traded about {}", order.quantity_of(order.size).text(),
+                     order.fill.product.text(), owners, order.quantity_of(expected).text());
+}
+
 std::string mismatch_text(const LostOrder& order, std::string_view owners, std::int64_t expected) {
-  return fmt::format(
-      "the fill's order traded {} {}, but {} would have traded about {}. First record the missing investors, payments and "
-      "subscriptions, and a provider's last signal. If none is missing, the order had other owners: choose another option "
-      "from `tally drift list`, or name them with --share.",
-      order.quantity_of(order.size).text(), order.fill.product.text(), owners, order.quantity_of(expected).text());
+  return distance_text(order, owners, expected) +
+         ". First record the missing investors, payments and subscriptions, and a provider's last signal. If none is missing, "
+         "the order had other owners: choose another option from `tally drift list`, or name them with --share.";
+}
+
+// The broker's cash that no recorded payment explains. A withdrawal that is under way can only be recorded after its sales. Less
+// than a hundredth of the order, such as interest, cannot have given it another owner.
+Money missing_payments(const LostOrder& order) {
+  const ReconciliationState& state = order.context.reading().state<Reconciliation>(order.context.account);
+  const std::optional<Money> excess = reconciling::unrecorded_cash(state);
+  if (!excess) return {};
+  const Money small =
+      std::max(small_balance_limit(state.minimum_unit), Money::from_units(order.lot_terms.value.units() * order.size / 100));
+  Money missing = match_transfers(state.pending.list(), *excess, small).residual;
+  for (const auto& [investor, payout] : order.past.books.payouts) missing += std::clamp(-missing, Money{}, payout.request.amount);
+  return abs(missing) < small ? Money{} : missing;
+}
+
+// `lots` divides the order, and is empty if it has no owners. A division that is not exact must wait for all payments.
+PlanShares checked_shares(const LostOrder& order, const std::vector<PlannedHolder>& holders, LotCounts lots,
+                          std::string_view owners, std::int64_t expected, bool is_estimate) {
+  if (lots.empty()) return {.refusal = mismatch_text(order, owners, expected)};
+  const bool differs = order.distance_from(expected) != 0;
+  if (const Money missing = differs || is_estimate ? missing_payments(order) : Money{}; missing != Money{})
+    return {.refusal = fmt::format("a payment is missing, because the broker has {} {} {} than the books. Also, {}",
+                                   money_text(abs(missing), order.past.books.minimum_unit), order.past.books.currency,
+                                   missing > Money{} ? "more" : "less", mismatch_text(order, owners, expected))};
+  return {order.shares_of_fill(holders, std::move(lots)), is_estimate, "", differs ? distance_text(order, owners, expected) : ""};
 }
 
 // A signal closes the old positions, and sizes each new one by its subscription's own capital and terms.
@@ -35,44 +68,56 @@ PlanShares divide_entry(const LostOrder& order, const SourceFollowers& followers
     is_estimate = is_estimate || follower.is_capital_estimated || follower.kept > 0 ||
                   (tightest != widest && follower.terms != followers.front().terms);
   }
-  LotCounts lots(owners.size());
-  if (entered > 0) {
-    const std::int64_t expected = lots_of_signal(order, followers, stop_ratio);
-    const std::int64_t gap = explained_gap(owners.size(), entered, sum_over(followers, &SourceFollower::kept));
-    lots = level_lots(owners, entered, true);
-    if (lots.empty() || order.size > expected + gap || order.lots_of_decision() < expected - gap)
-      return {{}, false, mismatch_text(order, fmt::format("the followers of {}", source.text()), expected)};
-  }
+  LotCounts lots = entered > 0 ? level_lots(owners, entered, true) : LotCounts(owners.size());
   for (std::size_t i = 0; i < lots.size(); ++i) lots[i] += followers[i].exits;
-  return {order.shares_of_fill(owners, std::move(lots)), is_estimate && entered > 0};
+  return checked_shares(order, owners, std::move(lots), fmt::format("the followers of {}", source.text()),
+                        entered > 0 ? lots_of_signal(order, followers, stop_ratio) : order.size, is_estimate && entered > 0);
 }
 
-// Lots that the rule does not explain leave the sizes in proportion to the equities.
-PlanShares divide_rebalance(const LostOrder& order, const PlanHolders& planned, bool adds) {
-  const auto [best, is_of_deposits, is_estimate] = closest_rule_order(order, planned, adds);
-  const std::int64_t expected = sum_of_lots(best), missing = order.size - expected;
-  const std::int64_t gap = explained_gap(planned.holders.size(), expected, is_of_deposits ? 0 : order.lots_in(planned.net));
-  if (missing > gap || order.lots_of_decision() < expected - gap) return {{}, false, mismatch_text(order, "the plan", expected)};
-  if (missing == 0) return {order.shares_of_fill(planned.holders, best), is_estimate};
-  if (missing < 0 || is_of_deposits) return {order.shares_of_fill(planned.holders, lots_in_proportion(best, order.size)), true};
-  std::vector<PlannedHolder> after = planned.holders;
-  for (std::size_t i = 0; i < after.size(); ++i) after[i].lots += adds ? best[i] : -best[i];
-  LotCounts lots = level_lots(after, missing, adds);
-  for (std::size_t i = 0; i < lots.size(); ++i) lots[i] += best[i];
-  return {order.shares_of_fill(planned.holders, std::move(lots)), true};
+// Nobody sells more than they held. Empty if the owners held too little, or if there are none.
+LotCounts divided_lots(const LostOrder& order, const PlanHolders& planned, LotCounts weights, bool adds) {
+  LotCounts lots(weights.size());
+  for (std::int64_t left = order.size; left > 0; left = order.size - sum_of_lots(lots)) {
+    if (sum_of_lots(weights) == 0) return {};
+    const LotCounts more = lots_in_proportion(weights, left);
+    for (std::size_t i = 0; i < lots.size(); ++i) {
+      lots[i] += more[i];
+      if (adds || lots[i] < planned.holders[i].lots) continue;
+      lots[i] = planned.holders[i].lots;
+      weights[i] = 0;
+    }
+  }
+  return lots;
+}
+
+// An estimated stop ratio misjudges all positions alike, so the further lots keep those in proportion to the equities.
+LotCounts with_further_lots(const LostOrder& order, std::vector<PlannedHolder> holders, const LotCounts& ruled, bool adds) {
+  for (std::size_t i = 0; i < holders.size(); ++i) holders[i].lots += adds ? ruled[i] : -ruled[i];
+  LotCounts lots = level_lots(holders, order.size - sum_of_lots(ruled), adds);
+  for (std::size_t i = 0; i < lots.size(); ++i) lots[i] += ruled[i];
+  return lots;
+}
+
+PlanShares divide_by_rule(const LostOrder& order, const PlanHolders& planned, bool adds) {
+  const RuleOrder rule = rule_order(order, planned, adds);
+  const std::int64_t expected = sum_of_lots(rule.lots);
+  LotCounts lots = rule.is_rebalance && rule.is_estimate && expected > 0 && expected < order.size
+                       ? with_further_lots(order, planned.holders, rule.lots, adds)
+                       : divided_lots(order, planned, rule.weights, adds);
+  return checked_shares(order, planned.holders, std::move(lots), "the plan", expected,
+                        rule.is_estimate || order.distance_from(expected) != 0);
 }
 
 PlanShares divide_by_plan(const LostOrder& order, const InvestmentPlan& plan, const PlanPart& part) {
   const PlanHolders planned = holders_of(order, plan, part);
   if (planned.holders.empty()) return {};
   const bool adds = sign(planned.net) != -sign(order.fill.quantity);
-  if (planned.net != Quantity{} && (adds || order.size < order.lots_in(planned.net)))
-    return divide_rebalance(order, planned, adds);
+  if (planned.net != Quantity{} && (adds || order.size < order.lots_in(planned.net))) return divide_by_rule(order, planned, adds);
   SourceFollowers followers = followers_of(order, part.source);
   std::erase_if(followers, [&](const SourceFollower& follower) {
     return follower.plan != plan.name && (follower.kept > 0 || order.size == order.lots_in(planned.net));
   });
-  return order.size < sum_over(followers, &SourceFollower::exits) ? divide_rebalance(order, planned, adds)
+  return order.size < sum_over(followers, &SourceFollower::exits) ? divide_by_rule(order, planned, adds)
                                                                   : divide_entry(order, followers, part.source);
 }
 
@@ -100,7 +145,9 @@ std::string refusal_for_follower(const LostOrder& order, const SourceFollower& o
   richest.capital = own.capital_max;
   richest.terms.active = own.terms.active || order.past.changed_later.contains(own.subscription);
   const std::int64_t most = lots_of_signal(order, {richest}, possible_stop_ratios(order, source).first);
-  return order.size > most + explained_gap(1, most, own.kept) ? mismatch_text(order, own.investor.text(), most) : "";
+  // The order was sized at another price than its fill's, and the other products are valued at their close.
+  const std::int64_t allowance = 1 + (most * 10 + own.kept * 2) / 100;
+  return order.size > most + allowance ? mismatch_text(order, own.investor.text(), most) : "";
 }
 
 std::string refusal_for_investor(const LostOrder& order, InvestorId investor) {

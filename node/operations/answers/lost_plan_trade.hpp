@@ -12,7 +12,8 @@ namespace tally {
 struct PlanShares {
   std::vector<DriftShare> shares{};  // they add up to the fill, or are empty
   bool is_estimate = false;          // the decision could not be reproduced, so the original may have had other shares
-  std::string refusal{};             // cause and remedy, if the order is far from what these owners would have traded
+  std::string refusal{};             // cause and remedy, if a payment is missing or nobody had a cause to trade
+  std::string distance{};            // how far the order was from the rule's, if at all
 };
 
 // The shares are empty if the fill fits no single part of the plan. An entry includes the source's followers outside the plan.

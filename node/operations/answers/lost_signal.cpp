@@ -9,6 +9,7 @@
 #include "actors/treasury/plans/lost_flows.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "market/lots/lots.hpp"
+#include "node/account/admission/position_history.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally::restoring {
@@ -82,6 +83,38 @@ void size_by_plan(const LostOrder& order, SourceFollower& follower, const PlanPa
 
 std::int64_t lots_worth(const LostOrder& order, Money value) {
   return order.lot_terms.value > Money{} ? static_cast<std::int64_t>(value.units() / order.lot_terms.value.units()) : 0;
+}
+
+// Null if no lost fill has opened the subscriptions' position, which is `net`.
+const LostFill* opening_fill(const LostOrder& order, ProductId product, const std::set<SubscriptionId>& owners, Quantity net) {
+  Quantity before = net;
+  for (auto other = order.fills.rbegin(); other != order.fills.rend() && net != Quantity{}; ++other) {
+    const Booking* booking = order.assignment_of(*other);
+    if (!booking || other->product != product || other->at > order.at || order.is_own(*other)) continue;
+    for (const auto& [owner, row] : booking->rows) before -= owners.contains(owner.second) ? row.quantity : Quantity{};
+    if (sign(before) != sign(net)) return &*other;
+  }
+  return nullptr;
+}
+
+// The stop ratio of the journal's last signal before the order, or else of the source's last signal in that direction.
+std::optional<Ratio> recorded_stop_ratio(const LostOrder& order, const SourceDirection& open) {
+  const PlanRegister& plans = order.past.books.plans;
+  if (!plans.sources.contains({open.source, open.product})) return std::nullopt;
+  std::optional<SourceDirection> last;
+  for_each_entry_backwards(order.context, [&](const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const auto* signal = std::get_if<SignalReceived>(&event.body);
+          signal && entry.at <= order.at && signal->source == open.source && signal->product == open.product)
+        last = signalled_direction(*signal);
+    return !last;
+  });
+  if (last && last->direction == open.direction) return last->stop_ratio_min;
+  for (const auto* records : {&plans.sources, &plans.ended_longs, &plans.ended_shorts})
+    if (const auto found = records->find({open.source, open.product});
+        found != records->end() && found->second.direction == open.direction)
+      return found->second.stop_ratio_min;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -163,6 +196,34 @@ Ratio closest_stop_ratio(const LostOrder& order, const SourceFollowers& follower
     (lots_of_signal(order, followers, middle) >= lots ? low : high) = middle;
   }
   return low;
+}
+
+PastSource past_source(const LostOrder& order, const std::vector<PlannedHolder>& holders, SignalSourceId source,
+                       ProductId product) {
+  std::set<SubscriptionId> owners;
+  Quantity net;
+  for (const PlannedHolder& holder : holders)
+    for (const auto& [name, holding] : order.past.investors.at(holder.investor).holdings)
+      if (holding.source == source && holding.product == product && owners.insert(name).second) net += holding.stake.position;
+  const LostFill* opening = opening_fill(order, product, owners, net);
+  for (const LostFill& other : order.fills)  // a source without a position is open only if the same decision enters it
+    if (net == Quantity{} && other.product == product && order.is_nearby(other) && other.open) net = other.quantity;
+  PastSource past{{source, product, {static_cast<std::int8_t>(sign(net))}, Ratio::whole(1), Ratio::whole(1)}};
+  if (net == Quantity{} || source == holding_source()) return past;
+  std::optional<Ratio> ratio;
+  if (opening) {
+    const LostOrder entry(*opening, order.context);
+    SourceFollowers followers = followers_of(entry, source);
+    std::erase_if(followers, [](const SourceFollower& follower) { return follower.kept > 0; });
+    ratio = closest_stop_ratio(entry, followers, source);
+    const auto [tightest, widest] = possible_stop_ratios(entry, source);
+    past.is_estimate = tightest != widest;
+  } else {
+    ratio = recorded_stop_ratio(order, past.open);
+    past.is_estimate = !ratio;
+  }
+  past.open.stop_ratio_min = past.open.stop_ratio_max = ratio.value_or(tightest_stop);
+  return past;
 }
 
 }  // namespace tally::restoring

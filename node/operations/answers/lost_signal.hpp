@@ -37,4 +37,14 @@ std::pair<Ratio, Ratio> possible_stop_ratios(const LostOrder& order, SignalSourc
 // The possible stop ratio at which the signal's trade comes closest to the decision.
 Ratio closest_stop_ratio(const LostOrder& order, const SourceFollowers& followers, SignalSourceId source);
 
+struct PastSource {
+  SourceDirection open;
+  bool is_estimate = false;  // its stop ratio follows from the size of a lost entry, or is unknown
+};
+
+// The signals of the order's time may be lost, and the source may have turned since. So the holders' positions give its
+// direction.
+PastSource past_source(const LostOrder& order, const std::vector<PlannedHolder>& holders, SignalSourceId source,
+                       ProductId product);
+
 }  // namespace tally::restoring

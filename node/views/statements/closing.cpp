@@ -14,6 +14,7 @@
 #include "node/core/shard_names.hpp"
 #include "node/storage/cached_fold.hpp"
 #include "node/storage/closing_marks.hpp"
+#include "node/account/admission/position_trail.hpp"
 #include "node/views/statements/merkle_tree.hpp"
 #include "node/views/statements/period_ledger.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -187,6 +188,16 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
   return seals_newest_layout(rules) ? 2 : 1;
 }
 
+bool was_restored_after(const ReportSource& source, Time time) {
+  bool found = false;
+  const auto begins_restore = [](const Event& event) { return std::holds_alternative<RestoreBegan>(event.body); };
+  for_each_entry_backwards(*source.journal, source.account, source.journal->committed(source.account), [&](const Entry& entry) {
+    found = entry.at >= time && std::ranges::any_of(entry.events, begins_restore);
+    return entry.at >= time && !found;
+  });
+  return found;
+}
+
 }  // namespace
 
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
@@ -222,14 +233,20 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   return command;
 }
 
-std::string open_periods_warning(const ReportSource& source, std::string_view period) {
+std::string closing_warning(const ReportSource& source, std::string_view period) {
   const AccountBooks latest_books = account_books(*source.journal, source.account, {});
-  const Time from = resolve_period(latest_books, period).from;
-  if (!latest_books.periods.empty() || from <= latest_books.started_at) return {};
+  const auto resolved = resolve_period(latest_books, period);
+  std::string warning;
+  if (was_restored_after(source, resolved.to))
+    warning = "this account was restored after " + std::string(period) +
+              " had ended. If the lost node has closed it, the new statements get another root hash, and may differ from those "
+              "that you have sent. Compare them first with `tally period export`, and send the new hash to all investors";
+  if (!latest_books.periods.empty() || resolved.from <= latest_books.started_at) return warning;
   const Zone zone = account_zone(latest_books);
-  const std::string first = zone.date(latest_books.started_at.ns).substr(0, 7), last = zone.date(from.ns - 1).substr(0, 7);
+  const std::string first = zone.date(latest_books.started_at.ns).substr(0, 7),
+                    last = zone.date(resolved.from.ns - 1).substr(0, 7);
   return "earlier months are still open (" + (first == last ? first : first + " to " + last) + "). They cannot be closed after " +
-         std::string(period) + ", so their statements stay provisional";
+         std::string(period) + ", so their statements stay provisional" + (warning.empty() ? "" : ". Also, " + warning);
 }
 
 StatementProof statement_proof(const ReportSource& source, InvestorId investor, std::string_view period) {

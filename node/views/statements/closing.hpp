@@ -24,9 +24,9 @@ struct CloseOptions {
 // not a month, quarter or year. Throws Denied if it has not ended, does not follow the last closed period, or has a stale mark.
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options = {});
 
-// Returns a warning if this is the first close and the account is older than the period, because earlier periods can then never
-// be closed. Otherwise empty.
-std::string open_periods_warning(const ReportSource& source, std::string_view period);
+// Returns a warning if the close would skip earlier periods for good, or if a lost node may have sealed this period already.
+// Otherwise empty.
+std::string closing_warning(const ReportSource& source, std::string_view period);
 
 struct ProofStep {
   std::string side;  // the sibling's side: "left" or "right"

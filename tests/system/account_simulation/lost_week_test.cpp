@@ -416,7 +416,7 @@ TEST_CASE("A lost entry is refused while one of its owners is missing") {
   CHECK(signal_shares(fill, club.source, context).shares.size() == 5);
 }
 
-TEST_CASE("A division by the plan is an estimate if the plan would have traded a little less, and is refused if far less") {
+TEST_CASE("A division by the plan is refused while a payout is missing, however small its sale") {
   const std::int64_t amount = GENERATE(300, 7'000);
   LostPlanTrades club(2);
   club.rebalance();
@@ -425,12 +425,10 @@ TEST_CASE("A division by the plan is an estimate if the plan would have traded a
   club.pay_out("dee", amount);  // which the operator does not record
   club.restore();
   AdmissionContext context{&club.rig.journal(), club.rig.shard()};
-  LostFill fill = club.open_fills().front();
+  const LostFill fill = club.open_fills().front();
   CHECK(plan_shares(fill, PlanId("other"), context).shares.empty());
   CHECK(signal_shares(fill, club.source, context).shares.empty());
   const PlanShares planned = plan_shares(fill, club.main, context);
-  CHECK(planned.is_estimate == (amount == 300));
-  CHECK((planned.refusal.find("the plan would have traded about") != std::string::npos) == (amount == 7'000));
-  for (const DriftShare& share : planned.shares) fill.quantity -= *share.quantity;
-  CHECK((fill.quantity == Quantity{}) == (amount == 300));
+  CHECK(planned.shares.empty());
+  CHECK(planned.refusal.find("the plan would have traded about") != std::string::npos);
 }

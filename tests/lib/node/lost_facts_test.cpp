@@ -1,0 +1,193 @@
+// Tests of the fills, payouts and seals that a restored journal has lost, and of the price of an assignment.
+#include "actors/treasury/valuation.hpp"
+#include "node/operations/answers/lost_plan_trade.hpp"
+#include "node/views/statements/closing.hpp"
+#include "tests/actors/plans/restored_account.hpp"
+
+using namespace tally;
+
+namespace {
+
+// Bob, Cy and Dee follow the plan.
+struct LostFacts : account::RestoredAccount {
+  const InvestorId manager{"manager"};
+
+  LostFacts() {
+    pay_in("cy", 30'000);
+    pay_in("dee", 50'000);
+    back_up();
+  }
+
+  void charge(FactKind kind, const char* rate) {
+    REQUIRE(submit(SetFeeTerms{key(), ada, {{kind, Ratio::parse(rate), manager}}}) == "");
+  }
+  void next_day() {
+    wait_seconds(86'400);
+    for (const char* product : {"A", "B"}) price(product, rig.market[ProductId(product)].mark.text());
+    pass(20);
+  }
+  PlanShares by_plan(const LostFill& fill) {
+    AdmissionContext context{&rig.journal(), rig.shard()};
+    return plan_shares(fill, main, context);
+  }
+  // Returns the distances from the rule.
+  std::string assign_by_plan() {
+    std::string distances;
+    for (const LostFill& fill : open_fills()) {
+      const PlanShares planned = by_plan(fill);
+      REQUIRE(planned.refusal == "");
+      ResolveDrift command{key(), ada, fill.number, "restore", {}, {}};
+      command.shares = planned.shares;
+      REQUIRE(run(command) == "");
+      distances += planned.distance;
+    }
+    reconcile();
+    return distances;
+  }
+  std::string positions() {
+    std::string text;
+    for (const char* name : {"bob", "cy", "dee"}) text += holds(name).substr(0, holds(name).rfind(',') + 1) + " | ";
+    return text;
+  }
+  Money equity(InvestorId investor) { return equity_of(treasury(), treasury().account_index.at(investor)); }
+  std::string warning_for(const std::string& period) { return closing_warning({&rig.journal(), rig.shard()}, period); }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(LostFacts,
+                 "A lost purchase that is far from the rule's goes to the depositors in proportion, once all are known") {
+  next_day();
+  const std::string date = today();
+  REQUIRE(change({part("A", "0.9"), part("B", "0.1")}) == "");  // which the operator does not repeat
+  pay_in("bob", 3'000);
+  pay_in("cy", 6'000);
+  const std::string expected = positions();
+  restore();
+  REQUIRE(record("bob", 3'000, date) == "");
+  CHECK(by_plan(open_fills().front()).refusal.starts_with("a payment is missing, because the broker has 6,000.00 EUR more"));
+  REQUIRE(record("cy", 6'000, date) == "");
+  CHECK(assign_by_plan().starts_with("the fill's order traded 30 A, but the plan would have traded about 54"));
+  CHECK(positions() == expected);
+  CHECK_FALSE(is_on_hold());
+}
+
+TEST_CASE_METHOD(LostFacts, "A lost rebalance is not taken for the purchases of a later deposit on that day") {
+  next_day();
+  const std::string date = today();
+  move("A", "120");
+  REQUIRE(rebalance() == "");
+  pass(3'600);
+  pay_in("bob", 20'000);
+  const std::string expected = positions();
+  restore();
+  REQUIRE(record("bob", 20'000, date) == "");
+  assign_by_plan();
+  CHECK(positions() == expected);
+}
+
+TEST_CASE_METHOD(LostFacts, "A lost purchase goes to its depositor although the bank dates the deposit later") {
+  next_day();
+  pay_in("cy", 4'000);
+  const std::string expected = positions();
+  next_day();
+  restore();
+  REQUIRE(record("cy", 4'000, today()) == "");
+  CHECK(assign_by_plan() == "");
+  CHECK(positions() == expected);
+}
+
+TEST_CASE_METHOD(LostFacts, "A lost sale has no owner until a payout is recorded, whose date may be later") {
+  next_day();
+  pay_out("cy", 7'000);
+  const std::string expected = positions();
+  if (GENERATE(false, true)) next_day();
+  restore();
+  const PlanShares ownerless = by_plan(open_fills().front());
+  CHECK(ownerless.shares.empty());
+  CHECK(ownerless.refusal.find("the plan would have traded about 0") != std::string::npos);
+  REQUIRE(record("cy", -7'000, today()) == "");
+  assign_by_plan();
+  CHECK(positions() == expected);
+  CHECK_FALSE(is_on_hold());
+}
+
+TEST_CASE_METHOD(LostFacts, "A lost sale for fees goes to the investors who owed them") {
+  charge(FactKind::performance_fee, "0.1");
+  move("A", "120");
+  back_up();
+  REQUIRE(run(CollectFees{key(), ada}) == "");
+  const std::string expected = positions();
+  restore();
+  REQUIRE_FALSE(open_fills().empty());
+  CHECK(assign_by_plan() == "");
+  CHECK(positions() == expected);
+  CHECK_FALSE(is_on_hold());
+}
+
+TEST_CASE_METHOD(LostFacts, "A leaver's lost payout is booked with the bank's date, and the days until then cost no fee") {
+  charge(FactKind::management_fee, "0.0365");
+  next_day();
+  back_up();
+  next_day();
+  const InvestorId cy("cy");
+  REQUIRE(run(WithdrawFunds{key(), cy, Money::whole(30'000), true}) == "");
+  const Money payout = Money::parse(paid());
+  *balance -= payout;
+  for (int day = 0; day < 2; ++day) next_day();
+  const Money left = equity(cy), earned = equity(manager);
+  restore();
+  const auto record_payout = [&](Money amount) {
+    return run(AmendBooks{key(), ada, BookingKind::withdrawal, cy, amount, today()});
+  };
+  CHECK(record_payout(Money::from_units(payout.units() * 10)) == "INSUFFICIENT_CASH");
+  REQUIRE(equity(cy) < payout);
+  REQUIRE(record_payout(payout) == "");
+  assign_all_to("cy");
+  reconcile();
+  CHECK_FALSE(is_on_hold());
+  CHECK(equity(cy) == left);
+  CHECK(equity(manager) == earned);
+  check_books();
+}
+
+TEST_CASE_METHOD(LostFacts, "A payout that the broker has made overdraws its investor, and nobody else") {
+  signal("A", 0);
+  signal("B", 0);
+  back_up();
+  *balance -= Money::whole(10'500);
+  restore();
+  REQUIRE(record("bob", -10'500, today()) == "");
+  reconcile();
+  CHECK_FALSE(is_on_hold());
+  CHECK(equity(bob) == Money::whole(-500));
+  CHECK(equity(InvestorId("cy")) == Money::whole(30'000));
+  CHECK(treasury().insolvent.contains(treasury().account_index.at(bob)));
+}
+
+TEST_CASE_METHOD(LostFacts, "Closing a period warns only if the account was restored after its end") {
+  const auto finish_month = [&] {
+    std::string month = today().substr(0, 7);
+    while (today().starts_with(month)) wait_seconds(86'400);
+    return month;
+  };
+  const std::string first = finish_month();
+  CHECK(warning_for(first) == "");
+  restore();
+  CHECK(warning_for(first).find("may differ from those that you have sent") != std::string::npos);
+  CHECK(warning_for(finish_month()).find("restored") == std::string::npos);
+}
+
+TEST_CASE_METHOD(LostFacts, "An assignment warns of a price that is far from the market") {
+  rig.venue.trade_behind_our_back(ProductId("A"), Quantity::whole(3));
+  reconcile();
+  const auto notes_for = [&](const char* at_price) {
+    Message command = ResolveDrift{
+        key(), ada, rig.last<DriftDetected>().drift, "by hand", SubscriptionId("bob-source-A"), Price::parse(at_price)};
+    AdmissionContext context{&rig.journal(), rig.shard(), rig.now};
+    REQUIRE_FALSE(admit(command, context));
+    return context.notes;
+  };
+  CHECK(notes_for("103").empty());
+  CHECK(notes_for("10.3").at(0).starts_with("the price of 10.3 is far from the last mark price of 100"));
+}
