@@ -365,6 +365,9 @@ using AccountTopology = Topology<
         folds<RestoreEnded, RiskAuthority, keys::of_account>,
         folds<RestoreEnded, BrokerSession, keys::of_account>,
         decides<RestoreEnded, Treasury, keys::of_account>,
+        decides<SecondCopyFound, Reconciliation, keys::of_account>,
+        decides<BrokerConnectionAssigned, BrokerSession, keys::of_account>,
+        decides<SecondCopyStopped, Reconciliation, keys::of_account>,
         // solvency
         decides<SetInvestorCeiling, Investor, keys::of_investor>,
         decides<CancelWithdrawal, Investor, keys::of_investor>,

@@ -1,4 +1,4 @@
-// The conditions under which tallyd may run an account's broker process. The leader records them, and no entity reads them.
+// The conditions under which tallyd may run an account's broker process. The leader records them.
 #pragma once
 
 #include "messages/market.hpp"
@@ -27,5 +27,15 @@ struct BrokerConnectionAssigned {
   Time at{};
 };
 BOOST_DESCRIBE_STRUCT(BrokerConnectionAssigned, (), (generation, node, session_store, by, reason, at))
+
+// Only this copy of the account uses these API keys. A later copy can then tell whether they were replaced.
+struct BrokerKeysAssigned {
+  static constexpr About about{669, 1, Layer::system, "system.venue", "fingerprint at", all_fields, Speaker::shard, 11};
+  std::uint64_t generation = 0;   // as in BrokerConnectionAssigned
+  std::uint32_t fingerprint = 0;  // 16 bits, which are too few to verify a guessed key
+  OperatorId by{};                // who stated that an earlier copy with these keys is gone for good; empty if there was none
+  Time at{};
+};
+BOOST_DESCRIBE_STRUCT(BrokerKeysAssigned, (), (generation, fingerprint, by, at))
 
 }  // namespace tally

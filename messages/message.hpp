@@ -119,13 +119,14 @@ using AnyMessage = std::variant<
     DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
     // restored backups
     RestoreBegan, RestoreEnded, LostTradesCounted, LostFillAssigned, LostEntryMatched, LostExitCompleted, LostEntriesChecked,
+    SecondCopyFound, SecondCopyStopped,
     // the clock
     ClockChecked, ClockSetBack,
     // configuration
     BundleContentStored, BundleRecorded,
     // venues
     WriteOffShortfall, ReleaseReserve, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue,
-    VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned>;
+    VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned, BrokerKeysAssigned>;
 
 // The number of alternatives if M is none of them. The builtin avoids one template instance for each pair of types.
 template <class M, class... Alternatives>

@@ -23,6 +23,23 @@ struct RestoreEnded {
 };
 BOOST_DESCRIBE_STRUCT(RestoreEnded, (), (number))
 
+// The broker has an order that another copy of the account has sent. From now on, this copy sends and cancels nothing. Its
+// journal lacks trades as a backup does, so the same hold begins.
+struct SecondCopyFound {
+  static constexpr About about{667, 1, Layer::system, "system.reconciliation", "order at", all_fields, Speaker::shard, 11};
+  ClientOrderId order;
+  ProductId product;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(SecondCopyFound, (), (order, product, at))
+
+// An operator has confirmed that the other copy has stopped. The hold now ends like that of a restore.
+struct SecondCopyStopped {
+  static constexpr About about{668, 1, Layer::system, "system.reconciliation", "at", all_fields, Speaker::shard, 11};
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(SecondCopyStopped, (), (at))
+
 // The totals of a product's lost fills without an owner, and of its open lost orders. Neither is negative.
 struct LostTrades {
   Quantity bought{};

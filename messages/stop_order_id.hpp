@@ -11,4 +11,11 @@ inline constexpr std::string_view stop_id_prefix = "T9";
 
 constexpr bool is_stop_id(std::string_view id) { return id.size() == order_id_length && id.starts_with(stop_id_prefix); }
 
+// Whether the ID has the form of those that an account gives its orders, including its stops.
+constexpr bool is_order_id(std::string_view id) {
+  const std::size_t hash_from = is_stop_id(id) ? stop_id_prefix.size() : 1;
+  return id.size() == order_id_length && id.starts_with('T') &&
+         id.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567", hash_from) == std::string_view::npos;
+}
+
 }  // namespace tally

@@ -7,6 +7,7 @@
 #include "actors/broker_session/rules.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "messages/assert.hpp"
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -96,6 +97,9 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
     TALLY_ASSERT(known->batch == ask.batch);  // two batches under one id
     return;                                   // a retry changes nothing
   }
+  if (state.has_second_copy())
+    return out(OrderRejected{id, ask.batch, ask.quantity, Code::SECOND_COPY, "a second copy of the account trades at the broker",
+                             OrderCause::broker_unavailable});
   if (ask.batch.kind != BatchKind::stop && !admit_approved(state, id, ask, moment, out)) return;
   if (!resting_stops::admit(state, id, ask, moment, out)) return;
 
@@ -125,12 +129,13 @@ void BrokerSession::decide(const State& state, const PlacementRequested& request
   if (request.number < 2) return;
   const Order* order = state.find(request.order);
   if (order && request.number <= order->placements.size()) return respond(order->placements[request.number - 1]);
-  const bool wanted = order && !order->closed() && !order->cancel_wanted;
+  const bool wanted = order && !order->closed() && !order->cancel_wanted && !state.has_second_copy();
   const bool granted = wanted && request.number == order->placements.size() + 1 && request.number <= placements_max;
   respond(granted ? new_placement(state, request.client_id, moment.now) : Placement{request.client_id, {}, state.sender});
 }
 
 void BrokerSession::decide(const State& state, const CancelRequested& request, const Moment& moment, Out<Events>& out) {
+  if (state.has_second_copy()) return;
   for (const auto& [id, order] : state.open)
     if (order.batch == request.batch && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
   if (state.restored_since && request.batch.kind == BatchKind::stop)
@@ -139,6 +144,7 @@ void BrokerSession::decide(const State& state, const CancelRequested& request, c
 
 // What the venue does not know yet is changed once it does (judgement.cpp).
 void BrokerSession::decide(const State& state, const OrderChangeRequested& request, const Moment& moment, Out<Events>& out) {
+  if (state.has_second_copy()) return;
   for (const auto& [id, order] : state.open)
     if (order.batch == request.batch && change_is_due(order)) out(change_command(id, order, moment));
 }
@@ -157,6 +163,7 @@ void BrokerSession::decide(const State& state, const OrderChangeReported& report
 void BrokerSession::decide(const State& state, const TradeReported& report, const Moment& moment, Out<Events>& out) {
   Draft draft(state, moment, out, Draft::Copies::none);
   const ExecutionReported& trade = report.trade;
+  draft.check_origin(trade);
   const Order* order = state.find(trade.order);
   const bool known = order ? order->judged(trade.execution) != nullptr
                            : draft.disputed(trade.order, known_by(trade)) ||
@@ -171,7 +178,7 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
 }
 
 void BrokerSession::decide(const State& state, const HaltTrading& halt, const Moment& moment, Out<Events>& out) {
-  if (!stops_all(halt)) return;
+  if (!stops_all(halt) || state.has_second_copy()) return;
   for (const auto& [id, order] : state.open)
     if (order.opens && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
 }
@@ -207,6 +214,7 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
 void BrokerSession::decide(const State& state, const ExecutionReported& report, const Moment& moment, Out<Events>& out) {
   Draft draft(state, moment, out, Draft::Copies::none);
   if (const Order* order = state.find(report.order)) return judge(*order, report, draft);
+  if (report.type == ExecutionType::trade) draft.check_origin(report);
   // an orphan
   if (cancels_orphan_stops(state.rules) && report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;
   judge_stranger(report, draft);
@@ -220,10 +228,13 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
     if (const Order* order = draft.find(one.order)) judge(*order, one, draft);
     else judge_orphan(one, draft);
   };
+  for (const ExecutionReported& open : report.open_orders) draft.check_origin(open);
+  for (const ExecutionReported& execution : report.executions)
+    if (execution.type == ExecutionType::trade) draft.check_origin(execution);
   for (const ExecutionReported& execution : report.executions) take(execution);
   for (const ExecutionReported& open : report.open_orders) {
     if (resting_stops::is_orphan(state, moment.self, open, report)) {
-      resting_stops::cancel_unless_kept(state, open, report, moment, out);
+      if (!draft.is_silent()) resting_stops::cancel_unless_kept(state, open, report, moment, out);
       continue;
     }
     at_venue.insert(open.order);
@@ -252,15 +263,20 @@ void BrokerSession::decide(const State& state, const ShardStarted&, const Moment
 }
 
 void BrokerSession::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
-  if (reached.name != watch) return;
+  if (reached.name != watch || state.has_second_copy()) return;
   for (const Look& look : state.looks) {
     if (look.at > moment.now) return;
     see_to(look.order, state.open.at(look.order), state.rules, moment, out);
   }
 }
 
+// Only an operator's assignment is a confirmation. The node makes others when a session is pinned or released.
+void BrokerSession::decide(const State& state, const BrokerConnectionAssigned& assigned, const Moment& moment, Out<Events>& out) {
+  if (state.has_second_copy() && !assigned.by.empty()) out(SecondCopyStopped{moment.now});
+}
+
 void BrokerSession::conclude(const State& state, const Moment& moment, Out<Events>& out) {
-  if (state.looks.empty()) return;
+  if (state.looks.empty() || state.has_second_copy()) return;
   const Time next = state.looks.begin()->at;
   if (state.watch_at == Time{} || next < state.watch_at) out(DeadlineSet{{kind, moment.self}, watch, next});
 }

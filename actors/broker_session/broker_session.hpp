@@ -25,6 +25,7 @@
 //    Where it does not, or refuses, the order works on as it was and OrderChanged says so.
 //  - What a venue keeps of a trade as its fee is of the fill: it has so much less to give, and a fee of the same worth.
 //  - A protective stop needs no approval, and no halt cancels it. See resting_stops.hpp.
+//  - While another copy of the account trades (second_copy.hpp), nothing is sent, changed or cancelled. Reports are still booked.
 //  - OrderSubmitted stands before everything else that the venue says of an order, once.
 //  - VenueStateFolded comes last: then every execution of that report stands in the journal.
 //
@@ -38,6 +39,7 @@
 #include <set>
 
 #include "actors/broker_session/order.hpp"
+#include "actors/broker_session/second_copy.hpp"
 #include "actors/rules/keys/dedupe_window.hpp"
 #include "actors/entity.hpp"
 
@@ -102,6 +104,9 @@ struct BrokerSessionState {
   boost::container::flat_map<ClientOrderId, ProductId> orphan_stops{};  // that are being cancelled
   bool may_have_orphans = false;  // from the start of a restored journal until the broker's first complete state
   std::optional<Time> restored_since{};  // as in RestoreBegan, until RestoreEnded
+  CopyWatch copies{};
+
+  bool has_second_copy() const { return copies.found.has_value(); }
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
@@ -109,11 +114,11 @@ struct BrokerSessionState {
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
                        generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms, last_splits,
-                       orphan_stops, may_have_orphans, restored_since))
+                       orphan_stops, may_have_orphans, restored_since, copies))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;
@@ -124,11 +129,11 @@ struct BrokerSession {
   using Inputs = inputs<AccountConfigured, ProductDefined, RiskApproved, NetOrderRequested, CancelRequested, OrderChangeRequested,
                         OrderSendReported, ExecutionReported, TradeReported, OrderChangeReported, VenueStateRequested,
                         VenueStateReported, ShardStarted, DeadlineReached, HaltTrading, FillCorrected, BrokerTermsReported,
-                        PlacementRequested, BookFact, RestoreBegan, RestoreEnded>;
+                        PlacementRequested, BookFact, RestoreBegan, RestoreEnded, BrokerConnectionAssigned>;
   using Events =
       events<OrderCommanded, OrderCancelCommanded, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled,
              OrderCancelRejected, OrderInDoubt, ReportMismatched, VenueStateFolded, AlertTriggered, DeadlineSet, OrderChangeCommanded,
-             OrderChanged, PlacementDecided, OrderStalled>;
+             OrderChanged, PlacementDecided, OrderStalled, SecondCopyFound, SecondCopyStopped>;
   using State = BrokerSessionState;
 
   static void decide(const State&, const NetOrderRequested&, const Moment&, Out<Events>&);
@@ -143,6 +148,7 @@ struct BrokerSession {
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const PlacementRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BrokerConnectionAssigned&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   // Inputs.
@@ -182,6 +188,8 @@ struct BrokerSession {
   static void evolve(State&, const OrderChanged&);
   static void evolve(State&, const PlacementDecided&);
   static void evolve(State&, const OrderStalled&);
+  static void evolve(State& state, const SecondCopyFound& found) { state.copies.found = found; }
+  static void evolve(State&, const SecondCopyStopped&);
 };
 
 }  // namespace tally

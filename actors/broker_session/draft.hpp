@@ -24,12 +24,21 @@ class Draft {
   enum class Copies : bool { none, touched };
 
   Draft(const BrokerSessionState& state, const Moment& moment, Out<BrokerSession::Events>& out, Copies copies)
-      : state_(state), moment_(moment), out_(out), keeps_(copies == Copies::touched) {}
+      : state_(state), moment_(moment), out_(out), keeps_(copies == Copies::touched), is_silent_(state.has_second_copy()) {}
 
   const Moment& moment() const { return moment_; }
   std::uint16_t rules() const { return state_.rules; }
 
-  bool is_restoring() const { return state_.restored_since.has_value(); }
+  bool is_restoring() const { return state_.restored_since.has_value() || is_silent_; }
+  // Whether another copy of the account trades. This draft then drops its cancels and changes, which stay wanted.
+  bool is_silent() const { return is_silent_; }
+
+  // Call it with every fill and open order before anything is said of them.
+  void check_origin(const ExecutionReported& report) {
+    if (is_silent_ || !second_copy::is_evidence(state_, moment_.self, report) || disputed(report.order, report.execution)) return;
+    out_(SecondCopyFound{report.order, report.product, moment_.now});
+    is_silent_ = true;
+  }
 
   Multiplier multiplier_of(ProductId product) const {
     const auto size = state_.lots.find(product);
@@ -43,6 +52,7 @@ class Draft {
 
   template <class E>
   void operator()(E event) {
+    if (is_silent_ && (std::is_same_v<E, OrderCancelCommanded> || std::is_same_v<E, OrderChangeCommanded>)) return;
     if constexpr (requires(Order& order) { record(order, event); })
       if (keeps_) record(touched_.try_emplace(event.order, *find(event.order)).first->second, event);
     out_(std::move(event));
@@ -84,7 +94,8 @@ class Draft {
 
   // Whether a trade of then may be one of an order of ours that is forgotten here.
   bool may_be_forgotten(Time at) const {
-    const Time known_to = state_.restored_since.value_or(moment_.now);  // a backup forgets nothing while it is not in use
+    // A backup forgets nothing while it is not in use, and neither does a replaced node.
+    const Time known_to = state_.restored_since.value_or(is_silent_ ? Time{} : moment_.now);
     return at < known_to + -state_.closed_kept_ns || (tracks_forgotten_orders(state_.rules) && at <= state_.forgotten_to);
   }
 
@@ -93,6 +104,7 @@ class Draft {
   const Moment& moment_;
   Out<BrokerSession::Events>& out_;
   bool keeps_;
+  bool is_silent_;
   std::map<ClientOrderId, Order> touched_;
   std::set<Dispute> disputed_;
 };

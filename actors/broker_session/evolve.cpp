@@ -154,6 +154,7 @@ void BrokerSession::evolve(State& state, const TradeReported& report) { note_tra
 void BrokerSession::evolve(State& state, const VenueStateReported& report) {
   if (!report.complete) return;
   state.may_have_orphans = false;
+  second_copy::note_report(state, report);
   for (auto orphan = state.orphan_stops.begin(); orphan != state.orphan_stops.end();) {
     const bool is_listed = std::ranges::count(report.open_orders, orphan->first, &ExecutionReported::order) > 0;
     orphan = is_listed ? orphan + 1 : state.orphan_stops.erase(orphan);
@@ -190,7 +191,9 @@ void BrokerSession::evolve(State& state, const FillCorrected& corrected) {
 void BrokerSession::evolve(State& state, const VenueStateRequested& request) { state.last_question = request.request; }
 
 void BrokerSession::evolve(State& state, const ShardStarted& started) {
-  if (started.generation != 0 && started.generation != state.generation) state.may_have_orphans = true;
+  const bool is_new_journal = started.generation != 0 && started.generation != state.generation;
+  if (is_new_journal) state.may_have_orphans = true;
+  if (is_new_journal || !detects_second_copies(state.rules)) state.copies.since.reset();
   if (started.generation != 0) state.generation = started.generation;
   state.rules = started.rules;
   if (started.live_clock) state.watch_at = started.corrected(state.watch_at);
@@ -233,9 +236,22 @@ void BrokerSession::evolve(State& state, const OrderRejected& event) {
 
 void BrokerSession::evolve(State& state, const OrderSubmitted& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderFilled& event) { note(state, event); }
-void BrokerSession::evolve(State& state, const OrderCanceled& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderCancelRejected& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderChanged& event) { note(state, event); }
+
+void BrokerSession::evolve(State& state, const OrderCanceled& event) {
+  note(state, event);
+  const Order& order = *find(state, event.order);
+  if (order.is_protective() && !order.cancel_wanted && state.last_question > state.copies.answered)
+    state.copies.doubts_stops = detects_second_copies(state.rules) && state.generation != 0;
+}
+
+// The other copy may have left stops since the last report.
+void BrokerSession::evolve(State& state, const SecondCopyStopped&) {
+  state.copies.found.reset();
+  state.copies.since.reset();
+  state.may_have_orphans = true;
+}
 
 void BrokerSession::evolve(State& state, const OrderCancelCommanded& event) {
   if (!state.open.contains(event.order)) return void(state.orphan_stops.emplace(event.order, event.product));

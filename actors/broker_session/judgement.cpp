@@ -380,7 +380,7 @@ void judge_presence(const Order* before, const ExecutionReported& open, std::uin
 
 // A cancel that was said before the venue was asked, and the order is there: it was lost, or had no effect.
 void judge_cancel(const Order* before, const ExecutionReported& open, std::uint64_t request, Draft& draft) {
-  if (!before || !before->cancel_sent || before->asked >= request) return;
+  if (!before || !before->cancel_sent || before->asked >= request || draft.is_silent()) return;
   const Order& order = *draft.find(open.order);
   if (order.closed() || !order.allows(OrderChange::ask_cancel)) return;
   auto alert = cancel_alert(open.order, order, draft.rules(), draft.moment());

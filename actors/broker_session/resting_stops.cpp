@@ -49,6 +49,8 @@ bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOr
     return reject(OrderCause::broker_unavailable, "the restored account has not been reconciled with the broker's stops yet");
   if (state.may_have_orphans && state.restored_since)  // the lost node may have made this exit already
     return reject(OrderCause::broker_unavailable, "the restored account has not read the broker's trades yet");
+  if (is_stop && state.copies.doubts_stops)  // a restored copy may have replaced the stop that has ended
+    return reject(OrderCause::broker_unavailable, "a stop has ended at the broker, whose orders have to be read first");
   if (!has_orphan(state, request.batch.product)) return true;
   if (is_stop && state.restored_since) {  // the netting book knows whether its stops can replace them yet
     out(OrderRejected{id, request.batch, request.quantity, broker_session::rule::orphan_stop,

@@ -212,7 +212,7 @@ BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 15;
+  static constexpr int reducer_version = 16;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -224,7 +224,8 @@ struct Reconciliation {
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
                         ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
                         PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved,
-                        BrokerTermsReported, BookingReversed, InvestorOpened, VenueStateReported, LostEntriesChecked>;
+                        BrokerTermsReported, BookingReversed, InvestorOpened, VenueStateReported, LostEntriesChecked,
+                        SecondCopyFound, SecondCopyStopped>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
                         DeadlineSet, ApprovalRequested, RestoreBegan, RestoreEnded, LostTradesCounted, LostFillAssigned,
                         SelftestSettled>;
@@ -251,6 +252,8 @@ struct Reconciliation {
   static void decide(const State&, const FactMismatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SecondCopyFound&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SecondCopyStopped&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
@@ -282,6 +285,8 @@ struct Reconciliation {
   static void evolve(State&, const VenueStateReported&);
   static void evolve(State&, const BookingReversed&);
   static void evolve(State&, const LostEntriesChecked&);
+  static void evolve(State&, const SecondCopyFound&);
+  static void evolve(State&, const SecondCopyStopped&);
 
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const DriftDetected&);

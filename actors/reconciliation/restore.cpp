@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/reconciliation/requests.hpp"
 #include "messages/codes.hpp"
 #include "messages/stop_order_id.hpp"
 
@@ -37,8 +38,15 @@ bool agrees_with_broker(const ReconciliationState& state, const ReconciliationCo
                                       std::ranges::count(range->pending, PendingKind::deposit, &PendingTransfer::kind) > 0;
   // Without a balance, only the operator knows whether the payments behind the lost fills are recorded.
   const bool awaits_operator = !state.balance && !state.restore->fills.empty() && state.request->cause != "operator";
+  if (state.restore->has_second_copy) return false;
   return state.restore->unfunded.empty() && !awaits_operator && completed.clean && !may_hide_payment && !may_have_spent_deposit &&
          !oldest_open_fill(state) && state.restore->orders.empty() && std::ranges::none_of(state.drifts, is_new_break);
+}
+
+// A backup that was made during the hold keeps its list.
+void begin_hold(ReconciliationState& state) {
+  if (state.is_restoring()) return;
+  state.restore = RestoreState{RestorePhase::due, state.folded_to, state.drift_count, state.restore ? state.restore->events : 0};
 }
 
 std::map<ProductId, LostTrades> lost_trades_of(const RestoreState& restore) {
@@ -76,12 +84,9 @@ void move_lost_fill(ReconciliationState state, const LostFill& fill, FillMove mo
   take_report(state, {fill.product, quantity, trade, amount, currency, {fill.at}, "fills that the backup lacks"}, now, out);
 }
 
-// A backup that was made during the hold keeps its list.
 void note_in_restore(ReconciliationState& state, const ShardStarted& started) {
   if (started.generation == 0 || std::exchange(state.generation, started.generation) == started.generation) return;
-  if (started.from_copy && !state.is_restoring())
-    state.restore =
-        RestoreState{RestorePhase::due, state.folded_to, state.drift_count, state.restore ? state.restore->events : 0};
+  if (started.from_copy) begin_hold(state);
 }
 
 void note_in_restore(ReconciliationState& state, const ReportMismatched& report) {
@@ -151,6 +156,25 @@ void Reconciliation::evolve(State& state, const BookingReversed& reversed) {
 }
 
 void Reconciliation::evolve(State& state, const LostEntriesChecked& checked) { state.restore->unfunded = checked.unfunded; }
+
+// The hold cannot wait for follow_up(), because a comparison may be in the same entry.
+void Reconciliation::decide(const State& state, const SecondCopyFound&, const Moment& moment, Out<Events>& out) {
+  if (state.restore->phase == RestorePhase::due) out(RestoreBegan{state.restore->events + 1, state.restore->since});
+  reconciling::ask_at_once(state, "second copy", moment, out);
+}
+
+void Reconciliation::decide(const State& state, const SecondCopyStopped&, const Moment& moment, Out<Events>& out) {
+  reconciling::ask(state, "second copy stopped", moment, out);
+}
+
+void Reconciliation::evolve(State& state, const SecondCopyFound&) {
+  reconciling::begin_hold(state);
+  state.restore->has_second_copy = true;
+}
+
+void Reconciliation::evolve(State& state, const SecondCopyStopped&) {
+  if (state.restore) state.restore->has_second_copy = false;
+}
 
 void Reconciliation::evolve(State& state, const RestoreBegan& began) {
   state.restore->events = began.number;

@@ -41,7 +41,8 @@ struct RestoreState {
   std::vector<LostFill> orders{};  // as of the broker's last complete report
   std::map<ProductId, LostTrades> counted{};
   std::vector<InvestorId> unfunded{};  // as in LostEntriesChecked
+  bool has_second_copy = false;        // from SecondCopyFound to SecondCopyStopped, during which the hold cannot end
 };
-BOOST_DESCRIBE_STRUCT(RestoreState, (), (phase, since, known_drifts, events, fills, orders, counted, unfunded))
+BOOST_DESCRIBE_STRUCT(RestoreState, (), (phase, since, known_drifts, events, fills, orders, counted, unfunded, has_second_copy))
 
 }  // namespace tally

@@ -123,6 +123,14 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
   if (!broker.leads && row.pid == 0) row.state = "standby";
   for (const std::string* detail : {&broker.start_blocker, &broker.unready, &broker.pinning_description})
     if (row.detail.empty()) row.detail = *detail;
+  if (broker.leads && broker.shares_keys && broker.start_blocker.empty())
+    report.problems.push_back(problem_of(
+        Code::KEYS_NOT_REPLACED,
+        fmt::format("{} was restored, but has the same broker keys as before. If the old machine starts again, both will trade.",
+                    account_.text()),
+        "",
+        phrase("Revoke the keys at the broker, and put new ones in the key file. If the old machine can never start again, {}.",
+               suggest(ActionKind::CONFIRM_GONE, "machine wiped"))));
   if (!broker.leads || broker.start_blocker.empty()) return;
   const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.start_blocker);
   if (!broker.needs_confirmation)
@@ -132,7 +140,8 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
       broker.is_pinned_elsewhere
           ? phrase("Start that node. If it is lost, {}, and set the sequence numbers as in `tally broker repair --help`.",
                    suggest(ActionKind::CONFIRM_TAKEOVER, "node lost"))
-          : phrase("Stop the original on every machine, then {}.", suggest(ActionKind::CONFIRM_TAKEOVER, "original stopped"))));
+          : phrase("Stop the original on every machine{}, then {}.", broker.shares_keys ? ", replace its keys at the broker" : "",
+                   suggest(ActionKind::CONFIRM_TAKEOVER, "original stopped"))));
 }
 
 }  // namespace tally

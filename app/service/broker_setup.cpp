@@ -3,6 +3,8 @@
 #include "app/service/broker_setup.hpp"
 
 #include <boost/json.hpp>
+#include <set>
+#include <sstream>
 
 #include "actors/rules/keys/key_fingerprints.hpp"
 #include "app/broker/adapter_install.hpp"
@@ -45,6 +47,21 @@ std::string secrets_of(const BrokerConfig& config) {
   for (const FixLineSettings& session : fix_sessions_of(config))
     if (!session.password_file.empty()) secrets += read_key_file(session.password_file);
   return secrets;
+}
+
+// The same keys keep their fingerprint if they are typed again, in another order or with other comments and quotes.
+std::optional<std::uint32_t> fingerprint_of_keys(std::string secrets) {
+  std::erase_if(secrets, [](char c) { return c == '"' || c == '\''; });
+  std::set<std::string> words;
+  std::istringstream lines(secrets);
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream rest(line);
+    for (std::string word; rest >> word && !word.starts_with('#');) words.insert(word);
+  }
+  if (words.empty()) return std::nullopt;
+  std::string text;
+  for (const std::string& word : words) text += word + ' ';
+  return static_cast<std::uint16_t>(fingerprint_of(text));
 }
 
 void require_adapter_program(const ExternalSettings& settings) {
@@ -93,7 +110,9 @@ BrokerSetup inspect_broker(const DataDirectory& data, const Profile& profile) {
     const BrokerConfig config = service_broker_config(data, profile);
     setup.kind = config.broker;
     setup.is_pinned_session = !std::ranges::all_of(fix_sessions_of(config), &FixLineSettings::reset_on_logon);
-    std::string inputs = secrets_of(config) + boost::json::serialize(json_codec::write(profile.feeds));
+    const std::string secrets = secrets_of(config);
+    setup.keys = fingerprint_of_keys(secrets);
+    std::string inputs = secrets + boost::json::serialize(json_codec::write(profile.feeds));
     inputs += config.venue.text();
     for (const BrokerProduct& product : config.products)
       inputs += product.symbol + boost::json::serialize(to_json(Message(product.defined)));

@@ -18,6 +18,8 @@ namespace tally {
 namespace {
 
 constexpr std::uint16_t format_with_order_deadlines = 7;
+constexpr std::uint16_t format_with_key_fingerprints = 11;
+constexpr std::chrono::seconds record_again_after{2};
 constexpr std::chrono::minutes broker_failure_cooldown{5};
 constexpr std::chrono::seconds broker_silence_max{10};
 
@@ -91,9 +93,10 @@ BrokerSupervisor::Condition BrokerSupervisor::reconcile_process(const Journal& j
   } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_cooldown) {
     failure_.clear();
   }
+  record_new_keys();
   Condition state = condition(journal);
   const bool can_run = state.leads && port_ && state.start_blocker.empty() && (setup_.missing.empty() || state.process.planned);
-  process_.plan(can_run && !amending_ && sync_session_assignment() ? std::optional(process_plan()) : std::nullopt);
+  process_.plan(can_run && !amending_ && sync_session_assignment() ? std::optional(process_plan(state)) : std::nullopt);
   state.process = process_.status();
   return state;
 }
@@ -105,6 +108,8 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
     state.is_broker_unreachable = !state.unready.empty();
   }
   state.outdated_adapter = setup_.outdated_adapter;
+  state.shares_keys =
+      setup_.keys && authorization_.through > 0 && authorization_.shares_keys(*setup_.keys, journal.generation(account_));
   state.may_affect_all_nodes = setup_.missing.empty() && !state.unready.empty();
   const auto& assignment = authorization_.assignment;
   if (state.leads && journal_format_ && journal_format_() < format_with_order_deadlines) {
@@ -120,11 +125,12 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
   return state;
 }
 
-ProcessPlan BrokerSupervisor::process_plan() const {
+ProcessPlan BrokerSupervisor::process_plan(const Condition& state) const {
   ProcessPlan plan{{"broker", "serve", "--data", data_.path.string(), "--account", std::string(account_.text())}, setup_.inputs};
   if (const auto& mode = authorization_.mode; authorization_.approves(profile_.venue.venue))
     plan.arguments.insert(plan.arguments.end(),
                           {"--approved=" + std::string(mode->venue.text()), "--by=" + std::string(mode->by.text())});
+  if (state.shares_keys) plan.arguments.emplace_back("--shared-keys");
   return plan;
 }
 
@@ -141,12 +147,27 @@ BrokerConnectionAssigned BrokerSupervisor::assignment_to_this_node(OperatorId by
 bool BrokerSupervisor::sync_session_assignment() {
   const BrokerConnectionAssigned recorded = authorization_.assignment.value_or(BrokerConnectionAssigned{});
   const bool is_here = recorded.session_store == session_store_;
-  if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > std::chrono::seconds(2) &&
+  if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > record_again_after &&
       (setup_.is_pinned_session ? !is_here || recorded.node != node_->name() : !recorded.session_store.empty())) {
     assigned_at_ = Clock::now();
     node_->node().submit(account_, {assignment_to_this_node({}, "")}, node_->name());
   }
   return is_here || !setup_.is_pinned_session;
+}
+
+// Empty if there are no keys, or if the journal cannot store the message yet.
+std::optional<BrokerKeysAssigned> BrokerSupervisor::keys_of_this_copy(OperatorId by) const {
+  if (!journal_ || !node_ || !setup_.keys || (journal_format_ && journal_format_() < format_with_key_fingerprints))
+    return std::nullopt;
+  return BrokerKeysAssigned{journal_->generation(account_), *setup_.keys, by, node_->time().now()};
+}
+
+void BrokerSupervisor::record_new_keys() {
+  const auto keys = keys_of_this_copy({});
+  if (!keys || authorization_.key_holders.contains(keys->fingerprint) || Clock::now() - keys_recorded_at_ < record_again_after)
+    return;
+  keys_recorded_at_ = Clock::now();
+  node_->node().submit(account_, {*keys}, node_->name());
 }
 
 // Moves the broker process's journal aside if it is stale, because the process would otherwise first replay all the bars that it
@@ -215,6 +236,11 @@ KeyMarks BrokerSupervisor::keys_in_use() const {
   return key_fingerprints_;
 }
 
+bool BrokerSupervisor::shares_keys() const {
+  const std::lock_guard lock(mutex_);
+  return journal_ && condition(*journal_).shares_keys;
+}
+
 void BrokerSupervisor::require_broker() const {
   if (!profile_.service.runs_broker())
     throw NotFound(
@@ -270,13 +296,23 @@ bool BrokerSupervisor::set_live(bool live, OperatorId by, const std::string& rea
   return true;
 }
 
-bool BrokerSupervisor::confirm(OperatorId by, const std::string& reason) {
+// An account with a broker process of its own can find a second copy too.
+bool BrokerSupervisor::confirm(OperatorId by, const std::string& reason, bool is_gone) {
   const std::lock_guard one_request(request_mutex_);
   std::unique_lock lock(mutex_);
-  require_broker();
-  if (!condition(*journal_).needs_confirmation) return false;
-  commit_and_apply(assignment_to_this_node(by, reason), lock);
-  return true;
+  if (journal_) authorization_.follow(*journal_, account_);
+  if (!journal_ || !node_ || !authorization_.has_second_copy) require_broker();
+  const Condition state = condition(*journal_);
+  const bool resumes = state.needs_confirmation || authorization_.has_second_copy;
+  const BrokerConnectionAssigned assignment = assignment_to_this_node(by, reason);
+  const auto keys = is_gone && state.shares_keys ? keys_of_this_copy(by) : std::nullopt;
+  if (keys) {
+    commit_and_apply(*keys, lock);
+    lock.lock();
+    require_broker();
+  }
+  if (resumes) commit_and_apply(assignment, lock);
+  return resumes || keys;
 }
 
 void BrokerSupervisor::amend(const std::function<void(const BrokerConfig&, BrokerAdapter&, BrokerDesk&)>& change) {

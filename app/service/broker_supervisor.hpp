@@ -4,6 +4,7 @@
 // - The process runs only while this node is the account's leader and the journal format supports order deadlines.
 // - It sends orders to a real account only if the journal holds an approval.
 // - A restored copy of an account connects to no broker until an operator has confirmed that the original has stopped.
+// - The journal has a fingerprint of the keys that each copy of the account has used, and never the keys.
 // - A pinned session (FIX without a sequence reset) runs only on the node that the journal assigns it to.
 // - Any other session starts with an empty broker journal if another process has served the account since it last ran here.
 #pragma once
@@ -33,6 +34,7 @@ class BrokerSupervisor {
     bool is_broker_unreachable = false;  // the node is unready because it cannot reach the broker
     bool may_affect_all_nodes = false;   // other nodes may have the same fault
     std::string outdated_adapter{};
+    bool shares_keys = false;  // as in BrokerAuthorization
   };
 
   BrokerSupervisor(const DataDirectory& data, Symbol account);
@@ -49,11 +51,13 @@ class BrokerSupervisor {
   // Restarts the process with an empty broker journal, as after a failover. A pinned FIX session keeps its journal.
   void rotate_broker_journal();
   KeyMarks keys_in_use() const;
+  bool shares_keys() const;  // false unless this node leads
 
   // Operator requests, which need an attached node. They throw Failure. A result of false means that nothing had to change.
   BrokerStatus status() const;
   bool set_live(bool live, OperatorId by, const std::string& reason);
-  bool confirm(OperatorId by, const std::string& reason);
+  // `is_gone` states that the machine of an earlier copy can never use its keys again.
+  bool confirm(OperatorId by, const std::string& reason, bool is_gone = false);
   // Stops the process, lets `change` write to the broker journal, and starts the process again.
   void amend(const std::function<void(const BrokerConfig&, BrokerAdapter&, BrokerDesk&)>& change);
 
@@ -63,9 +67,11 @@ class BrokerSupervisor {
   // These need mutex_.
   Condition reconcile_process(const Journal& journal);
   Condition condition(const Journal& journal) const;
-  ProcessPlan process_plan() const;
+  ProcessPlan process_plan(const Condition& state) const;
   BrokerConnectionAssigned assignment_to_this_node(OperatorId by, const std::string& reason) const;
   bool sync_session_assignment();
+  std::optional<BrokerKeysAssigned> keys_of_this_copy(OperatorId by) const;
+  void record_new_keys();
   void require_broker() const;
   void commit_and_apply(Message message, std::unique_lock<std::mutex>& lock);
 
@@ -88,7 +94,7 @@ class BrokerSupervisor {
   bool broker_journal_is_stale_ = false;
   bool amending_ = false;
   std::string failure_;  // makes this node unready for a while, also after it has stopped leading
-  Clock::time_point failed_at_, assigned_at_, responded_at_;
+  Clock::time_point failed_at_, assigned_at_, keys_recorded_at_, responded_at_;
   BrokerOutage outage_;
   SupervisedProcess process_;  // last, because its thread uses the others
 };

@@ -26,7 +26,7 @@ std::pair<OperatorId, std::string> author_and_reason(const boost::json::object& 
 void add_service_operations(ControlServer::Operations& operations, AccountNode& node, BrokerSupervisor& broker) {
   using boost::json::object;
   operations["broker_status"] = [&broker](const object& request) {
-    object response{{"status", json_codec::write(broker.status())}};
+    object response{{"status", json_codec::write(broker.status())}, {"shares_keys", broker.shares_keys()}};
     if (const KeyMarks marks = broker.keys_in_use(); request.contains("key_marks"))
       response["key_marks"] = boost::json::array(marks.begin(), marks.end());
     return response;
@@ -42,7 +42,8 @@ void add_service_operations(ControlServer::Operations& operations, AccountNode& 
   };
   operations["broker_confirm"] = [&broker](const object& request) {
     const auto [by, reason] = author_and_reason(request);
-    return object{{"changed", broker.confirm(by, reason)}};
+    const bool changed = broker.confirm(by, reason, request.contains("gone") && request.at("gone").as_bool());
+    return object{{"changed", changed}, {"shares_keys", broker.shares_keys()}};
   };
   operations["broker_amend"] = [&broker](const object& request) {
     author_and_reason(request);

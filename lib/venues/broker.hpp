@@ -51,10 +51,7 @@ BOOST_DESCRIBE_STRUCT(DeskOrder, (), (command, venue_order, names, changes, fill
 // account may know an order that the desk has not recorded.
 inline ClientOrderId own_order_id_in(std::string_view name) {
   const std::string_view id = name.substr(0, order_id_length);
-  const bool is_own = id.size() == order_id_length && id.front() == 'T' &&
-                      std::ranges::all_of(id.substr(is_stop_id(id) ? stop_id_prefix.size() : 0),
-                                          [](char c) { return (c >= 'A' && c <= 'Z') || (c >= '2' && c <= '7'); });
-  return is_own ? ClientOrderId(id) : ClientOrderId();
+  return is_order_id(id) ? ClientOrderId(id) : ClientOrderId();
 }
 
 // Marks the state report as covering only orders newer than `order`. The account then does not take that unacknowledged order's

@@ -12,6 +12,9 @@ void fold_authorization(BrokerAuthorization& state, const Entry& entry) {
   for (const Event& event : entry.events) {
     if (const auto* mode = std::get_if<LiveModeSet>(&event.body)) state.mode = *mode;
     if (const auto* assigned = std::get_if<BrokerConnectionAssigned>(&event.body)) state.assignment = *assigned;
+    if (const auto* keys = std::get_if<BrokerKeysAssigned>(&event.body)) state.key_holders[keys->fingerprint] = keys->generation;
+    if (std::holds_alternative<SecondCopyFound>(event.body)) state.has_second_copy = true;
+    if (std::holds_alternative<SecondCopyStopped>(event.body)) state.has_second_copy = false;
     if (const auto* terms = std::get_if<BrokerTermsReported>(&event.body)) state.last_sender = terms->sender;
     if (const auto* started = std::get_if<ShardStarted>(&event.body); started && state.first_generation == 0)
       state.first_generation = started->generation;
@@ -25,7 +28,7 @@ void BrokerAuthorization::follow(const Journal& journal, Symbol account) {
   constexpr Offset cache_every = 4'096;
   const Offset end = journal.committed(account);
   if (end / cache_every != through / cache_every)
-    *this = folded<BrokerAuthorization>(journal, account, "broker_authorization/1", fold_authorization);
+    *this = folded<BrokerAuthorization>(journal, account, "broker_authorization/2", fold_authorization);
   else
     for_each_entry(journal, account, through + 1, end, [this](const Entry& entry) { fold_authorization(*this, entry); });
 }

@@ -5,6 +5,7 @@
 #include "market/bars/timeframe.hpp"
 #include "messages/codes.hpp"
 #include "node/operations/protection_health.hpp"
+#include "node/operations/restore_steps.hpp"
 
 namespace tally {
 namespace {
@@ -329,6 +330,7 @@ HostedHealth assess_health(const HealthObservations& observed) {
   add_protection_health(observed.account, observed.market, observed.now, open_ns, health);
   add_key_expiry_problem(observed, health);
   escalate_blocked_exits(observed.account, health);
+  hide_effects_of_second_copy(health.problems);
   return health;
 }
 

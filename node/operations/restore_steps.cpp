@@ -77,7 +77,7 @@ RestoreStep fills_step(const ReconciliationState& state) {
   for (const auto& [cause, owners] : {std::pair("For one investor's payment:", "--investor INVESTOR"),
                                       {"For a stop or an exit:", "--pro-rata"},
                                       {"For an entry or a reversal of a strategy or provider:", "--source SOURCE"},
-                                      {"For a plan's rebalance, or several deposits:", "--plan PLAN"},
+                                      {"For a plan's rebalance, fees, or several payments:", "--plan PLAN"},
                                       {"For any other division:", "--share SUBSCRIPTION=QUANTITY --share ..."}})
     step.lines.push_back(fmt::format("{} `tally drift resolve FILL {} --reason restore`", cause, owners));
   return step;
@@ -140,11 +140,12 @@ void add_missing_stops(const TreasuryState& treasury, const LostProtection& prot
           problem_of(Code::STOP_NOT_RESTING, exposure_text(quantity), std::string(product.text()), remedy));
 }
 
+bool is_among(const HealthProblem& row, std::initializer_list<Code> codes) {
+  return std::ranges::any_of(codes, [&](Code code) { return row.code == code; });
+}
+
 // Once the fills have their owners, the usual advice on cash applies again.
 void withdraw_advice(bool has_open_fills, const Phrase& remedy, AccountCondition& condition) {
-  const auto is_among = [](const HealthProblem& row, std::initializer_list<Code> codes) {
-    return std::ranges::any_of(codes, [&](Code code) { return row.code == code; });
-  };
   using enum Code;
   std::erase_if(condition.tasks, [&](const HealthProblem& task) {
     return is_among(task, {MONEY_TO_SEND, LEAVER_TO_PAY, CASH_OVERDRAWN, POSITIONS_DIFFER, DEPOSIT_IDLE, FEES_UNPAID,
@@ -157,11 +158,29 @@ void withdraw_advice(bool has_open_fills, const Phrase& remedy, AccountCondition
   condition.resizes.clear();
 }
 
+// The remedy must not tempt anyone to confirm on the wrong machine.
+Phrase second_copy_remedy() {
+  return phrase(
+      "If this machine was replaced, stop its node for good. If it is the one to keep, replace the keys at the broker, "
+      "which stops the other, and then {}.",
+      suggest(ActionKind::CONFIRM_TAKEOVER, "other copy stopped"));
+}
+
+HealthProblem second_copy_problem(const SecondCopyFound& found) {
+  return problem_of(
+      Code::SECOND_COPY,
+      fmt::format("A second copy of this account trades at the broker, such as on a restored or a replaced machine. "
+                  "This copy sends and cancels nothing, not even exits. It found the order {} in {}, which it never sent.",
+                  found.order.text(), found.product.text()),
+      "", second_copy_remedy());
+}
+
 }  // namespace
 
 std::vector<RestoreStep> restore_steps(ShardReading& reading, Symbol account) {
   const ReconciliationState& state = reading.state<Reconciliation>(account);
   if (!state.is_restoring()) return {};
+  if (state.restore->has_second_copy) return {{"A second copy of this account trades. " + second_copy_remedy().terminal}};
   if (state.restore->phase != RestorePhase::differs) return {{"Connect the broker, and run `tally reconcile`."}};
   std::vector<RestoreStep> steps{payments_step(state, reading.state<Treasury>(account)),
                                  {"Repeat any later changes to plans and subscriptions. These changes have no date, so first "
@@ -184,6 +203,15 @@ std::vector<RestoreStep> restore_steps(ShardReading& reading, Symbol account) {
   return steps;
 }
 
+void hide_effects_of_second_copy(std::vector<HealthProblem>& problems) {
+  using enum Code;
+  if (std::ranges::none_of(problems, [](const HealthProblem& problem) { return problem.code == SECOND_COPY; })) return;
+  std::erase_if(problems, [](const HealthProblem& problem) {
+    return is_among(problem, {NOT_RECONCILED, DRIFT_OPEN, PRODUCT_STUCK, EXIT_OVERDUE, EXIT_HELD, EXIT_NEEDS_NODE, ENTRY_MISSED,
+                              ENTRY_DELAYED, SESSION_MISSED, POSITION_UNPROTECTED, STOP_NOT_RESTING});
+  });
+}
+
 void add_restore_problem(ShardReading& reading, Symbol account, Time now, AccountCondition& condition) {
   const ReconciliationState& state = reading.state<Reconciliation>(account);
   if (!state.is_restoring()) return;
@@ -193,6 +221,8 @@ void add_restore_problem(ShardReading& reading, Symbol account, Time now, Accoun
   std::erase_if(condition.unprotected, [&](const std::string& name) {
     return reconciling::oldest_open_fill(state, reading.state<Subscription>(Symbol(name)).product) != nullptr;
   });
+  if (const auto& found = reading.state<BrokerSession>(account).copies.found)
+    return void(condition.problems.insert(condition.problems.begin(), second_copy_problem(*found)));
   if (state.restore->phase != RestorePhase::differs) return;
   std::erase_if(condition.problems, [](const HealthProblem& problem) { return problem.code == Code::NOT_RECONCILED; });
   const LostProtection protection = lost_protection(reading, account);

@@ -11,6 +11,7 @@ namespace tally {
 
 class ShardReading;
 struct AccountCondition;
+struct HealthProblem;
 
 struct RestoreStep {
   std::string text;
@@ -23,5 +24,8 @@ std::vector<RestoreStep> restore_steps(ShardReading& reading, Symbol account);
 
 // Adds the problem, and withdraws the advice that takes the incomplete books for true.
 void add_restore_problem(ShardReading& reading, Symbol account, Time now, AccountCondition& condition);
+
+// SECOND_COPY replaces the problems that it causes, because their remedies would have the operator trade by hand.
+void hide_effects_of_second_copy(std::vector<HealthProblem>& problems);
 
 }  // namespace tally

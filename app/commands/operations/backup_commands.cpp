@@ -87,7 +87,8 @@ void add_backup_commands(Command app, CommandLine& line) {
                            data.path.string() + " --name NAME --listen HOST:PORT\n"
                      : start + " --data " + shell_word(data.path) + "\n";
     print_report(line, report, data.path.string(),
-                 "To back up the restored account, run `tally backup --automatic FOLDER --data " + shell_word(data.path) + "`.\n" +
+                 "If the account uses a broker, revoke its API keys there, and create new ones. Otherwise the old machine trades "
+                 "too if it starts again.\nTo back up the restored account, run `tally backup --automatic FOLDER --data " + shell_word(data.path) + "`.\n" +
                  next + "The account invests and pays nothing until it agrees with the broker. Once it is connected, `tally "
                         "reconcile` lists what the backup lacks.\n");
   });

@@ -84,9 +84,11 @@ void set_up_automatic_backups(const CommandLine& line, const std::string& typed_
 void list_backup_copies(const CommandLine& line, const std::string& folder) {
   Table table({{"COPY"}, {"TIME"}, {"ACCOUNTS"}});
   boost::json::array rows;
+  CopyCheck check;
   for (const std::filesystem::path& series : backup_series_in(folder))
-    for (const BackupCopy& copy : copies_of_series(series)) {
+    for (BackupCopy& copy : copies_of_series(series)) {
       const std::string at = copy.is_damaged ? "" : iso_time(copy.note.at);
+      copy.is_damaged = !check.can_restore(copy);
       boost::json::object entries;
       for (const auto& [shard, end] : copy.note.committed) entries[shard.text()] = end;
       table.row({copy.name(), at, copy.accounts()});

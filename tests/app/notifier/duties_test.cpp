@@ -53,6 +53,7 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
                                           "POSITION_UNPROTECTED",
                                           "PRODUCT_STUCK",
                                           "REMOVED",
+                                          "SECOND_COPY",
                                           "STATUS_UNKNOWN",
                                           "STOP_NOT_RESTING",
                                           "STRATEGY_MISSING",

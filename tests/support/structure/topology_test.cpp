@@ -95,6 +95,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - ResizeDeferred, ResizeEnded: lead only to a deadline.
   //  - LotMoveAccepted, LotsMoved: follow at most twice from one proposal of the investor.
   //  - LostFillAssigned, LostEntryMatched: follow once from one command.
+  //  - SecondCopyFound, SecondCopyStopped: alternate, and the second needs an operator's confirmation.
   //  - RestoreEnded: spends one response of the broker.
   //  - FindingsAccepted: follows once from one command.
   static const std::set<std::string> spend = {
@@ -109,7 +110,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff", "WithdrawalCancelled",
       "ClosedMarketsNoted", "LeaverPayoutDue", "PlanFollowed", "InvestmentDue", "ResizeDeferred", "ResizeEnded",
       "DepositsChecked", "LotMoveAccepted", "LotsMoved", "LostFillAssigned", "LostEntryMatched", "RestoreEnded",
-      "FindingsAccepted"};
+      "FindingsAccepted", "SecondCopyFound", "SecondCopyStopped"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);
