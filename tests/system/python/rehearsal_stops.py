@@ -36,7 +36,8 @@ OWNERS = ["ann", "bob", "cy"]  # these follow the source `desk`. Dee follows `co
 ROTATION = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
             "expiry", "failover", "restored_backup", "restored_after_partial_fill", "slow_cancel", "lost_cancel", "rate_limit",
             "day_only", "gap_through_converted_stop", "queued_exit"]  # its length is prime, so that the combinations vary
-EXTRAS = {0: "many_stops", 2: "distant_stop_crossed", 4: "distant_stop_rests"}  # by the seed modulo 6
+EXTRAS = {0: "many_stops", 1: "replaced_laptop", 2: "distant_stop_crossed", 3: "lost_broker_directory",
+          4: "distant_stop_rests"}  # by the seed modulo 6
 EPISODES = [*ROTATION, *EXTRAS.values()]
 EPISODES_PER_SEED = 3
 DEFERRAL = 15 * MINUTE  # the pause before a distant stop is sent again
@@ -309,6 +310,66 @@ class Episodes:
         self.move_to_another_machine()
         self.broker.release_order(lost=self.random.random() < 0.5)
         self.stack.start()
+        self.await_stop()
+        self.crash()
+
+    def lost_broker_directory(self) -> None:
+        """The node keeps running. Its new broker process finds a stop, or a fill, of which it has no record."""
+        self.enter()
+        before, fills, has_filled = self.held(), len(self.broker.fills), self.random.random() < 0.5
+        self.stack.stop_broker_process()
+        shutil.rmtree(self.stack.broker_directory)
+        if has_filled:
+            self.move_beyond_level()
+        self.wait(2 * MINUTE)
+        self.stack.start()
+        if has_filled:
+            return self.await_exit(before, fills)
+        self.await_stop()
+        return self.crash()
+
+    def switch_laptop(self, off: str, on: str = "") -> None:
+        """Puts the running machine's directories away as `off`, and takes out those of `on`."""
+        self.stack.kill()
+        for directory in (self.stack.node_directory, self.stack.broker_directory):
+            directory.rename(directory.with_suffix("." + off))
+            if on:
+                directory.with_suffix("." + on).rename(directory)
+            else:
+                directory.mkdir()
+        self.seen.journal_end = None
+
+    def replaced_laptop(self) -> None:
+        """The restored node has replaced the stop when the old one returns. The operator then keeps either of them."""
+        def stay_silent() -> None:
+            for tick in TICKS[:16]:
+                self.wait(tick)
+            for _ in range(3):
+                self.next_bar()
+            require((len(self.broker.orders), self.broker.resting_stops()), (orders, stops), "the orders at the broker")
+            require([row["code"] for row in Observation(self.stack, None).problems], ["SECOND_COPY"], "the problems")
+        self.enter()
+        self.back_up()
+        alerts = self.critical_alerts()
+        self.switch_laptop(off="old")
+        self.restore()
+        self.stack.start()
+        self.await_stop()
+        self.broker.end(self.broker.resting_stops()[0], self.random.choice(["canceled", "expired"]))
+        self.await_stop()
+        self.switch_laptop(off="new", on="old")
+        orders, stops, keeps_old = len(self.broker.orders), self.broker.resting_stops(), self.random.random() < 0.5
+        self.stack.start()
+        stay_silent()
+        require([(rule, count) for rule, subject, count in self.critical_alerts() if (rule, subject, count) not in alerts],
+                [("SECOND_COPY", 1)], "the new critical alerts")
+        if keeps_old:
+            self.stack.operate("broker", "confirm", "--by", "ada", "--reason", "the other copy is stopped")
+        else:
+            self.signal("desk", 0)
+            stay_silent()
+            self.switch_laptop(off="old", on="new")
+            self.stack.start()
         self.await_stop()
         self.crash()
 

@@ -10,7 +10,7 @@ import time
 import fix_test
 from external_rig import KEY
 from service_rig import ServiceTest
-from setup_support import await_status
+from setup_support import Shell, await_status
 from support import ROOT, ProgramTest, children_of, contents, free_port, main
 from tallystick.client import Client
 from tallystick.drills.exchange import ENTRY_PRICE, STOP_PRICE, Exchange
@@ -103,10 +103,70 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
             self.do(f"broker confirm {SIGNED}")
             self.await_broker()
             self.assertTrue(self.status()["live"])
+        self.reconcile()
+        self.signal("flat")
+        self.fill()
+        self.await_fills()
+        self.buy()  # the same keys only delay an entry
         self.do(f"broker dry-run {SIGNED}")
         self.await_event("system.alert", "LIVE_REVOKED")
         self.await_broker()
         self.assertFalse(self.status()["live"])
+
+    def restore_beside_the_original(self) -> None:
+        self.configure("{broker: broker.yaml}")
+        self.start_single()
+        self.subscribe()
+        self.do("backup --to saved")
+        self.tally("restore", "--from", "saved", "--data", "b")
+        self.install("b")
+        self.write("b/keys.yaml", f"# typed again\nkey:  '{KEY}'\n")
+        self.boot("b")
+        self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
+
+    def send_entry_to(self, name: str) -> None:
+        self.start("tally", *f"signal send --source s --product SPY --direction long --stop 0.1 --data {name}".split())
+
+    def test_a_restore_with_the_same_keys_asks_a_person_and_lets_the_original_buy_first(self) -> None:
+        self.restore_beside_the_original()
+        self.assertNotIn(KEY, json.dumps(self.events("system.venue")))
+        shell = Shell(self)
+        shell.enter(f"tally broker confirm {SIGNED} --data b")
+        shell.answer(("gone for good", "no"))
+        shell.expect_exit(1)
+        self.assertIn("both will trade", self.attempt(f"broker confirm {SIGNED}").stderr)
+        self.eventually(lambda: self.problems("KEYS_NOT_REPLACED"))
+        self.reconcile()
+        self.eventually(lambda: self.ask("prices").get("prices"))
+        self.send_entry_to("a")
+        self.eventually(self.working)
+        self.send_entry_to("b")
+        self.eventually(lambda: self.events("order.placement") or self.events("order.rejected"))
+        self.fill()
+        self.eventually(lambda: self.events("order.rejected"))
+        self.assertEqual(len(self.broker.orders), 1)
+        self.write("b/keys.yaml", f"key: {KEY}\nsecret: new\n")
+        self.eventually(lambda: not self.problems("KEYS_NOT_REPLACED"))
+
+    def test_a_second_copy_holds_the_account_until_an_operator_confirms_and_assigns_its_trade(self) -> None:
+        self.restore_beside_the_original()
+        self.do(f"broker confirm --gone {SIGNED}")
+        self.reconcile()
+        self.send_entry_to("a")
+        self.eventually(self.working)
+        self.attempt("reconcile")
+        self.await_event("system.alert", "SECOND_COPY")
+        self.fill()
+        self.lose("a")
+        self.assertIn("second copy", self.attempt("drift list").stdout)
+        self.do(f"broker confirm {SIGNED}")
+        self.await_event("system.alert", "SECOND_COPY_GONE")
+        [fill] = self.eventually(lambda: re.findall(r"Fill (\d+):", self.attempt("drift list").stdout))
+        self.signal("long")
+        self.do(f"drift resolve {fill} --source s --reason copy")
+        self.reconcile()
+        self.signal("flat")
+        self.assertEqual((self.fill()["side"], len(self.broker.orders)), ("sell", 2))
 
     def test_going_live_keeps_groups_and_the_service(self):
         self.write("s.yaml", STRATEGY)
@@ -168,6 +228,8 @@ class NewMachine(ProgramTest):
         for product in ("AAA", "BBB"):
             exchange.move(STOP_PRICE, product)
         self.eventually(lambda: not any(exchange.positions.values()))
+        self.eventually(lambda: "KEYS_NOT_REPLACED" in self.run_tally("status", "--json", "--data", "new").stdout)
+        self.tally("broker", "confirm", "--gone", *SIGNED.split(), "--data", "new")
         await_status(self, data="new")
 
 
