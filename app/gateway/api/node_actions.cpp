@@ -53,8 +53,9 @@ BOOST_DESCRIBE_STRUCT(BrokerModeChange, (), (live, reason))
 
 struct BrokerConfirmation {
   std::string reason;
+  std::optional<bool> gone;  // the machine of an earlier copy can never use its keys again
 };
-BOOST_DESCRIBE_STRUCT(BrokerConfirmation, (), (reason))
+BOOST_DESCRIBE_STRUCT(BrokerConfirmation, (), (reason, gone))
 
 struct OrderResolution {
   std::string order;
@@ -177,7 +178,9 @@ HttpAnswer set_broker_mode(RequestContext& context) {
 }
 
 HttpAnswer confirm_broker(RequestContext& context) {
-  return change_broker(context, {{"op", "broker_confirm"}, {"reason", parse_body<BrokerConfirmation>(context).reason}});
+  const auto confirmation = parse_body<BrokerConfirmation>(context);
+  return change_broker(context,
+                       {{"op", "broker_confirm"}, {"reason", confirmation.reason}, {"gone", confirmation.gone.value_or(false)}});
 }
 
 HttpAnswer resolve_order_in_doubt(RequestContext& context) {

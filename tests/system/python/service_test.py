@@ -108,6 +108,9 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
         self.fill()
         self.await_fills()
         self.buy()  # the same keys only delay an entry
+        self.assertTrue(self.problems("KEYS_NOT_REPLACED"))
+        self.assertTrue(client.post("broker/confirmation", {"reason": "wiped", "gone": True})["changed"])
+        self.eventually(lambda: not self.problems("KEYS_NOT_REPLACED"))
         self.do(f"broker dry-run {SIGNED}")
         self.await_event("system.alert", "LIVE_REVOKED")
         self.await_broker()

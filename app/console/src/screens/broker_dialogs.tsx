@@ -22,6 +22,14 @@ export const takeover: Decision = {
   path: '/broker/confirmation',
 };
 
+export const old_machine_gone: Decision = {
+  title: 'Confirm that it is gone',
+  caution: 'Replace the keys instead if the old machine was lost or stolen. If it starts with these keys, both machines trade.',
+  question: 'Confirm that the old machine can never start again?',
+  path: '/broker/confirmation',
+  fields: { gone: true },
+};
+
 export const end_of_dry_run: Decision = {
   title: 'Approve trading',
   caution: 'After the approval, orders go to the broker. In a real account, they trade the investors’ money.',

@@ -12,7 +12,7 @@ import { ResumeDialog } from '../stop';
 import { steps_of, type Step } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { AssignDrift } from './assign_drift';
-import { BrokerDialog, end_of_dry_run, order_resolution, takeover } from './broker_dialogs';
+import { BrokerDialog, end_of_dry_run, old_machine_gone, order_resolution, takeover } from './broker_dialogs';
 import { CloseInvestor } from './close_investor';
 import { Reconcile } from './drifts';
 import { FundDeposit } from './fund_deposit';
@@ -141,6 +141,7 @@ const targets: Partial<Record<ActionKind, Target>> = {
   APPROVE_TRADING: ({ close }) => <BrokerDialog of={end_of_dry_run} close={close} />,
   RESOLVE_ORDER: ({ close }, order) => <BrokerDialog of={order_resolution(order)} close={close} />,
   CONFIRM_TAKEOVER: ({ close }) => <BrokerDialog of={takeover} close={close} />,
+  CONFIRM_GONE: ({ close }) => <BrokerDialog of={old_machine_gone} close={close} />,
 };
 
 export type Offer = { label: string; target: JSX.Element | string };
