@@ -196,6 +196,7 @@ export interface BookingToReverse {
 
 export interface BrokerConfirmation {
   reason: string;
+  gone?: boolean;
 }
 
 export interface BrokerModeChange {
@@ -314,6 +315,11 @@ export interface ClosedTradeRow {
   duration_s: Whole;
   exit_price?: Decimal;
   exit_reason: string;
+}
+
+export interface ClosingPreview {
+  lines: string[];
+  questions: string[];
 }
 
 export interface ClusterNodeRow {

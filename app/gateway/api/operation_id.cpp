@@ -50,6 +50,7 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/notifier/test", "testNotifier"},
       {"POST ~/payment-instructions", "changePaymentInstructions"},
       {"POST ~/periods", "closePeriod"},
+      {"POST ~/periods/preview", "previewClosing"},
       {"POST ~/plans", "setPlan"},
       {"POST ~/plans/backtest", "backtestPlan"},
       {"POST ~/plans/table", "readPlanTable"},

@@ -30,6 +30,12 @@ struct ClosedSeal {
 };
 BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated, warning))
 
+struct ClosingPreview {
+  std::vector<std::string> lines;  // `lines` and `questions` are as in BookingPreview
+  std::vector<std::string> questions{};
+};
+BOOST_DESCRIBE_STRUCT(ClosingPreview, (), (lines, questions))
+
 // Locates the account's journal, and throws TryAgain unless it is current. A report values the journal's positions at the venue's
 // prices, and without a leader the positions could be older than the prices.
 Where current_journal_of(const RequestContext& context) {
@@ -150,6 +156,13 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
   return download_of("text/x-python", std::string(statement_verifier()), "verify_statement.py");
 }
 
+HttpAnswer preview_closing_response(RequestContext& context) {
+  ClosingPreview preview{{"The period's statements are sealed, and you get their root hash."}};
+  const std::string warning = closing_warning(RunningReport(context).source(), parse_body<PeriodToClose>(context).period);
+  if (!warning.empty()) preview.questions.push_back("Warning: " + warning + '.');
+  return json_response(preview);
+}
+
 // Closes an accounting period. Only its seal (the public root hash of the statements) is returned, because the command also
 // contains the secret from which the statements' salts are derived.
 HttpAnswer close_period_response(RequestContext& context) {
@@ -195,6 +208,8 @@ std::vector<Action> report_actions() {
        nullptr, file, verifier_response},
       {"POST", account + "/periods", "Close a period and publish the root hash of its statements", Access::operators,
        type_of<PeriodToClose>(), type_of<ClosedSeal>(), close_period_response},
+      {"POST", account + "/periods/preview", "Show the warnings about closing a period, and record nothing", Access::operators,
+       type_of<PeriodToClose>(), type_of<ClosingPreview>(), preview_closing_response},
   };
 }
 

@@ -11,10 +11,10 @@
 #include "actors/treasury/treasury.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
+#include "node/account/admission/position_trail.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/storage/cached_fold.hpp"
 #include "node/storage/closing_marks.hpp"
-#include "node/account/admission/position_trail.hpp"
 #include "node/views/statements/merkle_tree.hpp"
 #include "node/views/statements/period_ledger.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -240,7 +240,7 @@ std::string closing_warning(const ReportSource& source, std::string_view period)
   if (was_restored_after(source, resolved.to))
     warning = "this account was restored after " + std::string(period) +
               " had ended. If the lost node has closed it, the new statements get another root hash, and may differ from those "
-              "that you have sent. Compare them first with `tally period export`, and send the new hash to all investors";
+              "that you have sent. Compare the provisional statements with those first, and send the new hash to all investors";
   if (!latest_books.periods.empty() || resolved.from <= latest_books.started_at) return warning;
   const Zone zone = account_zone(latest_books);
   const std::string first = zone.date(latest_books.started_at.ns).substr(0, 7),

@@ -486,6 +486,16 @@ class Routes(PlanAccount):
         self.assertIn("only an operator can fund", self.request("anna", "commands", funding)[1])
         self.assertEqual(self.request("anna", "suggested-terms")[0], 404)
 
+    def test_the_preview_of_a_closing_has_its_warning_and_seals_nothing(self) -> None:
+        self.prepare()
+        self.do("investor add ann 10000")
+        self.play(32, A=100, B=50)
+        self.serve("ada", "anna")
+        self.assertEqual(self.call("ada", "periods/preview", {"period": "2026-03"})["questions"], [])
+        self.assertIn("still open (2026-03)", self.call("ada", "periods/preview", {"period": "2026-04"})["questions"][0])
+        self.assertEqual(self.request("anna", "periods/preview", {"period": "2026-03"})[0], 403)
+        self.assertEqual(self.call("ada", "periods")["rows"], [])
+
     def test_only_operators_preview_fee_sales_and_reinvestments(self) -> None:
         self.prepare()
         for command in "investor add ann 10000", "reconcile", "fee set --performance 0.2 --to manager":

@@ -1,12 +1,12 @@
 // The preview of a command's result, which the server computes on a copy of the account.
-import type { BookingPreview, InvestorPreview, PlanPreview } from '../api';
+import type { BookingPreview, ClosingPreview, InvestorPreview, PlanPreview } from '../api';
 import type { Problem } from '../wire';
 import { NoticeBody } from './notice';
 import { PlannedTrades } from './plan_preview';
 import { ServerLines, ServerText } from './server_text';
 import { ErrorNotice } from './shown';
 
-export type Previewed = BookingPreview | InvestorPreview | PlanPreview;
+export type Previewed = BookingPreview | ClosingPreview | InvestorPreview | PlanPreview;
 export type PreviewRequest = { path: `/${string}/preview`; body: object };
 
 export function Preview({ answer, problem }: { answer?: Previewed; problem?: Problem }): JSX.Element {

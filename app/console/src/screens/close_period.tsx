@@ -54,6 +54,7 @@ export function ClosePeriod({ close }: { close: () => void }): JSX.Element {
         )
       }
       summary={is_complete && question + (skipped_text && ` ${skipped_text} can then never be closed.`)}
+      preview={{ path: '/periods/preview', body: { period } }}
       confirm="Confirm closing"
       request={request}
       send={() => void request.run({ period, note, allow_stale, reason })}
