@@ -407,7 +407,8 @@ constexpr bool takes_coarse_rounding(std::uint16_t rules) { return rules >= 11; 
 constexpr bool drops_entries_behind_exits(std::uint16_t rules) { return rules >= 11; }
 // A closed period's statements are sealed in layout 6.
 constexpr bool seals_sixth_layout(std::uint16_t rules) { return rules >= 11; }
-// After a restore, a payout that was made may overdraw its investor.
-constexpr bool accepts_lost_payouts(std::uint16_t rules) { return rules >= 11; }
+// After a restore, a payout that was made may overdraw its investor, a split follows the lost fills before it, and the fees that
+// the hold has delayed are charged at its end.
+constexpr bool completes_lost_bookings(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally

@@ -56,7 +56,7 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
 std::optional<FactRefusal> check_lost_withdrawal(const TreasuryState& state, InvestorIndex investor, Money amount, Money refund) {
   const Money equity = -whole_units(-equity_of(state, investor) - refund, state.minimum_unit).whole;
   if (amount <= equity) return std::nullopt;
-  if (accepts_lost_payouts(state.rules)) {
+  if (completes_lost_bookings(state.rules)) {
     const Money absent = std::max(missing_cash(state), state.proof.doubt ? state.proof.doubt->range.absent : Money{});
     if (!state.balance_reported || amount - equity <= absent) return std::nullopt;
     return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +

@@ -95,6 +95,16 @@ void restore_traded_at(HeldMarket& market, SubscriptionId subscription, const Bo
   if (holder != market.holders.end() && row.quantity != Quantity{}) holder->second.traded_at = row.traded_before;
 }
 
+// An assignment that has changed a later split can still be undone, because its undo changes the split back.
+void add_to_lost_fill(TreasuryState& state, const PositionsConverted& correction) {
+  Booking* booking = booking_with_serial(state.bookings, state.bookings.count);
+  if (!completes_lost_bookings(state.rules) || !booking || !assigns_lost_fill(*booking) || booking->reversed_by) return;
+  for (const ConvertedRow& row : correction.rows)
+    if (const auto assigned = booking->rows.find({row.investor, row.subscription});
+        assigned != booking->rows.end() && assigned->second.product == correction.product && booking->at == correction.at)
+      assigned->second.position_after += row.after - row.before;
+}
+
 }  // namespace
 
 // The investor's latest opening balance. Null if it was reversed or is no longer in the register.
@@ -207,6 +217,7 @@ void update_booking_register(TreasuryState& state, const PositionsConverted& eve
   if (event.kind == FactKind::opening_balance) return record_imported_lots(state, event);
   Booking* booking = event.reversal ? nullptr : find_mutable_booking(state.bookings, {BookingKind::fact, event.fact});
   if (!booking) return;
+  add_to_lost_fill(state, event);
   booking->currency = event.currency;
   record_price_before_booking(state, *booking, event.product);
   if (!event.into.empty()) record_price_before_booking(state, *booking, event.into);

@@ -35,6 +35,9 @@ constexpr bool is_flow(BookingKind kind) {
   return kind == BookingKind::opening || kind == BookingKind::deposit || kind == BookingKind::withdrawal;
 }
 
+// Whether the booking gives one listed fill of a restore to its owners.
+inline bool assigns_lost_fill(const Booking& booking) { return booking.drift && booking.drift->cause.starts_with("lost fill "); }
+
 // A display name, such as "deposit 3".
 std::string booking_name(BookingId id);
 

@@ -125,6 +125,8 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
   const ProductId product = quantity != Quantity{} && !fact.into.empty() ? fact.into : fact.product;
   draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount,
                        cash_currency(draft.base(), fact), fact_title(fact), fact.effective_at});
+  // The restore's hold lasts until the lost fills explain the difference.
+  if (fact.kind == FactKind::split && draft.base().restore.active && completes_lost_bookings(draft.moment().rules)) return;
   if (has_mismatch(after) && is_transfer_fee(fact, draft.moment().rules))
     draft.alert(Code::FACT_MISMATCH, Severity::warning, "transfer fee",
                 "The broker's transfer fee of " + (-amount).text() + " on " + local_date_text(draft.base(), fact.effective_at) +

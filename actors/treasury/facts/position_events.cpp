@@ -112,22 +112,26 @@ std::vector<CashRow> cash_rows_of(const TreasuryState& state, const AccountFact&
   return cash;
 }
 
-// Reallocates shares among the holders when the issuer rounded the account's fractional share differently than we booked it.
+// Reallocates shares among the holders if the issuer rounded the account's fractional share differently than we booked it, or if
+// a lost fill has changed the holders.
 void emit_rounding_correction(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
                               const accounting::PositionAllocation& before, const accounting::PositionAllocation& after,
                               TreasuryDraft& draft) {
   PositionsConverted event = blank_conversion_event(number, fact, draft);
   event.broker_cash = after.broker_cash - before.broker_cash;
   event.mark = state.markets.at(event.product).price.value_or(event.price);
+  std::map<SubscriptionId, std::pair<ConvertedRow, ConvertedRow>> versions;
+  for (const ConvertedRow& row : before.rows) versions[row.subscription] = {row, {row.investor, row.subscription, {}, {}}};
+  for (const ConvertedRow& row : after.rows) versions[row.subscription].second = row;
   std::vector<ConvertedRow> rows;
-  for (std::size_t i = 0; i < after.rows.size(); ++i) {
-    const ConvertedRow &booked = before.rows[i], &corrected = after.rows[i];
+  for (const auto& [subscription, version] : versions) {
+    const auto& [booked, corrected] = version;
     const WholeUnits cash =
         whole_units(corrected.cash + corrected.residual - booked.cash - booked.residual, allocation_terms(state, fact).unit);
     rows.push_back({corrected.investor,
                     corrected.subscription,
-                    booked.after,
-                    corrected.after,
+                    booked.after - booked.before,
+                    corrected.after - corrected.before,
                     {},
                     {},
                     cash.whole,
@@ -162,7 +166,9 @@ void emit_positions(const TreasuryState& state, std::uint64_t number, const Acco
 void emit_position_correction(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
                               const accounting::PositionAllocation& before, const accounting::PositionAllocation& after,
                               TreasuryDraft& draft) {
-  const auto same_position = [](const ConvertedRow& a, const ConvertedRow& b) { return a.after == b.after; };
+  const auto same_position = [](const ConvertedRow& a, const ConvertedRow& b) {
+    return a.subscription == b.subscription && a.before == b.before && a.after == b.after;
+  };
   if (!std::ranges::equal(before.rows, after.rows, same_position))
     return emit_rounding_correction(state, number, fact, before, after, draft);
   for (const bool fees_only : {false, true}) {

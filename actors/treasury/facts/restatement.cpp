@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/facts/lost_fill_fees.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
@@ -153,7 +154,8 @@ void collect_late_changes(TreasuryDraft& draft, DatedChanges& late_changes, std:
 }
 
 // The facts that were known before this decision and may depend on the changes, oldest first.
-std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, const DatedChanges& late_changes) {
+std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, const DatedChanges& late_changes,
+                                                         bool includes_splits) {
   Time earliest{INT64_MAX};
   std::set<ProductId> products;
   for (const accounting::DatedChange& change : late_changes) {
@@ -164,7 +166,8 @@ std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, c
   for (const auto& [number, record] : draft.state().facts.records) {
     if (number > draft.base().facts.count || record.status == FactStatus::reversed || holding_time(record.fact) < earliest)
       continue;
-    if (record.period || (follows_positions(record) && products.contains(record.fact.product)))
+    const bool is_split = includes_splits && record.fact.kind == FactKind::split && is_booked(record);
+    if (record.period || ((follows_positions(record) || is_split) && products.contains(record.fact.product)))
       dependents.emplace(holding_time(record.fact), number);
   }
   return dependents;
@@ -208,8 +211,21 @@ bool precedes_a_fact_or_fee(const TreasuryState& state, ProductId product, Time 
   return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
 }
 
-void restate_facts(DatedChanges& late_changes, std::vector<PositionsConverted>& conversions, TreasuryDraft& draft) {
-  for (const auto& dependent : dependent_facts(draft, late_changes)) {
+// Only a listed lost fill is known to be in the shares of its own time. Any other drift may be in those after a split.
+bool moves_lost_fill(const TreasuryDraft& draft) {
+  const auto is_listed = [&](const Message& event) {
+    const DriftResolved* share = lost_fill_share_in(event);
+    if (!share) return false;
+    const BookingId id{BookingKind::drift, share->reverses != 0 ? share->reverses : share->drift};
+    const Booking* booking = find_booking(draft.base().bookings, id);
+    return booking && assigns_lost_fill(*booking);
+  };
+  return completes_lost_bookings(draft.moment().rules) && std::ranges::any_of(draft.late_events, is_listed);
+}
+
+void restate_facts(DatedChanges& late_changes, std::vector<PositionsConverted>& conversions, bool includes_splits,
+                   TreasuryDraft& draft) {
+  for (const auto& dependent : dependent_facts(draft, late_changes, includes_splits)) {
     const std::uint64_t number = dependent.second;
     const TreasuryState& state = draft.state();
     if (!state.facts.records.contains(number)) continue;
@@ -229,9 +245,10 @@ void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draf
       backdated_transfer = *moved;
   DatedChanges& late_changes = fee_inputs.changes;
   std::vector<PositionsConverted> conversions;
+  const bool includes_splits = moves_lost_fill(draft);
   restate_lost_fill_fees(draft);
   collect_late_changes(draft, late_changes, conversions);
-  restate_facts(late_changes, conversions, draft);
+  restate_facts(late_changes, conversions, includes_splits, draft);
 
   fee_inputs.prices = changed_prices(draft.state(), conversions, reversed);
   DatedChanges balance_changes;

@@ -4,6 +4,8 @@
 #include <ranges>
 
 #include "actors/rules/rule_changes.hpp"
+#include "actors/treasury/fees/delayed_fees.hpp"
+#include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/fee_formula.hpp"
 #include "actors/treasury/fees/fee_history.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
@@ -220,6 +222,15 @@ void refund_fees_after_leaving(InvestorId investor, TreasuryDraft& draft) {
   draft.review();
 }
 
+// Otherwise the deposits that have paid these fees on the lost node would be invested before the next day's end.
+void charge_delayed_fees(TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  FeeAssessment assessment(state, {FeeOccasion::valuation, draft.now()});
+  for (const auto& [investor, periods] : state.fees.delayed)
+    if (!check_valuation(state, state.account_index.at(investor), draft.now())) assessment.add(investor);
+  assessment.emit(draft);
+}
+
 }  // namespace
 
 FactRefusal restore_refusal() {
@@ -285,8 +296,9 @@ void Treasury::decide(const State& state, const RestoreEnded&, const Moment& mom
   }
   TreasuryDraft draft(state, moment, out);
   for (InvestmentDue& due : steps) draft(std::move(due));
-  if (!accepts_lost_payouts(moment.rules)) return;
+  if (!completes_lost_bookings(moment.rules)) return;
   for (const InvestorId investor : investors) refund_fees_after_leaving(investor, draft);
+  if (!state.fees.delayed.empty()) charge_delayed_fees(draft);
 }
 
 // If an undo has started the hold again, the owners of the undone assignment need their capital moved too.
