@@ -38,7 +38,7 @@ Drifts drifts_of(const Journal& journal, Symbol account, bool all) {
 
 void print_restore_steps(const CommandLine& line, const std::vector<RestoreStep>& steps) {
   if (steps.empty() || line.json) return;
-  std::string text = "\nThis account was restored from a backup. It invests and pays nothing until it agrees with the broker.\n";
+  std::string text = "\nAfter a restore or a second copy, the account invests and pays nothing until it agrees with the broker.\n";
   for (std::size_t i = 0; i < steps.size(); ++i) {
     text += '\n' + std::to_string(i + 1) + ". " + steps[i].text + '\n';
     for (const std::string& detail : steps[i].lines) text += "     " + detail + '\n';
@@ -153,9 +153,17 @@ std::string divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveD
                                           ". Check `tally plan list`, or name the owners with --share.");
     command.shares = planned.shares;
   }
+  const std::optional<InvestorId> owner = command.investor;
+  if (owner && !command.subscription && command.shares.empty() && !asked.short_sale) {
+    command.shares = investor_shares(*fill, *owner, context);
+    if (!command.shares.empty()) command.investor.reset();
+  }
   if (const std::string error = oversold_share_error(*fill, command, context); !error.empty() && !asked.short_sale)
-    throw CommandFailed(exit_usage, error + ". Check the owners. If it was a short sale, add --short.");
-  if (const std::string refusal = command.investor ? sole_owner_refusal(*fill, *command.investor, context) : ""; !refusal.empty())
+    throw CommandFailed(exit_usage, error + ". Check the owners, also of the earlier fills. If it was a short sale, add --short.");
+  if (owner && !command.investor && command.shares.size() > 1)
+    return std::string(owner->text()) + " held only " + abs(*command.shares.front().quantity).text() +
+           ", so others have supplied the rest, from their fractions of a lot or their estimated purchases";
+  if (const std::string refusal = owner ? sole_owner_refusal(*fill, *owner, context) : ""; !refusal.empty())
     throw CommandFailed(exit_usage, "--investor: " + refusal);
   if (!planned.distance.empty()) return planned.distance + ". Its shares are an estimate, in proportion to those trades";
   return planned.is_estimate ? "these shares are an estimate, because the lost decision could not be reproduced" : "";

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/investor/investor.hpp"
+#include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/stop_order_id.hpp"
 #include "node/account/admission/position_history.hpp"
@@ -24,7 +26,56 @@ bool is_source_short(const TreasuryState& treasury, SignalSourceId source, Produ
   return found != treasury.plans.sources.end() && found->second.direction.value < 0;
 }
 
+using Quantities = std::map<SubscriptionId, Quantity>;
+
+// The lost purchases of the other investors.
+Quantities others_purchases(const TreasuryState& treasury, const LostFill& fill, InvestorId investor) {
+  Quantities bought;
+  for (const auto& [serial, booking] : treasury.bookings.kept)
+    if (serial > treasury.restore.bookings_before && assigns_lost_fill(booking) && !booking.reversed_by &&
+        booking.drift->product == fill.product)
+      for (const auto& [owner, row] : booking.rows)
+        if (owner.first != investor) bought[owner.second] += std::max(row.quantity, Quantity{});
+  return bought;
+}
+
+// The largest suppliers give first. Empty if they have too little.
+std::vector<DriftShare> shares_from(const Quantities& suppliers, Quantity missing) {
+  std::vector<std::pair<Quantity, SubscriptionId>> by_size;
+  for (const auto& [name, quantity] : suppliers) by_size.emplace_back(-quantity, name);
+  std::ranges::stable_sort(by_size, {}, &decltype(by_size)::value_type::first);
+  std::vector<DriftShare> shares;
+  for (const auto& [most, name] : by_size) {
+    if (missing == Quantity{} || most >= Quantity{}) break;
+    shares.push_back({name, std::max(most, -missing), {}});
+    missing += *shares.back().quantity;
+  }
+  return missing == Quantity{} ? shares : std::vector<DriftShare>{};
+}
+
 }  // namespace
+
+std::vector<DriftShare> investor_shares(const LostFill& fill, InvestorId investor, AdmissionContext& context) {
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  if (!treasury.account_index.contains(investor) || !treasury.markets.contains(fill.product)) return {};
+  Quantities positions = positions_before(fill, context);
+  std::vector<SubscriptionId> own;
+  for (const auto& [name, holding] : context.reading().state<Investor>(investor.symbol()).holdings)
+    if (holding.product == fill.product && (holding.terms.active || positions[name] != Quantity{})) own.push_back(name);
+  if (own.size() != 1) return {};
+  const Quantity held = std::exchange(positions[own.front()], {}), missing = -fill.quantity - held;
+  std::vector<DriftShare> shares;
+  if (const Quantity lot = treasury.markets.at(fill.product).terms.lot; held > Quantity{} && missing > Quantity{}) {
+    Quantities suppliers = missing.units() * 20 <= held.units() ? others_purchases(treasury, fill, investor) : Quantities{};
+    for (const auto& [name, position] : positions)
+      suppliers[name] =
+          std::min(missing < lot ? Quantity::from_units(position.units() % lot.units()) : suppliers[name], position);
+    std::erase_if(suppliers, [&](const auto& supplier) { return !positions.contains(supplier.first); });
+    shares = shares_from(suppliers, missing);
+  }
+  shares.insert(shares.begin(), {own.front(), shares.empty() ? fill.quantity : -held, {}});
+  return shares;
+}
 
 std::vector<DriftShare> pro_rata_shares(const LostFill& fill, SignalSourceId source, AdmissionContext& context) {
   const TreasuryState& treasury = context.reading().state<Treasury>(context.account);

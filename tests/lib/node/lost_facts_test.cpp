@@ -1,5 +1,7 @@
 // Tests of the fills, payouts and seals that a restored journal has lost, and of the price of an assignment.
 #include "actors/treasury/valuation.hpp"
+#include "node/account/admission/fact_holders.hpp"
+#include "node/account/admission/lost_fill_shares.hpp"
 #include "node/operations/answers/lost_plan_trade.hpp"
 #include "node/views/statements/closing.hpp"
 #include "tests/actors/plans/restored_account.hpp"
@@ -36,13 +38,26 @@ struct LostFacts : account::RestoredAccount {
     for (const LostFill& fill : open_fills()) {
       const PlanShares planned = by_plan(fill);
       REQUIRE(planned.refusal == "");
-      ResolveDrift command{key(), ada, fill.number, "restore", {}, {}};
-      command.shares = planned.shares;
-      REQUIRE(run(command) == "");
+      assign(fill, planned.shares);
       distances += planned.distance;
     }
     reconcile();
     return distances;
+  }
+  std::vector<DriftShare> of_investor(const LostFill& fill, const char* name) {
+    AdmissionContext context{&rig.journal(), rig.shard()};
+    return investor_shares(fill, InvestorId(name), context);
+  }
+  void assign(const LostFill& fill, std::vector<DriftShare> shares) {
+    ResolveDrift command{key(), ada, fill.number, "restore", {}, {}};
+    command.shares = std::move(shares);
+    REQUIRE(run(command) == "");
+  }
+  // The broker reports it to the lost node and to the restored one.
+  void report(const AccountFact& fact) {
+    BookFact command{IdempotencyKey("split"), {}, fact, {}, true};
+    complete_fact(command, rig.journal(), rig.shard(), rig.now);
+    REQUIRE(run(command) == "");
   }
   std::string positions() {
     std::string text;
@@ -163,6 +178,90 @@ TEST_CASE_METHOD(LostFacts, "A payout that the broker has made overdraws its inv
   CHECK(equity(bob) == Money::whole(-500));
   CHECK(equity(InvestorId("cy")) == Money::whole(30'000));
   CHECK(treasury().insolvent.contains(treasury().account_index.at(bob)));
+}
+
+TEST_CASE_METHOD(LostFacts, "A split is allocated again with the lost fills before it, and after an undo") {
+  const ProductId product("A");
+  const std::int64_t payment = GENERATE(500, 1'500, -900);
+  next_day();
+  const std::string date = today();
+  for (const char* name : {"bob", "cy"}) payment > 0 ? pay_in(name, payment) : pay_out(name, -payment);
+  const std::vector<FillSplit> splits = rig.all<FillSplit>();
+  next_day();
+  const Quantity held = rig.venue.position(product), added = Quantity::from_units(held.units() / 2);
+  REQUIRE(added.units() % Quantity::whole(1).units() == 0);
+  const AccountFact split{.kind = FactKind::split,
+                          .effective_at = rig.now,
+                          .product = product,
+                          .price = Price::whole(100),
+                          .new_shares = 3,
+                          .old_shares = 2,
+                          .broker_position = held + added};
+  report(split);
+  move("A", "66.67");
+  reconcile();
+  REQUIRE(rig.last<ReconciliationCompleted>().clean);
+  const std::string expected = positions();
+  const std::string of_bob = equity(bob).text();
+  restore();
+  report(split);
+  for (const char* name : {"bob", "cy"}) REQUIRE(record(name, payment, date) == "");
+  bool has_mistyped = false;
+  for (const LostFill& fill : open_fills()) {
+    if (fill.product == product && !std::exchange(has_mistyped, true)) {
+      REQUIRE(run(assignment(fill, "dee")) == "");
+      REQUIRE(run(ReverseBooking{key(), ada, BookingKind::drift, rig.last<LostFillAssigned>().drift, "typo"}) == "");
+    }
+    const BatchId batch = rig.venue.orders().at(fill.order).command.batch;
+    const SplitRow& row = std::ranges::find(splits, batch, &FillSplit::batch)->rows.front();
+    assign(fill, {{row.intent.subscription, fill.quantity, {}}});
+  }
+  reconcile();
+  CHECK_FALSE(is_on_hold());
+  CHECK(positions() == expected);
+  move("A", "66.67");
+  CHECK(equity(bob).text() == of_bob);
+  for (const AlertTriggered& alert : rig.all<AlertTriggered>()) CHECK(alert.rule != Code::FACT_MISMATCH);
+  check_books();
+}
+
+TEST_CASE_METHOD(LostFacts, "A leaver's sale takes from others only what an estimate can have given them") {
+  next_day();
+  const std::string date = today();
+  pay_in("cy", 10'000);
+  signal("B", 0);
+  REQUIRE(run(WithdrawFunds{key(), InvestorId("cy"), Money::whole(40'000), true}) == "");
+  *balance -= Money::whole(40'000);
+  restore();
+  REQUIRE(record("cy", 10'000, date) == "");
+  const auto fill_in_a = [&] {
+    const std::vector<LostFill> fills = open_fills();
+    return *std::ranges::find(fills, ProductId("A"), &LostFill::product);
+  };
+  const std::int64_t misplaced = GENERATE(2, 30);
+  const SubscriptionId of_cy("cy-source-A"), of_dee("dee-source-A");
+  assign(fill_in_a(), {{of_cy, Quantity::whole(60 - misplaced), {}}, {of_dee, Quantity::whole(misplaced), {}}});
+  std::string shares;
+  for (const DriftShare& share : of_investor(fill_in_a(), "cy"))
+    shares += std::string(share.subscription.text()) + ' ' + share.quantity->text() + ';';
+  CHECK(shares ==
+        (misplaced == 2 ? "cy-source-A -238;dee-source-A -2;" : "cy-source-A -240;"));  // the command refuses the second
+}
+
+TEST_CASE_METHOD(LostFacts, "The fees of a month that ended during the hold are charged when the hold ends") {
+  charge(FactKind::management_fee, "0.0365");
+  back_up();
+  const std::string date = today();
+  pay_in("bob", 1'000);
+  restore();
+  while (today().starts_with(date.substr(0, 7))) next_day();
+  REQUIRE_FALSE(treasury().fees.delayed.empty());
+  REQUIRE(record("bob", 1'000, date) == "");
+  assign_all_to("bob");
+  reconcile();
+  REQUIRE_FALSE(is_on_hold());
+  CHECK(treasury().fees.delayed.empty());
+  check_books();
 }
 
 TEST_CASE_METHOD(LostFacts, "Closing a period warns only if the account was restored after its end") {
