@@ -74,11 +74,12 @@ RestoreStep fills_step(const ReconciliationState& state) {
   RestoreStep step{"Assign these fills, oldest first. Each is booked with its own time, price and fee."};
   for (const LostFill& fill : state.restore->fills)
     if (fill.open) step.lines.push_back(lost_fill_line(state, fill));
-  for (const auto& [cause, owners] : {std::pair("For one investor's payment:", "--investor INVESTOR"),
-                                      {"For a stop or an exit:", "--pro-rata"},
-                                      {"For an entry or a reversal of a strategy or provider:", "--source SOURCE"},
-                                      {"For a plan's rebalance, fees, or several payments:", "--plan PLAN"},
-                                      {"For any other division:", "--share SUBSCRIPTION=QUANTITY --share ..."}})
+  for (const auto& [cause, owners] :
+       {std::pair("For one investor's payment:", "--investor INVESTOR"),
+        {"For a stop or an exit:", "--pro-rata"},
+        {"For an entry or a reversal of a strategy or provider:", "--source SOURCE"},
+        {"For a plan's rebalance, fees, or several payments:", "--plan PLAN"},
+        {"For any other division (a sale is negative):", "--share SUBSCRIPTION=QUANTITY --share ..."}})
     step.lines.push_back(fmt::format("{} `tally drift resolve FILL {} --reason restore`", cause, owners));
   return step;
 }
@@ -150,10 +151,10 @@ void withdraw_advice(bool has_open_fills, const Phrase& remedy, AccountCondition
   std::erase_if(condition.tasks, [&](const HealthProblem& task) {
     return is_among(task, {MONEY_TO_SEND, LEAVER_TO_PAY, CASH_OVERDRAWN, POSITIONS_DIFFER, DEPOSIT_IDLE, FEES_UNPAID,
                            PLAN_DIFFERS, HELD_PART_IDLE}) ||
-           (has_open_fills && task.code == CASH_UNASSIGNED);
+           (has_open_fills && is_among(task, {CASH_UNASSIGNED, NEGATIVE_EQUITY}));
   });
   for (HealthProblem& task : condition.tasks)
-    if (has_open_fills && is_among(task, {CASH_MISSING, NEGATIVE_EQUITY, TRANSFER_OPEN})) task.set_remedy(remedy);
+    if (has_open_fills && is_among(task, {CASH_MISSING, TRANSFER_OPEN})) task.set_remedy(remedy);
   std::erase_if(condition.gaps, [](const PositionGap& gap) { return gap.kind != GapKind::exit; });
   condition.resizes.clear();
 }
@@ -200,6 +201,7 @@ std::vector<RestoreStep> restore_steps(ShardReading& reading, Symbol account) {
          "your bank statement."});
   if (!state.restore->orders.empty()) steps.push_back(orders_step(state));
   steps.push_back({"Run `tally reconcile`. The account resumes when nothing differs. Otherwise `tally status` shows the rest."});
+  steps.push_back({"When it has resumed, close each investor again who had left: `tally investor close INVESTOR`"});
   return steps;
 }
 

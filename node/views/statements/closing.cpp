@@ -238,9 +238,10 @@ std::string closing_warning(const ReportSource& source, std::string_view period)
   const auto resolved = resolve_period(latest_books, period);
   std::string warning;
   if (was_restored_after(source, resolved.to))
-    warning = "this account was restored after " + std::string(period) +
-              " had ended. If the lost node has closed it, the new statements get another root hash, and may differ from those "
-              "that you have sent. Compare the provisional statements with those first, and send the new hash to all investors";
+    warning = "these books were completed after " + std::string(period) +
+              " had ended, as after a restore. The payments and fills that you recorded then appear only in a later period. So "
+              "these statements may differ from those that you have sent, and get another root hash. Investors should keep any "
+              "statement of the lost node";
   if (!latest_books.periods.empty() || resolved.from <= latest_books.started_at) return warning;
   const Zone zone = account_zone(latest_books);
   const std::string first = zone.date(latest_books.started_at.ns).substr(0, 7),
