@@ -503,6 +503,7 @@ using AccountTopology = Topology<
         folds<ShardStarted, Transfers, keys::of_account>,
         decides<DeclarePayment, Transfers, keys::of_account>,
         decides<RecordDeposits, Transfers, keys::of_account>,
+        decides<AssignPayer, Treasury, keys::of_account>,
         folds<PaymentDeclared, Treasury, keys::of_account>,
         decides<DepositsChecked, Treasury, keys::of_account>,
         decides<AnnounceDeposit, Transfers, keys::of_account>,

@@ -116,7 +116,7 @@ using AnyMessage = std::variant<
     ResizeDeferred, ResizeDue, ResizeEnded, LotMoveProposed, LotMoveAccepted, LotsMoved, ReinvestIncome, CollectFees,
     ReinvestmentChosen,
     // payments
-    DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked,
+    DeclarePayment, RecordDeposits, PaymentDeclared, DepositsChecked, AssignPayer, PayerAssigned,
     // restored backups
     RestoreBegan, RestoreEnded, LostTradesCounted, LostFillAssigned, LostEntryMatched, LostExitCompleted, LostEntriesChecked,
     SecondCopyFound, SecondCopyStopped,

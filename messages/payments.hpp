@@ -61,6 +61,18 @@ struct RecordDeposits {
 };
 BOOST_DESCRIBE_STRUCT(RecordDeposits, (), (key, by, rows))
 
+// Remembers whose deposits a payer in a bank's export makes. It moves no money, and applies to tables that are read later.
+struct AssignPayer {
+  static constexpr About about{644, 1, Layer::command, "pnl.transfer", "key", 3, Speaker::person, 11};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
+  IdempotencyKey key;
+  OperatorId by;
+  std::string payer;      // as the bank writes it
+  InvestorId investor{};  // empty: the payer is not a member, and its rows are skipped
+  bool forget = false;    // removes the assignment instead
+};
+BOOST_DESCRIBE_STRUCT(AssignPayer, (), (key, by, payer, investor, forget))
+
 // ---- events ----
 
 struct PaymentDeclared {
@@ -82,5 +94,16 @@ struct DepositsChecked {
   std::vector<Payment> rows;
 };
 BOOST_DESCRIBE_STRUCT(DepositsChecked, (), (key, by, rows))
+
+struct PayerAssigned {
+  static constexpr About about{645, 1, Layer::ledger, "pnl.transfer", "key", all_fields, Speaker::shard, 11};
+  IdempotencyKey key;
+  OperatorId by;
+  std::string payer;
+  InvestorId investor;
+  bool forget = false;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PayerAssigned, (), (key, by, payer, investor, forget, at))
 
 }  // namespace tally

@@ -39,14 +39,14 @@ struct Treasury {
              ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted, WriteOffShortfall, ReleaseReserve, VenueConnected,
              VenueConfigured, InstrumentReported, QuoteCaptured, SignalReceived, PaymentDeclared, DepositsChecked,
              LotMoveProposed, RestoreBegan, RestoreEnded, SelftestSettled, FlattenPositions, ReinvestIncome, CollectFees,
-             IntentCreated, IntentReleased, InvariantBroken, FindingsAccepted, CommissionsReported>;
-  using Events =
-      events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
-             InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
-             VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched,
-             CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
-             ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld,
-             BookingReleased, ShortfallWrittenOff, ReserveReleased, LeaverPayoutDue, LostEntriesChecked, ReinvestmentChosen>;
+             IntentCreated, IntentReleased, InvariantBroken, FindingsAccepted, CommissionsReported, AssignPayer>;
+  using Events = events<PlanSet, PlanFollowed, CashKept, InvestmentDue, BalancesImported, BooksAmended, AccrualsRecorded,
+                        InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed,
+                        VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated,
+                        FactMismatched, CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed,
+                        PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed,
+                        FeeBasisRecorded, BookingReversed, BookingHeld, BookingReleased, ShortfallWrittenOff, ReserveReleased,
+                        LeaverPayoutDue, LostEntriesChecked, ReinvestmentChosen, PayerAssigned>;
   using State = TreasuryState;
 
   // While a payout is open, watches every price change of a held product. If close-out is enabled, watches for any move that
@@ -77,6 +77,7 @@ struct Treasury {
   // amendments.cpp
   static void decide(const State&, const AmendBooks&, const Moment&, Out<Events>&);
   // deposit_table.cpp
+  static void decide(const State&, const AssignPayer&, const Moment&, Out<Events>&);
   static void decide(const State&, const SelftestSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const DepositsChecked&, const Moment&, Out<Events>&);
   // calendar.cpp
@@ -198,6 +199,7 @@ struct Treasury {
   static void evolve(State&, const BookingReleased&);
   static void evolve(State&, const PeriodClosed&);
   static void evolve(State&, const InvestorNamed&);
+  static void evolve(State&, const PayerAssigned&);
   static void evolve(State&, const DayAccrued&);
   static void evolve(State&, const ApprovalRequested&) {}
   static void evolve(State&, const CommandDenied&) {}

@@ -10,6 +10,7 @@ namespace tally {
 namespace {
 
 void fold(AccountBooks& books, const InvestorLedgerUpdated& moved) {
+  books.joined.try_emplace(moved.investor, books.offset);
   InvestorFlows& flows = books.flows[moved.investor];
   if (moved.reason != LedgerReason::deposit && (moved.amount < Money{} || moved.reverses)) flows.withdrawals -= moved.amount;
   else flows.deposits += moved.amount;
@@ -187,6 +188,7 @@ template <class M>
 void fold(AccountBooks& books, const M& body) {
   if constexpr (std::same_as<M, AccountConfigured>) books.account = body;
   else if constexpr (std::same_as<M, InvestorNamed>) books.names[body.investor][books.offset] = body.name;
+  else if constexpr (std::same_as<M, PayerAssigned>) books.payers[books.offset] = body;
   else if constexpr (std::same_as<M, ClosePeriod>) books.closing.try_emplace(std::string(body.key.text()), books.offset);
   else if constexpr (std::same_as<M, PriceReached> || std::same_as<M, SignalReceived>)
     see_product_rate(books, body.product, body.rate);
@@ -246,7 +248,7 @@ void note_value_date(ValueDates& dates, const InvestorLedgerUpdated& moved, Offs
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
   auto books =
-      folded<AccountBooks>(journal, account, "books/6", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+      folded<AccountBooks>(journal, account, "books/7", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

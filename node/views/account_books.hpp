@@ -97,6 +97,8 @@ struct AccountBooks {
   std::map<SignalSourceId, Money> provider_shares{};  // charged so far, less refunds
   ClockHistory clock{};
   ValueDates value_dates{};
+  std::map<Offset, PayerAssigned> payers{};  // by entry
+  std::map<InvestorId, Offset> joined{};     // the entry of each investor's first deposit
 
   void fold(const Entry& entry);
   void fold(const Message& event);        // one event of the entry at `offset`
@@ -109,7 +111,7 @@ struct AccountBooks {
 BOOST_DESCRIBE_STRUCT(AccountBooks, (),
                       (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
                        rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing,
-                       fact_totals, provider_shares, clock, value_dates))
+                       fact_totals, provider_shares, clock, value_dates, payers, joined))
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue);

@@ -1,4 +1,5 @@
 // Books a table of dated deposits. Every row is validated before the first is booked, and all are in one journal entry.
+// The payers that such tables name are assigned to investors here too.
 #include "actors/rules/denial.hpp"
 #include "actors/rules/wording.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
@@ -11,7 +12,7 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t reference_bytes_max = 200;
+constexpr std::size_t reference_bytes_max = 200, payer_bytes_max = 500;
 
 struct PlannedDeposit {
   BooksAmended event;
@@ -20,6 +21,11 @@ struct PlannedDeposit {
 
 std::string deposit_row_text(const Payment& row) {
   return recorded_money_text(row.amount) + " by " + std::string(row.investor.text()) + " on " + row.date;
+}
+
+std::uint32_t payer_digest(const auto& assignment) {
+  return static_cast<std::uint32_t>(
+      fingerprint_of(assignment.payer + (assignment.forget ? '\t' : '\n') + std::string(assignment.investor.text())));
 }
 
 // Skips a row that another request has booked while this one waited for its approval.
@@ -93,6 +99,23 @@ void Treasury::decide(const State& state, const DepositsChecked& table, const Mo
   for (const Payment& row : table.rows) held.title += (&row == table.rows.data() ? "" : ", ") + deposit_row_text(row);
   held.deposits = table.rows;
   hold_booking(state, std::move(held), draft);
+}
+
+void Treasury::decide(const State& state, const AssignPayer& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  const IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, payer_digest(command));
+  if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
+  if (command.payer.empty() || !is_display_text(command.payer, payer_bytes_max))
+    return deny(command.key, Code::TEXT_INVALID, display_text_rule("a payer's name", payer_bytes_max) + ", and not empty", out);
+  if (!command.investor.empty() && !state.account_index.contains(command.investor))
+    return deny(command.key, Code::UNKNOWN_INVESTOR,
+                "there is no investor '" + std::string(command.investor.text()) + "'. Check the name, or add the investor first",
+                out);
+  out(PayerAssigned{command.key, command.by, command.payer, command.investor, command.forget, moment.now});
+}
+
+void Treasury::evolve(State& state, const PayerAssigned& assigned) {
+  state.bookings.keys.add(fingerprint_of(assigned.key.text()), payer_digest(assigned));
 }
 
 }  // namespace tally

@@ -17,12 +17,14 @@ using DecodedEvents = boost::mp11::mp_list<FillSplit, InternalNettingSettled, Fi
                                            PositionsConverted, PositionsSettled, InvestorLedgerUpdated>;
 
 // These events record terms or decisions, duplicate a decoded event, or move capital within one investor's books.
-using EventsThatMoveNothing = boost::mp11::mp_list<
-    ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased, CommandApproved, DayAccrued,
-    DepositsChecked, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated, InvestorCeilingSet, InvestorNamed, LossLimitClosed,
-    LossLimitReached, LotsReceived, LotsTransferred, MarginUpdated, PaymentDeclared, PayoutCleared, PayoutHeld, PayoutRequested,
-    PeriodClosed, PnlUpdated, PositionUpdated, PriceConfirmed, ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated,
-    TransferPolicyApplied, TransferUpdated, VenuePermissionsApplied, WithdrawalCancelled, WithdrawalRequested, WithdrawalSettled>;
+using EventsThatMoveNothing =
+    boost::mp11::mp_list<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased,
+                         CommandApproved, DayAccrued, DepositsChecked, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated,
+                         InvestorCeilingSet, InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsTransferred,
+                         MarginUpdated, PayerAssigned, PaymentDeclared, PayoutCleared, PayoutHeld, PayoutRequested, PeriodClosed,
+                         PnlUpdated, PositionUpdated, PriceConfirmed, ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated,
+                         TransferPolicyApplied, TransferUpdated, VenuePermissionsApplied, WithdrawalCancelled,
+                         WithdrawalRequested, WithdrawalSettled>;
 
 template <class M>
 struct IsClassified : std::true_type {};

@@ -297,6 +297,7 @@ void signal_while_closed(AccountingWorld& world, Random& random) {
 void send_record_keeping_commands(AccountingWorld& world, Random& random) {
   const Money before = world.oracle().total_equity();
   world.command(NameInvestor{world.next_key(), some_operator(random), random.one_of(universe().investors), "A. Name"});
+  world.command(AssignPayer{world.next_key(), universe().operator_name, "NAME, A", universe().investors.front()});
   world.command(AlertAcknowledged{world.next_key(), some_operator(random)});
   if (world.command(ClosePeriod{world.next_key(), some_operator(random), {}, 0, "", {}}) ||
       world.oracle().total_equity() != before)
@@ -348,7 +349,7 @@ std::vector<AccountingGenerator> all() {
       {"protective stops", 2, {"SetInstructions", "StopOrderPlanned", "StopTriggered"}, toggle_protective_stops},
       {"rotate", 5, {}, rotate},
       {"signal while the market is closed", 2, {}, signal_while_closed},
-      {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, send_record_keeping_commands},
+      {"keep records", 1, {"NameInvestor", "AssignPayer", "AlertAcknowledged", "ClosePeriod"}, send_record_keeping_commands},
       {"close a period", 2, {"ClosePeriod"}, close_january},
       {"repeat a command", 3, {}, repeat_command},
       {"reconcile", 4, {}, [](AccountingWorld& world, Random&) { world.reconcile(); }},
