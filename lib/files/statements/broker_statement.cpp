@@ -9,6 +9,7 @@
 
 #include "files/lots/fill_file.hpp"
 #include "files/statements/export_rows.hpp"
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/column_mapping.hpp"
 #include "files/tables/utf8_text.hpp"
 
@@ -26,11 +27,11 @@ bool may_be_export(std::string_view start) {
 }
 
 // Returns the start of the file, or an empty string if the file cannot be an export.
-std::string export_start(const std::filesystem::path& file) {
+std::string export_start(const std::filesystem::path& file, const TableOptions& options) {
   std::string text;
   try {
     if (!std::filesystem::is_regular_file(file)) return {};  // a pipe can be read only once
-    Utf8Text input(file);
+    Utf8Text input(open_table_bytes(file, options));
     for (std::string_view piece = input.more(); !piece.empty(); piece = input.more()) {
       text += piece;
       if (text.size() >= export_probe_bytes) return may_be_export(text) ? text : std::string();
@@ -42,7 +43,7 @@ std::string export_start(const std::filesystem::path& file) {
 }
 
 std::optional<BrokerStatement> read_export(const std::filesystem::path& file, const TableOptions& options) {
-  const std::string start = export_start(file);
+  const std::string start = export_start(file, options);
   if (start.empty()) return std::nullopt;
   ExportSource source{file.string(), {}, options};
   if (!options.file_zone.empty()) source.times.zone.emplace(options.file_zone);
@@ -51,7 +52,7 @@ std::optional<BrokerStatement> read_export(const std::filesystem::path& file, co
   std::vector<RaggedRow> lines;
   std::size_t bytes = 0;
   try {
-    source.separator = read_ragged_rows(file, [&](RaggedRow row, std::size_t size) {
+    source.separator = read_ragged_rows(file, options, [&](RaggedRow row, std::size_t size) {
       lines.push_back(std::move(row));
       progress.update(lines.size(), bytes += size);
     });

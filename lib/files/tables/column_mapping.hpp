@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "files/csv_text.hpp"
 #include "files/tables/row_cells.hpp"
 
 namespace tally {
@@ -29,8 +30,21 @@ struct ColumnMapping {
     return nullptr;
   }
 
+  std::vector<std::string> all_of(std::string_view name) const {
+    std::vector<std::string> values;
+    for (const auto& [standard, written] : by_name)
+      if (standard == name) values.push_back(written);
+    return values;
+  }
+
   std::vector<std::pair<std::string, std::string>> by_name;
   std::vector<std::string> in_order;
 };
+
+// Appends the entry NAME=VALUE to the text of a mapping.
+inline void add_to_mapping(std::string& mapping, const std::string& name, const std::string& value) {
+  if (!mapping.empty()) mapping += ',';
+  append_csv_cell(mapping, name + '=' + value);
+}
 
 }  // namespace tally

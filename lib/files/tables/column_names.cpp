@@ -147,7 +147,7 @@ const TableKind bar_table{"bars", bar_columns, bar_needs, true};
 const TableKind tick_table{"ticks", tick_columns, tick_needs, true};
 const TableKind fill_table{"fills", fill_columns, fill_needs, true};
 const TableKind equity_table{"equity", equity_columns, equity_needs, true};
-const TableKind weight_table{"weights", weight_columns, weight_needs};
+const TableKind weight_table{"weights", weight_columns, weight_needs, false, "", true};
 const TableKind chain_table{"chain", chain_columns, chain_needs, false, "ts_utc file_date expiry date"};
 const TableKind plain_table{"table", {}, {}};
 

@@ -19,6 +19,9 @@ struct TableKind {
   std::span<const std::string_view> needs;  // alternative sets of required columns, each space-separated
   bool timed = false;                       // every row has a timestamp
   std::string_view date_columns{};          // space-separated date columns, used if `timed` is false
+  // People choose the headings. An incomplete header is found too, so that the error can name the missing column, and every
+  // column that could be a numeric one shows the decimal separator.
+  bool free_headings = false;
 };
 
 extern const TableKind bar_table, tick_table, fill_table, equity_table, weight_table;
@@ -35,6 +38,10 @@ std::string name_key(std::string_view name);
 
 // Returns the zero-based index of `key` in the space-separated `names`, or npos. A name such as "volume*" matches by prefix.
 std::size_t index_in_name_list(std::string_view names, std::string_view key);
+
+inline bool is_in_name_list(std::string_view names, std::string_view key) {
+  return index_in_name_list(names, key) != std::string_view::npos;
+}
 
 // Names of earlier releases.
 inline std::size_t place_among(std::string_view names, std::string_view key) { return index_in_name_list(names, key); }

@@ -9,6 +9,7 @@
 #include <atomic>
 #include <cerrno>
 
+#include "files/tables/column_mapping.hpp"
 #include "files/text_lines.hpp"
 
 namespace tally {
@@ -64,6 +65,13 @@ std::size_t FileBytes::read(std::uint64_t offset, std::span<char> out) {
     if (count > 0) done += static_cast<std::size_t>(count);
   }
   return done;
+}
+
+std::shared_ptr<FileBytes> open_table_bytes(const std::filesystem::path& file, const TableOptions& options,
+                                            std::shared_ptr<FileBytes> bytes) {
+  if (!bytes) bytes = std::make_shared<FileBytes>(file);
+  if (auto sheets = ColumnMapping(options.columns).all_of("sheet"); !sheets.empty()) bytes->sheets = std::move(sheets);
+  return bytes;
 }
 
 }  // namespace tally

@@ -6,9 +6,13 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
+
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
@@ -27,11 +31,17 @@ class FileBytes {
   // Fills `out` unless the file ends, and returns the number of bytes. A pipe ignores `offset`. Throws TextFileError.
   virtual std::size_t read(std::uint64_t offset, std::span<char> out);
 
+  std::vector<std::string> sheets;  // if the file is a workbook, the first of these sheets that it has is read
+
  private:
   std::filesystem::path path_;
   int descriptor_ = -1;
   std::optional<std::uint64_t> size_;
   std::pair<std::uint64_t, std::uint64_t> identity_;  // device and inode
 };
+
+// Opens `file` unless `bytes` is given, and selects the sheets that `options` names. Throws TextFileError.
+std::shared_ptr<FileBytes> open_table_bytes(const std::filesystem::path& file, const TableOptions& options,
+                                            std::shared_ptr<FileBytes> bytes = nullptr);
 
 }  // namespace tally

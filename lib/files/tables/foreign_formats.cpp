@@ -17,7 +17,8 @@ struct ForeignFormat {
 };
 
 constexpr ForeignFormat foreign_formats[] = {
-    {"\xD0\xCF\x11\xE0", "a spreadsheet workbook", "Export the sheet as CSV"},
+    {"\xD0\xCF\x11\xE0", "an .xls workbook, or one with a password",
+     "Export the sheet as CSV, or save it as .xlsx without a password"},
     {"PAR1", "a Parquet file", "Convert it to CSV with pandas.read_parquet(FILE).to_csv('new.csv')"},
     {"ARROW1", "a Feather file", "Convert it to CSV with pandas.read_feather(FILE).to_csv('new.csv')"},
     {"\x89HDF", "an HDF5 file", "Convert it to CSV with pandas.read_hdf(FILE).to_csv('new.csv')"},

@@ -137,28 +137,59 @@ void apply_positional_column_names(LayoutSearch& search) {
   search.layout.rows_before = header ? 1 : 0;
 }
 
-bool find_header(LayoutSearch& search) {
-  if (search.kind.columns.empty()) return false;
+// Calls `visit` with each of the first rows, split at each separator that it contains, until that returns true.
+template <class Visit>
+bool visit_possible_headers(LayoutSearch& search, Visit visit) {
   for (std::size_t row = 0; row < std::min(search.rows.held(), title_rows_max); ++row)
     for (const char separator : separators) {
       if (search.rows.held(row).find(separator) == std::string_view::npos) continue;
       search.cells = RowCells(separator);
       if (!search.cells.split(search.rows.held(row))) continue;
-      const std::vector<std::string> header(search.cells.begin(), search.cells.end());
-      const bool has_required_columns = name_columns(search, header);
-      std::optional<SymbolHeader> symbols;
-      if (&search.kind == &bar_table)
-        symbols = has_required_columns ? multi_row_header(search.rows, row, separator) : flattened_header(header);
-      if (!has_required_columns && !symbols) continue;
-      search.layout.separator = separator;
-      search.layout.rows_before = row + 1;
-      search.layout.header_line = search.rows.held_line(row);
-      if (symbols) select_symbol(search, *symbols);
-      find_section(search);
-      check_and_report_column_names(search);
-      return true;
+      if (visit(row, separator, std::vector<std::string>(search.cells.begin(), search.cells.end()))) return true;
     }
   return false;
+}
+
+void place_header(LayoutSearch& search, std::size_t row, char separator) {
+  search.layout.separator = separator;
+  search.layout.rows_before = row + 1;
+  search.layout.header_line = search.rows.held_line(row);
+}
+
+bool find_header(LayoutSearch& search) {
+  if (search.kind.columns.empty()) return false;
+  return visit_possible_headers(search, [&](std::size_t row, char separator, const std::vector<std::string>& header) {
+    const bool has_required_columns = name_columns(search, header);
+    std::optional<SymbolHeader> symbols;
+    if (&search.kind == &bar_table)
+      symbols = has_required_columns ? multi_row_header(search.rows, row, separator) : flattened_header(header);
+    if (!has_required_columns && !symbols) return false;
+    place_header(search, row, separator);
+    if (symbols) select_symbol(search, *symbols);
+    find_section(search);
+    check_and_report_column_names(search);
+    return true;
+  });
+}
+
+// Takes the first row with the most known columns. The caller reports the one that it lacks.
+bool find_incomplete_header(LayoutSearch& search) {
+  std::vector<std::string> best;
+  std::size_t best_count = 0;
+  visit_possible_headers(search, [&](std::size_t row, char separator, const std::vector<std::string>& header) {
+    name_columns(search, header);
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < header.size(); ++i) count += search.has_standard_name(i) ? 1 : 0;
+    if (count <= best_count) return false;
+    best = header;
+    best_count = count;
+    place_header(search, row, separator);
+    return false;
+  });
+  if (best.empty()) return false;
+  name_columns(search, best);
+  check_and_report_column_names(search);
+  return true;
 }
 
 bool find_headerless(LayoutSearch& search) {
@@ -217,6 +248,7 @@ void use_first_row_as_header(LayoutSearch& search) {
 void find_table_header(LayoutSearch& search) {
   if (!search.mapping.in_order.empty()) return apply_positional_column_names(search);
   if (find_header(search) || find_headerless(search)) return;
+  if (search.kind.free_headings && find_incomplete_header(search)) return;
   if (const auto problem = code_page_problem(search.file, search.kind)) search.fail(InputProblem::missing_column, 0, *problem);
   use_first_row_as_header(search);
 }

@@ -8,6 +8,10 @@ namespace {
 
 bool holds_numbers(const LayoutSearch& search, std::size_t column) {
   if (search.kind.columns.empty()) return column != search.layout.time;
+  const auto could_be = [&](const KnownColumn& known) {
+    return known.number && is_in_name_list(known.also, name_key(search.layout.written[column]));
+  };
+  if (search.kind.free_headings && !search.has_standard_name(column)) return std::ranges::any_of(search.kind.columns, could_be);
   const auto definition = std::ranges::find(search.kind.columns, search.layout.names[column], &KnownColumn::name);
   return definition != search.kind.columns.end() && definition->number;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/tables/number_text.hpp"
 #include "files/tables/row_cells.hpp"
@@ -83,9 +84,10 @@ void FormatEvidence::add(const RaggedRow& row) {
   }
 }
 
-char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& on_row) {
+char read_ragged_rows(const std::filesystem::path& file, const TableOptions& options,
+                      const std::function<void(RaggedRow, std::size_t)>& on_row) {
   constexpr std::size_t sample_bytes = 8'192;
-  RowTexts rows(file);
+  RowTexts rows(open_table_bytes(file, options));
   rows.hold(sample_bytes);
   const char separator = ragged_separator(rows);
   RowCells cells(separator);

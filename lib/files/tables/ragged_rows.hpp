@@ -39,6 +39,7 @@ struct FormatEvidence {
 };
 
 // Calls `on_row` with each row that is not blank and with its size in bytes. Returns the separator. Throws TextFileError.
-char read_ragged_rows(const std::filesystem::path& file, const std::function<void(RaggedRow, std::size_t)>& on_row);
+char read_ragged_rows(const std::filesystem::path& file, const TableOptions& options,
+                      const std::function<void(RaggedRow, std::size_t)>& on_row);
 
 }  // namespace tally

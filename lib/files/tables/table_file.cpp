@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include "files/tables/cell_formats.hpp"
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/number_text.hpp"
 #include "files/tables/product_name.hpp"
 #include "files/tables/row_order.hpp"
@@ -16,9 +17,11 @@
 namespace tally {
 namespace {
 
-RowTexts open_row_texts(const std::filesystem::path& file, const std::shared_ptr<FileBytes>& bytes) {
+RowTexts open_row_texts(const std::filesystem::path& file, const std::shared_ptr<FileBytes>& bytes, const TableOptions& options) {
   try {
-    return bytes ? RowTexts(bytes) : RowTexts(file);
+    return RowTexts(open_table_bytes(file, options, bytes));
+  } catch (const InputError&) {
+    throw;
   } catch (const TextFileError& error) {
     const std::string why = error.what();
     throw InputError(InputProblem::unreadable, file.string(), 0,
@@ -54,7 +57,7 @@ std::string missing_column_text(std::string_view name, const std::vector<std::st
 
 TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& table_options,
                      const std::shared_ptr<FileBytes>& bytes)
-    : name_(file.string()), options_(table_options), kind_(kind), rows_(open_row_texts(file, bytes)) {
+    : name_(file.string()), options_(table_options), kind_(kind), rows_(open_row_texts(file, bytes, table_options)) {
   try {
     layout_ = layout_of(rows_, kind, table_options, name_);
     time_parser_ = RowTime(row_time_settings_of(layout_, kind, table_options));
@@ -103,8 +106,25 @@ void TableFile::expect_order(bool allow_ties, bool allow_unsorted) {
 void TableFile::expect_one_symbol() { one_symbol_ = symbol_column_ && options_.symbol.empty(); }
 
 void TableFile::assign_column_name(std::size_t column, const char* name) {
+  const std::string note = std::string(name) + " read from column ";
+  if (const auto other = layout_.column(name)) {
+    layout_.names[*other] = layout_.written[*other] + '*';
+    std::erase(notes_, note + layout_.written[*other]);
+  }
   layout_.names[column] = name;
-  add_note(std::string(name) + " read from column " + layout_.written[column]);
+  add_note(note + layout_.written[column]);
+}
+
+std::vector<std::vector<std::string>> TableFile::cells_by_column(std::size_t bytes) {
+  rows_.hold(bytes);
+  std::vector<std::vector<std::string>> columns(layout_.names.size());
+  RowCells cells(layout_.separator);
+  for (std::size_t row = first_buffered_row_; row < rows_.held(); ++row) {
+    if (!cells.split(rows_.held(row)) || std::ranges::equal(cells, layout_.written)) continue;
+    for (std::size_t i = 0; i < columns.size(); ++i) columns[i].emplace_back(i < cells.size() ? cells[i] : "");
+    if (columns.size() * columns.front().size() > bytes) break;  // short rows under a wide header
+  }
+  return columns;
 }
 
 void TableFile::fail(InputProblem problem, const std::string& text) const { throw InputError(problem, name_, line(), text); }

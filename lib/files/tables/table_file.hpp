@@ -57,7 +57,7 @@ class TableFile {
   void allow_short_rows(std::size_t last_required) { width_min_ = last_required + 1; }
   void expect_one_symbol();  // several symbols are an error unless --symbol selects one
   void sort_by_time();       // loads the whole file, e.g. a statement that is grouped by symbol
-  // Assigns a standard name to a column that the caller has identified by its content.
+  // Assigns a standard name to a column that the caller has identified by its content. Any other column loses that name.
   void assign_column_name(std::size_t column, const char* name);
 
   bool next();  // advances to the next row, or returns false at the end
@@ -105,6 +105,8 @@ class TableFile {
   // skipped.
   bool skip_if_not_data();
 
+  const std::string& file_name() const { return name_; }
+  std::vector<std::string> cells() const { return {cells_.begin(), cells_.end()}; }
   std::size_t line() const { return started_ ? rows_.line() : layout_.header_line; }
   // Throws InputError with the current line.
   [[noreturn]] void fail(InputProblem problem, const std::string& text) const;
@@ -118,6 +120,8 @@ class TableFile {
     for (std::size_t i = first_buffered_row_; i < rows_.held() && i - first_buffered_row_ < rows_max; ++i)
       if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) visit(cells);
   }
+  // The cells of each column in the rows of the first `bytes`, without consuming them. Short rows count as empty.
+  std::vector<std::vector<std::string>> cells_by_column(std::size_t bytes);
   // True if the cell in `column` is already known to begin with a digit in every row that look_ahead() visits.
   bool begins_with_digits(std::size_t column) const {
     return layout_.time && regular_.end == rows_.held() && regular_.numeric[column];

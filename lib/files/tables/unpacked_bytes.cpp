@@ -1,4 +1,5 @@
-// Reads a file chunk by chunk, and decompresses it if it is gzip, zstd or zip.
+// Reads a file chunk by chunk, and decompresses it if it is gzip, zstd or zip. A workbook, which is a zip archive too,
+// is converted to CSV.
 #include "files/tables/unpacked_bytes.hpp"
 
 #include <zlib.h>
@@ -12,6 +13,7 @@
 #include <utility>
 
 #include "files/tables/file_bytes.hpp"
+#include "files/tables/workbook.hpp"
 #include "files/text_lines.hpp"
 
 namespace tally {
@@ -31,13 +33,6 @@ class UnpackedBytes::Unpacker {
   [[noreturn]] void throw_file_error(const std::string& why) const {
     throw TextFileError(file_->path().filename().string() + " " + why);
   }
-
- protected:
-  void read() {
-    unread_ = {raw_.data(), at_end_ ? 0 : file_->read(offset_, raw_)};
-    offset_ += unread_.size();
-    at_end_ = unread_.size() < raw_.size();
-  }
   [[noreturn]] void throw_corrupt(const std::string& why) const { throw_file_error("is corrupt: " + why); }
 
   // Reads `size` bytes at offset `at`, or fewer if the file ends.
@@ -49,6 +44,13 @@ class UnpackedBytes::Unpacker {
   std::uint64_t file_size() const {
     if (!file_->size()) throw_file_error("is a zip archive and cannot be read from a pipe. Extract it first");
     return *file_->size();
+  }
+
+ protected:
+  void read() {
+    unread_ = {raw_.data(), at_end_ ? 0 : file_->read(offset_, raw_)};
+    offset_ += unread_.size();
+    at_end_ = unread_.size() < raw_.size();
   }
   void seek(std::uint64_t at) {
     offset_ = at;
@@ -179,14 +181,43 @@ std::uint32_t zip_integer_at(std::string_view bytes, std::size_t at, std::size_t
   return value;
 }
 
-// Reads the only file in a zip archive, which it locates through the central directory.
+struct ZipEntry {
+  std::string name;
+  std::uint32_t at = 0, size = 0, unpacked_size = 0, checksum = 0, method = 0;
+  bool encrypted = false;
+};
+
+// The files in the central directory.
+std::vector<ZipEntry> zip_entries(Unpacker& archive) {
+  const std::uint64_t size = archive.file_size();
+  const std::size_t tail_size = std::min<std::uint64_t>(size, 65'557);  // a comment may follow the directory
+  const std::string tail = archive.bytes_at(size - tail_size, tail_size);
+  const std::size_t end = tail.rfind("PK\x05\x06");
+  if (end == std::string::npos) archive.throw_corrupt("the zip directory is missing, so the file is probably truncated");
+  const std::string directory =
+      archive.bytes_at(zip_integer_at(tail, end + 16, 4), std::min<std::uint32_t>(zip_integer_at(tail, end + 12, 4), 1 << 20));
+  std::vector<ZipEntry> entries;
+  for (std::size_t at = 0; at < directory.size() && directory.compare(at, 4, "PK\x01\x02") == 0;) {
+    const auto field = [&](std::size_t offset, std::size_t bytes) { return zip_integer_at(directory, at + offset, bytes); };
+    std::string name = directory.substr(std::min(at + 46, directory.size()), field(28, 2));
+    if (!name.ends_with('/') && !name.starts_with("__MACOSX/"))
+      entries.push_back(
+          {std::move(name), field(42, 4), field(20, 4), field(24, 4), field(16, 4), field(10, 2), (field(8, 2) & 1) != 0});
+    at += 46 + field(28, 2) + field(30, 2) + field(32, 2);
+  }
+  return entries;
+}
+
+// Reads one file of a zip archive.
 class Zip final : public Unpacker {
  public:
-  explicit Zip(Unpacker&& opened) : Unpacker(std::move(opened)) {
-    find_entry();
+  Zip(Unpacker&& opened, ZipEntry entry) : Unpacker(std::move(opened)), entry_(std::move(entry)), ended_(entry_.size == 0) {
+    if (entry_.encrypted) throw_file_error("is a password-protected zip archive. Extract it first");
+    if (entry_.method != 0 && entry_.method != Z_DEFLATED)
+      throw_file_error("is a zip archive with an unsupported compression method. Extract it first");
     const std::string head = bytes_at(entry_.at, 30);
     if (!head.starts_with("PK\x03\x04")) throw_corrupt("the zip directory points to an invalid entry");
-    seek(entry_.at + 30 + zip_integer_at(head, 26, 2) + zip_integer_at(head, 28, 2));
+    seek(std::uint64_t{entry_.at} + 30 + zip_integer_at(head, 26, 2) + zip_integer_at(head, 28, 2));
   }
 
   std::string_view more() override {
@@ -194,7 +225,7 @@ class Zip final : public Unpacker {
     while (chunk.empty() && !ended_) {
       if (unread_.empty()) read();
       if (unread_.empty()) throw_corrupt("the file is truncated");
-      chunk = entry_.stored ? stored() : inflated();
+      chunk = entry_.method == 0 ? stored() : inflated();
       checksum_ = crc32(checksum_, reinterpret_cast<const Bytef*>(chunk.data()), static_cast<uInt>(chunk.size()));
       if (ended_ && checksum_ != entry_.checksum) throw_corrupt("checksum mismatch");
     }
@@ -202,12 +233,6 @@ class Zip final : public Unpacker {
   }
 
  private:
-  struct Entry {
-    std::uint64_t at = 0;
-    std::uint32_t size = 0, checksum = 0;
-    bool stored = false;
-  };
-
   std::string_view stored() {
     const std::string_view chunk = unread_.substr(0, entry_.size - stored_bytes_read_);
     unread_ = {};
@@ -221,43 +246,58 @@ class Zip final : public Unpacker {
     return *unpacked;
   }
 
-  void find_entry() {
-    const std::uint64_t size = file_size();
-    const std::size_t tail_size = std::min<std::uint64_t>(size, 65'557);  // a comment may follow the directory
-    const std::string tail = bytes_at(size - tail_size, tail_size);
-    const std::size_t end = tail.rfind("PK\x05\x06");
-    if (end == std::string::npos) throw_corrupt("the zip directory is missing, so the file is probably truncated");
-    const std::string directory =
-        bytes_at(zip_integer_at(tail, end + 16, 4), std::min<std::uint32_t>(zip_integer_at(tail, end + 12, 4), 1 << 20));
-    std::size_t files = 0;
-    for (std::size_t at = 0; directory.compare(at, 4, "PK\x01\x02") == 0;) {
-      const std::uint32_t name_size = zip_integer_at(directory, at + 28, 2);
-      const std::string_view name = std::string_view(directory).substr(std::min(at + 46, directory.size()), name_size);
-      if (name == "[Content_Types].xml" || name == "content.xml" || name == "Index/Document.iwa")
-        throw_file_error("is a spreadsheet workbook. Export the sheet as CSV");
-      if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) select_entry(directory, at);
-      at += 46 + name_size + zip_integer_at(directory, at + 30, 2) + zip_integer_at(directory, at + 32, 2);
-      if (at >= directory.size()) break;
-    }
-    if (files != 1)
-      throw_file_error("is a zip archive with " + std::to_string(files) + " files. Extract it and specify one file");
-  }
-  void select_entry(std::string_view directory, std::size_t at) {
-    const std::uint32_t method = zip_integer_at(directory, at + 10, 2);
-    if ((zip_integer_at(directory, at + 8, 2) & 1) != 0)
-      throw_file_error("is a password-protected zip archive. Extract it first");
-    if (method != 0 && method != 8) throw_file_error("is a zip archive with an unsupported compression method. Extract it first");
-    entry_ = {zip_integer_at(directory, at + 42, 4), zip_integer_at(directory, at + 20, 4), zip_integer_at(directory, at + 16, 4),
-              method == 0};
-    ended_ = entry_.size == 0;
-  }
-
   Inflater inflater_{-MAX_WBITS};
-  Entry entry_;
+  ZipEntry entry_;
   std::uint32_t stored_bytes_read_ = 0;
   uLong checksum_ = crc32(0, nullptr, 0);
   bool ended_ = false;
 };
+
+class Workbook final : public Unpacker {
+ public:
+  Workbook(Unpacker&& opened, const std::vector<ZipEntry>& entries) : Unpacker(std::move(opened)) {
+    csv_ = sheet_as_csv(file_->path(), file_->sheets, [&](const std::string& name) {
+      const auto entry = std::ranges::find(entries, name, &ZipEntry::name);
+      return entry == entries.end() ? std::string() : unpack(*entry);
+    });
+    unread_ = csv_;
+  }
+
+  std::string_view more() override {
+    const std::string_view chunk = unread_.substr(0, inflate_chunk_bytes);
+    unread_.remove_prefix(chunk.size());
+    return chunk;
+  }
+
+ private:
+  std::string unpack(const ZipEntry& entry) {
+    if (entry.unpacked_size > bytes_left_) throw_file_error(workbook_too_large_text());
+    bytes_left_ -= entry.unpacked_size;
+    std::string part;
+    part.reserve(entry.unpacked_size);
+    Zip zip(Unpacker(file_), entry);
+    for (std::string_view chunk = zip.more(); !chunk.empty(); chunk = zip.more()) {
+      if (part.size() + chunk.size() > entry.unpacked_size) throw_corrupt("a part is larger than the zip directory states");
+      part += chunk;
+    }
+    return part;
+  }
+
+  std::size_t bytes_left_ = workbook_bytes_max;
+  std::string csv_;
+};
+
+std::unique_ptr<Unpacker> open_zip(Unpacker&& archive) {
+  const std::vector<ZipEntry> entries = zip_entries(archive);
+  const auto has = [&](std::string_view name) { return std::ranges::count(entries, name, &ZipEntry::name) > 0; };
+  if (has(workbook_part)) return std::make_unique<Workbook>(std::move(archive), entries);
+  if (has("[Content_Types].xml") || has("content.xml") || has("Index/Document.iwa"))
+    archive.throw_file_error("is a document or workbook, but not an .xlsx file. Export the sheet as CSV, or save it as .xlsx");
+  if (entries.size() != 1)
+    archive.throw_file_error("is a zip archive with " + std::to_string(entries.size()) +
+                             " files. Extract it and specify one file");
+  return std::make_unique<Zip>(std::move(archive), entries.front());
+}
 
 }  // namespace
 
@@ -269,7 +309,7 @@ UnpackedBytes::UnpackedBytes(const std::shared_ptr<FileBytes>& file) : unpacker_
   else if (unpacker_->begins_with("\x28\xB5\x2F\xFD"))
     unpacker_ = std::make_unique<Zstd>(std::move(*unpacker_));
   else if (unpacker_->begins_with("PK\x03\x04"))
-    unpacker_ = std::make_unique<Zip>(std::move(*unpacker_));
+    unpacker_ = open_zip(std::move(*unpacker_));
 }
 UnpackedBytes::~UnpackedBytes() = default;
 UnpackedBytes::UnpackedBytes(UnpackedBytes&&) noexcept = default;

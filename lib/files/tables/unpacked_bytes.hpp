@@ -1,4 +1,5 @@
-// A file reader that decompresses gzip, zstd and zip, detected by their magic bytes. A zip archive must contain exactly one file.
+// A file reader that decompresses gzip, zstd and zip, detected by their magic bytes. A zip archive must contain exactly one file,
+// unless it is an .xlsx workbook. Its sheet is then returned as CSV (workbook.hpp).
 #pragma once
 
 #include <filesystem>
