@@ -28,6 +28,7 @@
 #include "files/staged_file.hpp"
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
+#include "app/commands/table_dialog.hpp"
 #include "app/exit_code.hpp"
 #include "messages/hex.hpp"
 #include "messages/money_text.hpp"
@@ -199,6 +200,10 @@ Config config_of_account(const Asked& asked, PriceFiles& prices) {
 
 // Follows the result.
 void print_assumptions(const Asked& asked, const Config& config, const OutputDirectory& directory) {
+  if (!asked.json && !config.plan_file.empty()) {
+    print_table_reading(config.plan_reading, std::cout);
+    std::cout << "Weights: " << plan_parts_text(config.plans.front().plan) << ".\n";
+  }
   if (asked.config || asked.json) return;
   std::cout << assumptions_text(config) << "\nTo change any setting, edit the configuration and run: tally backtest --config "
             << asked.write_config.value_or(directory.path() / "config.yaml").string() << unsaved_options(asked) << '\n';

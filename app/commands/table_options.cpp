@@ -6,13 +6,22 @@
 #include <mutex>
 #include <set>
 
+#include "files/tables/column_mapping.hpp"
+
 namespace tally {
+
+void add_column_options(Command command, TableOptions& options, const std::string& columns_help) {
+  command.add_option("--columns", options.columns, columns_help);
+  command.add_repeated_option(
+      "--sheet", [&options](const std::string& sheet) { add_to_mapping(options.columns, "sheet", sheet); },
+      "Sheet to read from an .xlsx workbook that has several. Repeat it for several workbooks");
+}
 
 void add_table_options(Command command, TableOptions& options) {
   Command group = command.add_option_group("Input file options");
-  group.add_option("--columns", options.columns,
-                   "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
-                   "time,open,high,low,close");
+  add_column_options(group, options,
+                     "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
+                     "time,open,high,low,close");
   group.add_option("--time", options.time, "Whether the day or the month comes first in dates such as 02/01/2024")
       .one_of({"day-first", "month-first"});
   group.add_option("--file-zone", options.file_zone,

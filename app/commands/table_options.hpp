@@ -9,4 +9,7 @@ namespace tally {
 // Assumptions that are made while the file is read are printed to standard error.
 void add_table_options(Command command, TableOptions& options);
 
+// Only --columns and --sheet, for a table without times.
+void add_column_options(Command command, TableOptions& options, const std::string& columns_help);
+
 }  // namespace tally

@@ -19,6 +19,16 @@ std::string assumed_sizes_text(const Config& config) {
 
 }  // namespace
 
+std::string plan_parts_text(const InvestmentPlan& plan) {
+  std::string text;
+  for (const PlanPart& part : plan.parts) {
+    text += (text.empty() ? "" : ", ") + exact_percent(part.weight);
+    if (!part.is_held()) text.append(" ").append(part.source.text()).append(" in");
+    for (const ProductId product : part.products) text.append(" ").append(product.text());
+  }
+  return text;
+}
+
 std::string assumptions_text(const Config& config) {
   const Profile& profile = config.profile;
   Money capital;

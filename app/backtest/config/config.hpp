@@ -16,6 +16,7 @@
 #include "strategy/engine/advice_book.hpp"
 #include "app/backtest/config/config_broker.hpp"
 #include "app/backtest/sweeps/ranges.hpp"
+#include "files/tables/table_reading.hpp"
 #include "files/bar_rows.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "files/facts/price_history.hpp"
@@ -228,6 +229,7 @@ struct Config {
   std::vector<std::string> notes{};                  // warnings about the configuration
   std::vector<FollowedPlan> plans{};
   std::filesystem::path plan_file{};  // empty if no plan comes from a file of its own
+  TableReading plan_reading{};
   PlanCalendar calendar{};
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown

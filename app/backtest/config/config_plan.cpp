@@ -34,7 +34,16 @@ PlanFile read_named_plan(YamlSection& top, Config& config) {
     return plan;
   }
   config.plan_file = file_beside(config, top.value<std::string>("plan"));
-  return read_plan_file(config.plan_file);
+  PlanTableOptions options;
+  top.optional("planColumns", options.table.columns);
+  options.is_source = [&](const std::string& name) {
+    const auto is_named = [&](const StrategyChoice& choice) { return choice.source().text() == name; };
+    if (!config.signal_files.empty()) return true;
+    return config.account ? std::ranges::any_of(config.strategies, is_named) : !config.strategies.empty();
+  };
+  PlanFile plan = read_plan_file(config.plan_file, options);
+  config.plan_reading = plan.reading;
+  return plan;
 }
 
 // Empty if the backtest can trade the product for this part.

@@ -317,6 +317,11 @@ std::vector<BarsArgument> bars_for_plan(const std::vector<BarsArgument>& bars, c
 }
 
 // --strategy serves the source of its name, or the plan's only one. A strategy may read products that the plan does not trade.
+std::string plan_keys_text(const fs::path& folder, const fs::path& plan, const TableOptions& options) {
+  return "plan: " + quoted_path_from(folder, plan) + '\n' +
+         (options.columns.empty() ? "" : "planColumns: " + quoted(options.columns) + '\n');
+}
+
 std::string plan_strategies_text(const fs::path& plan, const std::map<std::string, std::vector<std::string>>& sources,
                                  const std::string& strategy, const std::vector<BarsArgument>& bars, const fs::path& folder,
                                  const DefaultSettings& settings) {
@@ -364,8 +369,11 @@ std::string plan_config_text(const std::vector<std::string>& arguments, const st
                              const TableOptions& table_options, const fs::path& folder, const DefaultSettings& settings,
                              PriceFiles* files) {
   const fs::path file = plan_file_named(settings.plan);
-  std::string trading = "plan: " + quoted_path_from(folder, file) + '\n' + plan_options_text(settings);
-  auto sources = products_by_source(read_plan_file(file));
+  std::string trading = plan_keys_text(folder, file, table_options) + plan_options_text(settings);
+  const auto is_source = [&](const std::string& name) {
+    return !strategy.empty() || !settings.signals.empty() || has_strategy_beside_plan(file, name);
+  };
+  auto sources = products_by_source(read_plan_file(file, {table_options, is_source}));
   std::vector<std::string> products;
   for (const auto& [source, its_products] : sources) products.insert(products.end(), its_products.begin(), its_products.end());
   if (products.empty()) refuse(file.string() + " has no part with a weight. Add one.");
@@ -409,10 +417,9 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
     return names;
   };
   std::error_code unreadable;
-  const std::string plan = settings.plan.empty() ? ""
-                           : fs::is_regular_file(settings.plan, unreadable)
-                               ? "plan: " + quoted_path_from(folder, settings.plan) + '\n'
-                               : "dataPlan: " + quoted(settings.plan) + '\n';
+  const std::string plan = settings.plan.empty()                            ? ""
+                           : fs::is_regular_file(settings.plan, unreadable) ? plan_keys_text(folder, settings.plan, table_options)
+                                                                            : "dataPlan: " + quoted(settings.plan) + '\n';
   const std::vector<BarsArgument> measured =
       measured_arguments(with_close_columns_listed(bars, products), table_options, ns_per_minute, settings, files);
   return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +

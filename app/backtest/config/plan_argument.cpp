@@ -45,10 +45,23 @@ std::filesystem::path plan_file_named(const std::string& named) {
                           "'. Pass a plan file, the example sixty_forty, or --data with the name of an account's plan.");
 }
 
-std::filesystem::path strategy_beside_plan(const std::filesystem::path& plan, const std::string& source) {
+namespace {
+
+std::optional<std::filesystem::path> find_strategy_beside_plan(const std::filesystem::path& plan, const std::string& source) {
   for (const std::filesystem::path& file :
        {plan.parent_path() / (source + ".yaml"), plan.parent_path() / (source + ".py"), bundled_example("strategies", source)})
     if (std::error_code unreadable; file != plan && std::filesystem::is_regular_file(file, unreadable)) return file;
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool has_strategy_beside_plan(const std::filesystem::path& plan, const std::string& source) {
+  return find_strategy_beside_plan(plan, source).has_value();
+}
+
+std::filesystem::path strategy_beside_plan(const std::filesystem::path& plan, const std::string& source) {
+  if (const auto file = find_strategy_beside_plan(plan, source)) return *file;
   throw CommandFailed(exit_usage, "the plan follows '" + source + "', but there is no such strategy. Put " + source +
                                       ".yaml beside the plan, or pass --strategy FILE or --signals " + source + "=FILE.");
 }

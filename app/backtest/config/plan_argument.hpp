@@ -16,6 +16,7 @@ std::filesystem::path plan_file_named(const std::string& named);
 
 // The strategy of a plan's source: SOURCE.yaml or SOURCE.py beside the plan, or else a bundled example.
 std::filesystem::path strategy_beside_plan(const std::filesystem::path& plan, const std::string& source);
+bool has_strategy_beside_plan(const std::filesystem::path& plan, const std::string& source);
 
 // The products of each source, in the plan's order. Held products have an empty source.
 std::map<std::string, std::vector<std::string>> products_by_source(const InvestmentPlan& plan);

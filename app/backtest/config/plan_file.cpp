@@ -57,6 +57,15 @@ PlanPart read_plan_part(YamlSection& section) {
   return part;
 }
 
+PlanFile plan_of_table(const std::filesystem::path& file, PlanTableOptions options, TableAnswers answer) {
+  for (;;) try {
+      PlanTableParts table = read_plan_table(file, options);
+      return {{{}, std::move(table.parts)}, {}, std::move(table.reading)};
+    } catch (const UnclearTable& unclear) {
+      if (!answer || !answer(unclear, file, options.table)) throw;
+    }
+}
+
 std::string plan_name_scalar(const auto& id) { return YAML::Dump(YAML::Node(std::string(id.text()))); }
 
 void write_plan_part(const PlanPart& part, std::ostream& out) {
@@ -104,11 +113,12 @@ PlanFile read_plan(YamlSection& section) {
   return plan;
 }
 
-PlanFile read_plan_file(const std::filesystem::path& file) try {
+PlanFile read_plan_file(const std::filesystem::path& file, PlanTableOptions options, TableAnswers answer) try {
   const std::string bytes = yaml_text_of(file);
   std::optional<TemporaryUpload> piped;  // a pipe can be read only once
   const std::filesystem::path readable = std::filesystem::is_regular_file(file) ? file : piped.emplace(bytes).path();
-  if (!lists_plan_parts(TextLines(readable).read_all(yaml_bytes_max), file)) return {{{}, read_plan_table(readable)}};
+  if (bytes.starts_with("PK\x03\x04") || !lists_plan_parts(TextLines(readable).read_all(yaml_bytes_max), file))
+    return plan_of_table(readable, std::move(options), answer);
   const YAML::Node root = yaml_root(bytes, file.string());
   if (!root.IsMap()) throw ProfileError(file.string() + ": the key `parts` is missing. Write `parts:` above the list");
   YamlSection top(file.string(), "", root);

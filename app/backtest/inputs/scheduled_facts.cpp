@@ -225,7 +225,7 @@ std::string shared_columns_of(const std::string& columns) {
   std::string shared;
   const ColumnMapping mapping(columns);
   for (const auto& [key, value] : mapping.by_name)
-    if (key == "decimal" || key == "dividends") shared.append(shared.empty() ? "" : ",").append(key).append("=").append(value);
+    if (key == "decimal" || key == "dividends" || key == "sheet") add_to_mapping(shared, key, value);
   return shared;
 }
 

@@ -286,7 +286,7 @@ std::size_t estimated_bars_of(const Config& config) {
       count += bars.made ? bars.made->size() : bars.held ? bars.held->size() : bars.count;
       continue;
     }
-    TextLines lines(bars.file);
+    TextLines lines(open_table_bytes(bars.file, bars.words));
     for (std::string_view line; lines.next(line);) ++count;
     --count;  // the header
   }

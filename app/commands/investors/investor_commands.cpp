@@ -3,6 +3,7 @@
 #include "app/commands/investors/investor_close.hpp"
 #include "app/commands/investors/investor_names.hpp"
 #include "app/commands/investors/opening_import.hpp"
+#include "app/commands/investors/payer_command.hpp"
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
 #include "app/commands/typed_yes.hpp"
@@ -160,6 +161,7 @@ void add_investor_commands(Command app, CommandLine& line) {
   add_investor_close_command(group, line);
   add_ceiling(group, line);
   add_investor_name_command(group, line);
+  add_investor_payer_command(group, line);
   add_statement_command(group, "tally investor statement", line);
   add_statement_command(app, "tally statement", line);
 }

@@ -3,6 +3,7 @@
 
 #include "actors/treasury/bookings/opening_balances.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/table_dialog.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "files/lots/opening_file.hpp"
@@ -13,6 +14,7 @@ namespace tally {
 namespace {
 
 void print_opening_preview(const OpeningPreview& preview) {
+  print_table_reading(preview.reading, std::cout);
   const auto shown = [&](Money amount) { return money_text(amount, preview.minimum_unit); };
   Table investors({{"INVESTOR"}, {"EQUITY " + preview.currency, true}, {"HIGH-WATER MARK", true}});
   Table holdings({{"INVESTOR"},
@@ -51,19 +53,31 @@ void print_opening_preview(const OpeningPreview& preview) {
   for (const std::string& question : preview.questions) std::cout << "Warning: " << question << ".\n";
 }
 
+// Releases the data directory while it asks.
+OpeningFile opening_file_with_answers(const CommandLine& line, OpeningImport options, std::unique_ptr<NodeAccess>& node) {
+  for (;;) try {
+      node = open_node(line.where);
+      return read_opening_file(options.table, options.format,
+                               opening_account_of(account_books(*node->journal(), node->account(), {})));
+    } catch (const UnclearTable& unclear) {
+      node.reset();
+      if (!ask_about_table(unclear, options.table, options.format)) throw;
+    }
+}
+
 }  // namespace
 
 void import_opening_balances(const CommandLine& line, const OpeningImport& options) {
-  auto node = open_node(line.where);
+  std::unique_ptr<NodeAccess> node;
+  OpeningFile file = opening_file_with_answers(line, options, node);
   const DataDirectory data = data_directory(line.where);
-  OpeningFile file =
-      read_opening_file(options.table, options.format, opening_account_of(account_books(*node->journal(), node->account(), {})));
   if (options.prepare) options.prepare(file.rows);
   // If the caller fetched the broker's holdings, the node cannot repeat the comparison, so it is told to allow a difference.
   const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), file.rows,
                                options.allow_difference || options.broker.has_value()};
   OpeningPreview preview = preview_opening(*node, data, command, line.producer(), options.broker);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  preview.reading = file.reading;
   if (!line.json && !preview.repeated) print_opening_preview(preview);
   if (options.dry_run) {
     if (line.json) return print_json(state_json(preview));

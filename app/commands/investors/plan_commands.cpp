@@ -9,8 +9,11 @@
 #include "app/commands/investors/plan_weights_text.hpp"
 #include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/listing.hpp"
+#include "app/commands/table_dialog.hpp"
+#include "app/commands/table_options.hpp"
 #include "messages/json_codec.hpp"
 #include "node/operations/answers/copied_plan.hpp"
+#include "node/operations/answers/plan_sources.hpp"
 #include "node/views/plan_rows.hpp"
 #include "node/views/statement.hpp"
 
@@ -20,6 +23,7 @@ namespace {
 struct PlanOptions {
   std::string name, like, key;
   std::filesystem::path file;
+  TableOptions format;
   bool waits = false, yaml = false;
   bool reinvest = false, never = false, yes = false, dry_run = false;
 };
@@ -31,7 +35,7 @@ std::string abridged_ids(const auto& ids) {
   return abridged_names(names);
 }
 
-void print_plan_parts(const InvestmentPlan& plan) {
+void print_plan_table(const InvestmentPlan& plan) {
   Table table({{"SOURCE"}, {"PRODUCTS"}, {"SLOTS", true}, {"WEIGHT", true}, {"RISK", true}, {"LEVERAGE", true}});
   Ratio cash = Ratio::whole(1);
   for (const PlanPart& part : plan.parts) {
@@ -42,14 +46,18 @@ void print_plan_parts(const InvestmentPlan& plan) {
   }
   if (cash > Ratio{}) table.row({"(cash)", "", "", cash.text(), "", ""});
   table.print(std::cout, on_terminal());
+}
+
+void print_plan_parts(const InvestmentPlan& plan) {
+  print_plan_table(plan);
   const auto held = std::ranges::count_if(plan.parts, &PlanPart::is_held);
   if (held < std::ssize(plan.parts))
     std::cout << (plan.waits_for_signal ? "New money waits for the next signal.\n" : "New money joins open positions.\n");
   if (held > 0) std::cout << "Held parts are bought without a signal.\n";
 }
 
-PlanFile plan_from_option(const std::filesystem::path& file) try {
-  return read_plan_file(file);
+PlanFile plan_from_option(const CommandLine& line, const PlanOptions& options) try {
+  return read_plan_file(options.file, {options.format, signal_source_test(line.where)}, ask_about_table);
 } catch (const PlanWeightError& error) {
   throw CommandFailed(exit_denied, std::string("denied PLAN_INVALID: ") + error.what());
 } catch (const ProfileError& error) {
@@ -64,7 +72,7 @@ std::optional<bool> reinvestment_in_force(const CommandLine& line, PlanId plan) 
 void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction action) {
   if (action != PlanAction::remove && options.like.empty() == options.file.empty())
     throw CommandFailed(exit_usage, "pass either --like INVESTOR or --file FILE.");
-  PlanFile plan = options.file.empty() ? PlanFile{} : plan_from_option(options.file);
+  PlanFile plan = options.file.empty() ? PlanFile{} : plan_from_option(line, options);
   if (options.reinvest) plan.reinvest = true;
   plan.name = parsed<PlanId>(options.name, "NAME");
   plan.waits_for_signal = plan.waits_for_signal || options.waits;
@@ -74,6 +82,10 @@ void submit_plan(const CommandLine& line, const PlanOptions& options, PlanAction
     command.plan = copied_plan(trial, command, parsed<InvestorId>(options.like, "--like"),
                                options.waits ? std::optional(true) : std::nullopt);
     if (!line.json) print_plan_parts(command.plan);
+  }
+  if (!line.json && !options.file.empty()) {
+    print_table_reading(plan.reading, std::cout);
+    print_plan_table(plan);
   }
   if (!plan.reinvest || reinvestment_in_force(line, plan.name) == plan.reinvest) return submit_and_print(line, command);
   submit_and_print(line, command);
@@ -159,8 +171,9 @@ void add_plan_commands(Command app, CommandLine& line) {
       command.add_investor_option("--like", options->like,
                                   "Copy this investor's active subscriptions and groups, weighted by their present equity");
       command.add_option("--file", options->file,
-                         "CSV table of product and weight, or a YAML or JSON file such as `parts: [{source: trend, product: SPY, "
-                         "weight: 0.6}]`");
+                         "CSV or .xlsx table of product and weight, or a YAML or JSON file such as `parts: [{source: trend, "
+                         "product: SPY, weight: 0.6}]`");
+      add_column_options(command, options->format, "The table's columns, e.g. weight=Target,product=Ticker");
       command.add_flag("--wait-for-signal", options->waits,
                        "New money waits for the next signal, instead of joining open positions");
       command.add_flag("--reinvest", options->reinvest, "Invest dividends and interest like deposits, as `reinvest: true` does");

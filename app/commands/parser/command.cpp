@@ -336,6 +336,13 @@ Option Command::add_flag(const std::string& names, bool& value, const std::strin
   return app_ ? Option(*app_->add_flag(names, value, what)) : Option();
 }
 
+Option Command::add_repeated_option(const std::string& names, std::function<void(const std::string&)> take,
+                                    const std::string& what) {
+  if (!app_) return {};
+  const auto take_all = [take = std::move(take)](const Words& values) { std::ranges::for_each(values, take); };
+  return Option(*app_->add_option_function<Words>(names, take_all, what)->allow_extra_args(false)->check(refuse_empty));
+}
+
 Option Command::add_investor_option(const std::string& names, std::string& value, const std::string& what) {
   if (app_) details_->investor_options[app_][names] = &value;
   return add_option(names, value, what);

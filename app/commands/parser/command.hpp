@@ -62,6 +62,8 @@ class Command {
   Option add_option(const std::string& names, T& value, const std::string& what);
   // An option that takes an investor's id or name. INVESTOR and --investor always do.
   Option add_investor_option(const std::string& names, std::string& value, const std::string& what);
+  // An option that may be repeated. `take` gets each value, after the options that were added earlier have theirs.
+  Option add_repeated_option(const std::string& names, std::function<void(const std::string&)> take, const std::string& what);
   Option add_flag(const std::string& names, bool& value, const std::string& what);
 
   // Sets the function that runs after the whole command line is parsed.

@@ -489,14 +489,19 @@ export interface DepositTable {
   total: Decimal;
   booked: boolean;
   transfer: Whole;
+  reading: TableReading;
+  payers: PayerAnswer[];
 }
 
 export interface DepositsToBook {
-  csv: string;
+  csv?: string;
   dry_run?: boolean;
   another?: boolean;
   keep_cash?: boolean;
   day_first?: boolean;
+  base64?: string;
+  answers?: TableAnswer[];
+  payers?: PayerAnswer[];
 }
 
 export interface DestinationTest {
@@ -1164,6 +1169,7 @@ export interface OpeningPreview {
   booked: boolean;
   transfer: Whole;
   questions: string[];
+  reading: TableReading;
 }
 
 export interface OpeningTable {
@@ -1171,6 +1177,9 @@ export interface OpeningTable {
   csv?: string;
   dry_run?: boolean;
   allow_difference?: boolean;
+  base64?: string;
+  answers?: TableAnswer[];
+  day_first?: boolean;
 }
 
 export interface OrderResolution {
@@ -1236,6 +1245,11 @@ export interface PartWeight {
   reserved: ActualWeight;
   with_reserve?: Decimal;
   drift?: Decimal;
+}
+
+export interface PayerAnswer {
+  payer: string;
+  investor?: string;
 }
 
 export interface PaymentInstructions {
@@ -1385,11 +1399,14 @@ export interface PlanRow {
 }
 
 export interface PlanTable {
-  csv: string;
+  csv?: string;
+  base64?: string;
+  answers?: TableAnswer[];
 }
 
 export interface PlanTableParts {
   parts: PlanPart[];
+  reading: TableReading;
 }
 
 export interface PlanWeights {
@@ -1468,6 +1485,7 @@ export interface PreviewedDeposit {
   date: string;
   reference: string;
   repeated: boolean;
+  payer: string;
 }
 
 export interface PreviewedGain {
@@ -1784,6 +1802,12 @@ export interface SignalRow {
   cause: string;
 }
 
+export interface SkippedRow {
+  line: number;
+  text: string;
+  reason: string;
+}
+
 export interface SourceExposure {
   source: string;
   open_positions: number;
@@ -2025,6 +2049,16 @@ export interface SwitchAsked {
   running: boolean;
 }
 
+export interface TableAnswer {
+  name: string;
+  choice: string;
+}
+
+export interface TableReading {
+  columns: UsedColumn[];
+  skipped: SkippedRow[];
+}
+
 export interface TestedStrategy {
   account: string;
   strategy: string;
@@ -2135,6 +2169,11 @@ export type TransferStatus = "announced" | "requested" | "approved" | "collected
 export interface UnsentPayout {
   transfer: Whole;
   amount: Decimal;
+}
+
+export interface UsedColumn {
+  name: string;
+  heading: string;
 }
 
 export interface UserChange {

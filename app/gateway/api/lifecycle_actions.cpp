@@ -1,19 +1,16 @@
 // Endpoints for new investors, opening balances, tables of deposits and closing an investor.
 #include "files/lots/opening_file.hpp"
-#include "files/tables/input_error.hpp"
 #include "app/gateway/api/action.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
 #include "app/gateway/api/new_investor.hpp"
+#include "app/gateway/api/uploaded_table.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
-#include "app/gateway/wire/problem.hpp"
-#include "files/tables/cell_formats.hpp"
 #include "node/operations/answers/account_trial.hpp"
 #include "node/operations/answers/deposit_table.hpp"
 #include "node/operations/answers/investor_closing.hpp"
 #include "node/operations/answers/opening_preview.hpp"
-#include "node/account/bundle/upload_limits.hpp"
 #include "node/operations/answers/investor_ids.hpp"
 
 namespace tally {
@@ -26,17 +23,23 @@ struct OpeningTable {
   std::optional<std::string> csv;          // instead of `rows`: the text of a file for `tally investor import`
   std::optional<bool> dry_run;
   std::optional<bool> allow_difference;
+  std::optional<std::string> base64;  // instead of `csv`: any file, such as a workbook
+  std::optional<std::vector<TableAnswer>> answers;
+  std::optional<bool> day_first;
 };
-BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, csv, dry_run, allow_difference))
+BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, csv, dry_run, allow_difference, base64, answers, day_first))
 
 struct DepositsToBook {
-  std::string csv;  // the text of a file for `tally investor deposit --file`
+  std::optional<std::string> csv;  // the text of a file for `tally investor deposit --file`
   std::optional<bool> dry_run;
   std::optional<bool> another;
   std::optional<bool> keep_cash;
   std::optional<bool> day_first;  // for dates such as 02/03/2026
+  std::optional<std::string> base64;
+  std::optional<std::vector<TableAnswer>> answers;
+  std::optional<std::vector<PayerAnswer>> payers;  // remembered unless it is a dry run
 };
-BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash, day_first))
+BOOST_DESCRIBE_STRUCT(DepositsToBook, (), (csv, dry_run, another, keep_cash, day_first, base64, answers, payers))
 
 struct InvestorToClose {
   std::string investor;
@@ -52,53 +55,41 @@ HttpAnswer deposit_table_response(RequestContext& context) {
   const auto body = parse_body<DepositsToBook>(context);
   const std::string account(account_from_path(context).text());
   auto command = lifecycle_command<RecordDeposits>(context, {{"message", "RecordDeposits"}, {"rows", boost::json::array()}});
-  const TemporaryUpload file(body.csv);
-  check_unpacked_size("the table", file.path());
-  TableOptions format;
-  if (body.day_first) format.time = *body.day_first ? "day-first" : "month-first";
-  DepositTable table;
-  try {
+  const auto payers = body.payers.value_or(std::vector<PayerAnswer>{});
+  DepositTable table = read_uploaded_table(body, [&](const std::filesystem::path& file, const TableOptions& options) {
     const auto preview_lock = acquire_preview_lock();
     AccountDryRun trial({context.data.path, {}, account});
-    table = preview_deposit_table(trial, file.path(), format,
-                                  {PaymentOrigin::person, body.another == true, body.keep_cash == true}, command);
-  } catch (const InputError& error) {
-    if (error.cause.ends_with(ambiguous_date_text))
-      throw OpenQuestion(uploaded_table_error(error),
-                         (mention(ActionKind::DAY_FIRST) + mention(ActionKind::MONTH_FIRST)).actions);
-    throw BadRequest(uploaded_table_error(error));
-  }
+    return preview_deposit_table(trial, file, options, payers,
+                                 {PaymentOrigin::person, body.another == true, body.keep_cash == true}, command);
+  });
   if (body.dry_run != true)
-    book_deposit_table(*access_running_node(context.data, account), command, "console:" + context.who.name, table);
+    book_deposit_table(*access_running_node(context.data, account), command, payers, "console:" + context.who.name, table);
   return json_response(table);
 }
 
-OpeningFile uploaded_opening_file(const RequestContext& context, const std::string& csv) {
+OpeningFile uploaded_opening_file(const RequestContext& context, const OpeningTable& table) {
   const Symbol account = account_from_path(context);
   context.mirrors.require_loaded(account);
   const OpeningAccount terms =
       context.mirrors.with(account, {}, [](AccountMirror& mirror) { return opening_account_of(mirror.books()); });
-  const TemporaryUpload file(csv);
-  check_unpacked_size("the table", file.path());
-  try {
-    return read_opening_file(file.path(), {}, terms);
-  } catch (const InputError& error) {
-    throw BadRequest(uploaded_table_error(error));
-  }
+  return read_uploaded_table(table, [&](const std::filesystem::path& file, const TableOptions& options) {
+    return read_opening_file(file, options, terms);
+  });
 }
 
 HttpAnswer opening_balances_response(RequestContext& context) {
   const auto table = parse_body<OpeningTable>(context);
-  if (table.rows.has_value() == table.csv.has_value()) throw BadRequest("$: specify either rows or csv");
+  if (table.rows.has_value() == (table.csv || table.base64)) throw BadRequest("$: specify either rows or csv");
   auto command = lifecycle_command<ImportBalances>(
       context, {{"message", "ImportBalances"}, {"rows", table.rows.value_or(boost::json::array())}});
-  const OpeningFile file = table.csv ? uploaded_opening_file(context, *table.csv) : OpeningFile{command.rows};
+  const OpeningFile file = table.rows ? OpeningFile{command.rows} : uploaded_opening_file(context, table);
   command.rows = file.rows;
   command.allow_difference = table.allow_difference.value_or(false);
   const auto node = access_running_node(context.data, std::string(account_from_path(context).text()));
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, context.data, command, producer);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  preview.reading = file.reading;
   const NoticeWriter writer = notice_writer(context.mirrors, node->account(), context.who);
   for (std::string& question : preview.questions) question = writer.text(question);
   if (table.dry_run.value_or(false)) return json_response(preview);

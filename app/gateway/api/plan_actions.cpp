@@ -4,10 +4,11 @@
 
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
+#include "app/gateway/api/uploaded_table.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "files/plans/plan_table.hpp"
-#include "node/account/bundle/upload_limits.hpp"
 #include "node/operations/answers/copied_plan.hpp"
+#include "node/operations/answers/plan_sources.hpp"
 
 namespace tally {
 namespace {
@@ -21,14 +22,11 @@ struct PlanLike {
 BOOST_DESCRIBE_STRUCT(PlanLike, (), (name, like, waits_for_signal, change))
 
 struct PlanTable {
-  std::string csv{};
+  std::optional<std::string> csv{};
+  std::optional<std::string> base64{};  // instead of `csv`: any file, such as a workbook
+  std::optional<std::vector<TableAnswer>> answers{};
 };
-BOOST_DESCRIBE_STRUCT(PlanTable, (), (csv))
-
-struct PlanTableParts {
-  std::vector<PlanPart> parts{};
-};
-BOOST_DESCRIBE_STRUCT(PlanTableParts, (), (parts))
+BOOST_DESCRIBE_STRUCT(PlanTable, (), (csv, base64, answers))
 
 struct RebalanceScope {
   std::optional<std::string> investor{};
@@ -55,12 +53,11 @@ HttpAnswer set_plan_like(RequestContext& context) {
   return json_response(submit_command(context, account_from_path(context), command));
 }
 
-HttpAnswer plan_table_response(RequestContext& context) try {
-  account_from_path(context);  // throws if there is none
-  const TemporaryUpload file(parse_body<PlanTable>(context).csv);
-  return json_response(PlanTableParts{read_plan_table(file.path())});
-} catch (const InputError& error) {
-  throw BadRequest(uploaded_table_error(error));
+HttpAnswer plan_table_response(RequestContext& context) {
+  const auto is_source = signal_source_test(requested_account(context));
+  return read_uploaded_table(parse_body<PlanTable>(context), [&](const std::filesystem::path& file, const TableOptions& options) {
+    return json_response(read_plan_table(file, {options, is_source}));
+  });
 }
 
 HttpAnswer preview_in_scope(RequestContext& context, const char* command) {

@@ -22,6 +22,8 @@ T value_of(const boost::json::value& value, const std::string& path) {
   } else if constexpr (std::same_as<T, std::string>) {
     if (!value.is_string()) throw BadRequest(path + ": expected a string");
     return std::string(value.get_string());
+  } else if constexpr (std::same_as<T, InvestorId>) {
+    return InvestorId(value_of<std::string>(value, path));
   } else if constexpr (Number<T>) {
     if (!value.is_int64() || value.get_int64() < 0 || value.get_int64() > INT32_MAX)
       throw BadRequest(path + ": expected an integer from 0 to 2147483647");

@@ -51,6 +51,7 @@ void word_for_reader(Problem& problem, const std::exception& error, const Notice
   problem.notice = writer.refusal(problem.detail);
   if (const auto* question = dynamic_cast<const OpenQuestion*>(&error)) {
     problem.notice->actions = question->answers;
+    problem.questions = question->questions;
     problem.notice->terminal.reset();
   }
   if (!sees_everything(who)) problem.detail = without_command_advice(problem.detail);
@@ -60,6 +61,7 @@ boost::json::object Problem::json() const {
   boost::json::object out{{"type", "about:blank"}, {"title", title}, {"status", status}, {"detail", as_utf8(detail)}};
   if (!rule.empty()) out["rule"] = rule;
   if (!kind.empty()) out["kind"] = kind;
+  if (!questions.empty()) out["questions"] = api::json_of(questions);
   out["notice"] = api::json_of(notice.value_or(NoticeWriter(nullptr, {}).refusal(detail)));
   if (const std::uint32_t line = line_in_error(detail); line != 0) out["line"] = line;
   return out;

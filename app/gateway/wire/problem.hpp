@@ -7,6 +7,7 @@
 
 #include "app/gateway/http/http_server.hpp"
 #include "app/gateway/wire/notice.hpp"
+#include "files/tables/table_reading.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -21,6 +22,7 @@ struct Problem {
   std::string kind{};
   int retry_after_s = 0;
   std::optional<Notice> notice{};  // by default, `detail` as an investor may read it
+  std::vector<TableQuestion> questions{};
 
   boost::json::object json() const;
   HttpAnswer answer() const;
@@ -28,9 +30,10 @@ struct Problem {
 
 // A bad request that the caller can repeat with one of several answers.
 struct OpenQuestion : BadRequest {
-  OpenQuestion(const std::string& question, std::vector<SuggestedAction> choices)
-      : BadRequest(question), answers(std::move(choices)) {}
+  OpenQuestion(const std::string& question, std::vector<SuggestedAction> choices, std::vector<TableQuestion> about_table = {})
+      : BadRequest(question), answers(std::move(choices)), questions(std::move(about_table)) {}
   std::vector<SuggestedAction> answers;
+  std::vector<TableQuestion> questions;
 };
 
 Problem problem_of(const std::exception& error);

@@ -7,6 +7,7 @@
 #include "files/facts/price_adjustment.hpp"
 #include "files/facts/split_cell.hpp"
 #include "files/tables/product_name.hpp"
+#include "files/tables/row_labels.hpp"
 #include "files/tables/total_label.hpp"
 
 namespace tally {
@@ -68,17 +69,27 @@ Time funding_hour_of(Time stamp) {
 FactRows::FactRows(const std::filesystem::path& file, const TableOptions& options, const ExchangeZoneOf& zone_of)
     : name_(file.filename()), table_(file, fact_table, options), zone_of_(zone_of) {
   table_.required_column(date_name_of(*this));
+  for (std::size_t i = 0; i < table_.written().size(); ++i)
+    if (label_role(table_.written()[i], ColumnMapping(options.columns)) == LabelRole::status) status_ = i;
 }
 
 bool FactRows::next() {
   while (table_.next()) {
     if (written_time(text(date_name_of(*this))) || !table_.skip_if_not_data()) {
+      if (is_cancelled()) continue;
       subtotal_ += number<Money>(amount_name_of(*this)).value_or(Money{});
       return true;
     }
     if (is_total_label(table_.cell(0)) || is_total_label(text(date_name_of(*this)))) check_total();
   }
   return false;
+}
+
+// A vendor's file may list an action that was announced and then withdrawn.
+bool FactRows::is_cancelled() {
+  if (!status_ || label_of(table_.cell(*status_)) != RowLabel::cancelled) return false;
+  table_.count_skipped_row("in which " + label_text(table_.written()[*status_], table_.cell(*status_)));
+  return true;
 }
 
 void FactRows::check_total() {

@@ -37,10 +37,12 @@ class FactRows {
   std::optional<Money> decimal(const char* name, int scale) const;
   std::optional<std::int64_t> day(const char* name) const;
   std::optional<Time> time(const char* name, const Zone& local) const;
+  bool is_cancelled();
   void check_total();
 
   std::string name_;
   TableFile table_;
+  std::optional<std::size_t> status_;
   const ExchangeZoneOf& zone_of_;
   Money total_{}, subtotal_{};
 };

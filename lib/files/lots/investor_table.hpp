@@ -12,6 +12,12 @@
 
 namespace tally {
 
+// The currency in a heading such as "Cash (EUR)", or an empty string.
+inline std::string currency_in_heading(std::string_view heading) {
+  const std::string key = boost::to_upper_copy(name_key(heading));
+  return key.size() > 3 && is_cash_asset(key.substr(key.size() - 3)) && !key.ends_with("ENTRY") ? key.substr(key.size() - 3) : "";
+}
+
 class InvestorTable {
  protected:
   InvestorTable(const std::filesystem::path& file, const TableKind& kind, const TableOptions& options,
@@ -34,12 +40,9 @@ class InvestorTable {
 
   void warn(const std::string& warning) { questions_.push_back("line " + std::to_string(table_.line()) + ": " + warning); }
 
-  // The currency in a column's header, such as "Cash (EUR)", or an empty string.
   std::string header_currency(std::string_view name) const {
     const auto column = table_.column(name);
-    const std::string key = column ? boost::to_upper_copy(name_key(table_.written()[*column])) : "";
-    return key.size() > 3 && is_cash_asset(key.substr(key.size() - 3)) && !key.ends_with("ENTRY") ? key.substr(key.size() - 3)
-                                                                                                  : "";
+    return column ? currency_in_heading(table_.written()[*column]) : "";
   }
 
   void check_currency(const std::string& name, std::string_view unit, const std::string& currency) const {
@@ -80,16 +83,6 @@ class InvestorTable {
     if (currency.empty()) return table_.number<D>(*column).value;
     check_currency(name, written.unit, currency);
     return Written<D>::parse(written.text).value;
-  }
-
-  InvestorId investor_id() const {
-    constexpr std::string_view totals[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
-    const std::string name = text("investor");
-    if (name.empty()) table_.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
-    if (std::ranges::any_of(totals, [&](std::string_view label) { return boost::iequals(name, label); }) ||
-        boost::istarts_with(name, "total ") || boost::istarts_with(name, "subtotal ") || boost::iends_with(name, " total"))
-      table_.fail(InputProblem::no_value, "this row looks like a total. Remove it");
-    return account_.investor_named ? account_.investor_named(name) : InvestorId(name);
   }
 
   TableFile table_;

@@ -7,6 +7,7 @@
 
 #include "files/lots/investor_table.hpp"
 #include "files/lots/row_problems.hpp"
+#include "files/tables/row_labels.hpp"
 
 namespace tally {
 namespace {
@@ -34,7 +35,7 @@ constexpr KnownColumn opening_columns[] = {
     {"note", "notes comment comments remark remarks memo description"},
 };
 constexpr std::string_view opening_required_columns[] = {"investor cash", "investor product"};
-const TableKind opening_table{"opening balances", opening_columns, opening_required_columns, false, "date"};
+const TableKind opening_table{"opening balances", opening_columns, opening_required_columns, false, "date", true};
 
 // One letter is missing, added, wrong or out of place.
 bool is_misspelling_of(std::string_view word, std::string_view name) {
@@ -52,12 +53,19 @@ bool is_misspelling_of(std::string_view word, std::string_view name) {
 class OpeningReader : InvestorTable {
  public:
   OpeningReader(const std::filesystem::path& file, const TableOptions& options, const OpeningAccount& account)
-      : InvestorTable(file, opening_table, options, account) {}
+      : InvestorTable(file, opening_table, options, account), mapping_(options.columns) {}
 
   OpeningFile read() && {
     table_.allow_short_rows(table_.required_column("investor"));
-    for (const std::string& name : table_.header())
-      if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0) ignore_column(name);
+    for (std::size_t i = 0; i < table_.header().size(); ++i) {
+      const std::string &name = table_.header()[i], &heading = table_.written()[i];
+      if (std::ranges::count(opening_columns, name, &KnownColumn::name) > 0)
+        result_.reading.columns.push_back({name, heading});
+      else if (!name.empty())
+        ignore_column(name);
+    }
+    if (!table_.column("product") && !table_.column("high_water_mark"))
+      table_.required_column(table_.column("quantity") ? "product" : "cash");
     RowProblems problems;
     problems.read_rows([this] { return read_next_row(); });
     std::string products;  // reported here, because an invalid table never reaches the account's own check
@@ -74,8 +82,16 @@ class OpeningReader : InvestorTable {
  private:
   bool read_next_row() try {
     if (!table_.next()) return false;
-    if (std::ranges::any_of(opening_columns, [&](const KnownColumn& known) { return !text(known.name).empty(); }))
+    if (std::ranges::none_of(opening_columns, [&](const KnownColumn& known) { return !text(known.name).empty(); })) return true;
+    const bool is_negative = number_text(text(text("quantity").empty() ? "cash" : "quantity"), table_.decimal())
+                                 .value_or(NumberText{})
+                                 .text.starts_with('-');
+    const std::string reason =
+        reason_to_skip_row(table_.written(), table_.cells(), is_negative, mapping_, table_.file_name(), table_.line());
+    if (reason.empty())
       result_.rows.push_back(read_row());
+    else
+      result_.reading.skip(table_.line(), text("investor"), reason);
     return result_.rows.size() <= opening_rows_max;
   } catch (const NameError& error) {
     table_.fail(InputProblem::no_value, error.what());
@@ -105,8 +121,13 @@ class OpeningReader : InvestorTable {
   }
 
   InvestorId investor() {
+    constexpr std::string_view totals[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
     const std::string name = text("investor");
-    const InvestorId id = investor_id();
+    if (name.empty()) table_.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
+    if (std::ranges::any_of(totals, [&](std::string_view label) { return boost::iequals(name, label); }) ||
+        boost::istarts_with(name, "total ") || boost::istarts_with(name, "subtotal ") || boost::iends_with(name, " total"))
+      table_.fail(InputProblem::no_value, "this row looks like a total. Remove it");
+    const InvestorId id = account_.investor_named ? account_.investor_named(name) : InvestorId(name);
     if (id.text() != name) result_.names.emplace(id, name);
     return id;
   }
@@ -164,6 +185,7 @@ class OpeningReader : InvestorTable {
     return row;
   }
 
+  ColumnMapping mapping_;
   OpeningFile result_;
   std::map<std::string, std::size_t> unknown_products_;  // the first line on which each appears
 };

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "files/tables/table_options.hpp"
+#include "files/tables/table_reading.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/configuration.hpp"
 #include "messages/lifecycle.hpp"
@@ -23,6 +24,7 @@ struct OpeningFile {
   std::vector<OpeningRow> rows{};
   std::map<InvestorId, std::string> names{};  // the names as written, if they differ from the id
   std::vector<std::string> questions{};       // warnings about possible typos
+  TableReading reading{};
 };
 
 // Throws InputError.

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "files/tables/input_error.hpp"
+#include "files/tables/table_reading.hpp"
 
 namespace tally {
 
@@ -17,6 +17,8 @@ class RowProblems {
     for (bool more = true; more && errors_.size() < listed_max;) {
       try {
         more = read_row();
+      } catch (const UnclearTable&) {
+        throw;  // the answer may apply to many rows
       } catch (const InputError& error) {
         errors_.push_back(error);
         more = error.problem != InputProblem::unreadable && error.line != 0;

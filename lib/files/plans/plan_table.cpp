@@ -4,7 +4,6 @@
 #include <map>
 
 #include "files/plans/plan_weights.hpp"
-#include "files/plans/weight_rows.hpp"
 #include "files/tables/product_name.hpp"
 #include "files/tables/total_label.hpp"
 
@@ -17,7 +16,21 @@ bool is_weight_total(const PlanTableRow& row) {
   return row.product.empty() || (row.product != "SUM" && is_total_label(row.product));
 }
 
-std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const std::string& file) {
+// Whether the weights are plain numbers that add up to 100.
+bool are_plain_percentages(const std::vector<PlanTableRow>& rows) {
+  const WrittenWeight whole = WrittenWeight::whole(1);
+  WrittenWeight sum;
+  for (const PlanTableRow& row : rows) {
+    if (is_weight_total(row)) continue;
+    const WrittenWeight weight = written_weight(row.weight, true).value_or(WrittenWeight{});
+    if (row.weight.ends_with('%') || abs(weight) > whole) return false;
+    sum += weight;
+  }
+  return abs(sum - whole) <= weight_sum_tolerance;
+}
+
+std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const std::string& file, TableReading& reading) {
+  const bool in_percent = are_plain_percentages(rows);
   std::vector<PlanPart> parts;
   std::vector<WrittenWeight> weights;
   std::map<std::pair<std::string, std::string>, std::size_t> first_lines;
@@ -26,10 +39,12 @@ std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const
     const auto invalid = [&](const std::string& cause) {
       return InputError(InputProblem::no_value, file, row.line, row.product.empty() ? cause : row.product + ": " + cause);
     };
-    const auto weight = written_weight(row.weight, row.in_percent);
+    const auto weight = written_weight(row.weight, row.in_percent || in_percent);
     if (is_weight_total(row)) {
-      if (row.weight.empty() || (weight && *weight >= sum - weight_sum_tolerance && *weight <= sum + weight_sum_tolerance))
+      if (row.weight.empty() || (weight && *weight >= sum - weight_sum_tolerance && *weight <= sum + weight_sum_tolerance)) {
+        reading.skip(row.line, row.product.empty() ? row.weight : row.product, "a total");
         continue;
+      }
       throw invalid("the row names no product, and " + row.weight + " is not the total of the rows above it, which is " +
                     sum.text() + ". Correct or remove it");
     }
@@ -44,6 +59,7 @@ std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const
     } catch (const NameError& error) {
       throw invalid(error.what());
     }
+    if (*weight == WrittenWeight{}) reading.skip(row.line, row.product, "its weight is 0");
     sum += weights.emplace_back(*weight);
   }
   const auto invalid_table = [&](const std::string& cause) { return InputError(InputProblem::out_of_range, file, 0, cause); };
@@ -61,8 +77,11 @@ std::vector<PlanPart> parts_of_rows(const std::vector<PlanTableRow>& rows, const
 
 }  // namespace
 
-std::vector<PlanPart> read_plan_table(const std::filesystem::path& file) try {
-  return parts_of_rows(read_plan_table_rows(file), file.string());
+PlanTableParts read_plan_table(const std::filesystem::path& file, const PlanTableOptions& options) try {
+  PlanTableParts table;
+  table.parts = parts_of_rows(read_plan_table_rows(file, options, table.reading), file.string(), table.reading);
+  std::ranges::sort(table.reading.skipped, {}, &SkippedRow::line);
+  return table;
 } catch (const InputError&) {
   throw;
 } catch (const TextFileError& error) {

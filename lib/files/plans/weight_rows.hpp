@@ -3,12 +3,15 @@
 //   Ticker;Name;Weight (%)      SPY,0.6         SPY,AGG        {"SPY": 0.6, "AGG": 0.4}
 //   SPY;Stocks;60               AGG,0.4         0.6,0.4
 //
-// Only titles, comments and empty rows are skipped, so that a mistake cannot silently drop a product.
+// Only titles, comments and empty rows are skipped unasked, so that a mistake cannot silently drop a product.
 #pragma once
 
 #include <filesystem>
 #include <string>
 #include <vector>
+
+#include "files/tables/table_options.hpp"
+#include "files/tables/table_reading.hpp"
 
 namespace tally {
 
@@ -18,7 +21,14 @@ struct PlanTableRow {
   bool in_percent = false;  // the column's name has the percent sign
 };
 
-// `file` is read twice, so it cannot be a pipe. Throws TextFileError.
-std::vector<PlanTableRow> read_plan_table_rows(const std::filesystem::path& file);
+struct PlanTableOptions {
+  TableOptions table{};
+  // Whether a name under the heading Provider is a signal source. Without this function, each is.
+  std::function<bool(const std::string&)> is_source{};
+};
+
+// Adds the columns and the skipped rows to `reading`. `file` is read twice, so it cannot be a pipe. Throws TextFileError.
+std::vector<PlanTableRow> read_plan_table_rows(const std::filesystem::path& file, const PlanTableOptions& options,
+                                               TableReading& reading);
 
 }  // namespace tally

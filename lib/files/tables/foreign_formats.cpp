@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "files/tables/table_reading.hpp"
 #include "files/tables/utf8_text.hpp"
 
 namespace tally {
@@ -89,13 +90,15 @@ std::optional<std::string> foreign_format_problem(std::string_view beginning) {
   return std::nullopt;
 }
 
-std::optional<std::string> code_page_problem(const std::string& file, const TableKind& kind) {
+std::optional<std::string> code_page_problem(const std::string& file, const TableKind& kind) try {
   if (std::error_code error; !std::filesystem::is_regular_file(file, error)) return std::nullopt;  // a pipe cannot be read twice
   const std::string beginning(UnpackedBytes(file).more().substr(0, 4'096));
   if (encoding_of(beginning) != Utf8Text::Encoding::windows_1252) return std::nullopt;
   for (const char* const encoding : {"GB18030", "SHIFT_JIS", "BIG5", "EUC-KR", "EUC-JP", "WINDOWS-1251", "KOI8-R"})
     if (known_non_latin_names(decoded_from(encoding, beginning), kind) > 0) return "the file " + encoding_problem(encoding);
   return std::nullopt;
+} catch (const UnclearTable&) {
+  return std::nullopt;  // a workbook with several sheets, which is always in UTF-8
 }
 
 }  // namespace tally

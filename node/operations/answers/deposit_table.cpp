@@ -3,40 +3,65 @@
 
 #include "actors/transfers/duplicates.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "files/lots/deposit_file.hpp"
-#include "node/operations/answers/investor_ids.hpp"
 
 namespace tally {
+namespace {
+
+// `counts` tells the equal rows of one table apart.
+IdempotencyKey deposit_row_key(InvestorId investor, const Payment& row, std::map<std::string, int>& counts) {
+  const std::string content = std::string(investor.text()) + ' ' + row.amount.text() + ' ' + row.date + ' ' + row.reference;
+  return IdempotencyKey("row-" + std::to_string(fingerprint_of(content)) + '-' + std::to_string(++counts[content]));
+}
+
+// The investor to whom an earlier answer about the payer has credited the row, unless that deposit was undone.
+std::optional<InvestorId> credited_elsewhere(const TransfersState& transfers, const PayerDirectory& directory,
+                                             const DepositRow& row, std::map<std::string, int>& counts) {
+  for (const InvestorId investor : directory.ever_credited(row.payer)) {
+    const auto deposits = transfers.payments.deposits.find(investor);
+    if (investor == row.payment.investor || deposits == transfers.payments.deposits.end()) continue;
+    if (std::ranges::count(deposits->second, deposit_row_key(investor, row.payment, counts), &BookedDeposit::key) > 0)
+      return investor;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::path& file, const TableOptions& options,
-                                   PaymentFlags flags, RecordDeposits& command) {
+                                   const std::vector<PayerAnswer>& answers, PaymentFlags flags, RecordDeposits& command) {
   const AccountBooks books = account_books(trial.journal(), trial.account(), {});
-  const InvestorDirectory directory(trial.reading().state<Treasury>(trial.account()), books);
-  OpeningAccount account = opening_account_of(books);
-  account.investor_named = [&](const std::string& name) {
-    for (const std::string& spelling : {name, normalized_person_name(name)})
-      if (const auto investor = directory.find(spelling)) return *investor;
-    throw NameError("there is no investor '" + name + "'." + directory.suggestion(name) +
-                    " Correct the name, or add the investor first");
-  };
-  command.rows = read_deposit_file(file, options, account);
-
+  PayerDirectory directory(trial.reading().state<Treasury>(trial.account()), books);
+  for (const PayerAnswer& answer : answers) directory.assume(answer);
   DepositTable table;
+  DepositFile read = read_deposit_file(file, options, opening_account_of(books), [&](const std::string& payer) {
+    const PayerMatch match = directory.find(payer);
+    if (match.investor && directory.has_answer(payer) && std::ranges::count(table.payers, payer, &PayerAnswer::payer) == 0)
+      table.payers.push_back({payer, match.investor->empty() ? std::nullopt : match.investor});
+    return match;
+  });
+  table.reading = std::move(read.reading);
+
+  const TransfersState& transfers = trial.reading().state<Transfers>(trial.account());
   std::map<std::string, int> counts;
-  for (Payment& row : command.rows) {
-    const std::string content = std::string(row.investor.text()) + ' ' + row.amount.text() + ' ' + row.date + ' ' + row.reference;
-    row.key = IdempotencyKey("row-" + std::to_string(fingerprint_of(content)) + '-' + std::to_string(++counts[content]));
+  command.rows.clear();
+  for (DepositRow& named : read.rows) {
+    Payment& row = named.payment;
+    row.key = deposit_row_key(row.investor, row, counts);
     row.another = flags.another;
     row.keep_cash = flags.keep_cash;
-    const bool is_repeated = is_booked_payment(trial.reading().state<Transfers>(trial.account()), row);
-    table.rows.push_back({row.investor, row.amount, row.date, row.reference, is_repeated});
+    const auto other = credited_elsewhere(transfers, directory, named, counts);
+    const bool is_repeated = other || is_booked_payment(transfers, row);
+    table.rows.push_back({other.value_or(row.investor), row.amount, row.date, row.reference, is_repeated, named.payer});
     if (!is_repeated) table.total += row.amount;
+    if (!other) command.rows.push_back(row);
   }
-  require_booked(trial.run(command), command);
+  if (!command.rows.empty()) require_booked(trial.run(command), command);
   return table;
 }
 
-void book_deposit_table(NodeAccess& node, const RecordDeposits& command, const std::string& producer, DepositTable& table) {
+void book_deposit_table(NodeAccess& node, const RecordDeposits& command, const std::vector<PayerAnswer>& answers,
+                        const std::string& producer, DepositTable& table) {
+  remember_payers(node, answers, command.key, command.by, producer);
   if (table.total == Money{}) return;
   const CommandAnswer answer = node.submit(command, producer);
   require_booked(answer, command);

@@ -17,9 +17,10 @@ struct OpeningPreview {
   bool booked = false;
   std::uint64_t transfer = 0;            // the request that waits for a second operator; 0: none
   std::vector<std::string> questions{};  // warnings about likely typing errors and assumptions
+  TableReading reading{};
 };
 BOOST_DESCRIBE_STRUCT(OpeningPreview, (),
-                      (currency, minimum_unit, investors, comparison, differs, repeated, booked, transfer, questions))
+                      (currency, minimum_unit, investors, comparison, differs, repeated, booked, transfer, questions, reading))
 
 // Without `broker`, it requests a reconciliation and waits for it. Throws Denied if the table is invalid, and Failure if the
 // broker does not respond.

@@ -9,11 +9,11 @@ using namespace tally;
 namespace {
 
 // The parts, or the line and cause of the error.
-std::string plan_table_outcome(const std::string& table) try {
+std::string plan_table_outcome(const std::string& table, const PlanTableOptions& options = {}) try {
   const TemporaryDirectory directory;
   write_text(directory.path() / "weights", table);
   std::string text;
-  for (const PlanPart& part : read_plan_table(directory.path() / "weights")) {
+  for (const PlanPart& part : read_plan_table(directory.path() / "weights", options).parts) {
     text.append(text.empty() ? "" : ", ").append(part.products.at(0).text()).append(" ").append(part.weight.text());
     if (!part.is_held()) text.append(" by ").append(part.source.text());
   }
@@ -35,6 +35,15 @@ TEST_CASE("A table of weights gives the same plan in every layout") {
            ",weights\nSPY,0.6000000000000001\nAGG,0.39999999999999991118216\n",
            ",Name,Symbol,Weight,Target weight\n0,\"Stocks, US\",SPY,70%,60%\n1,Bonds,AGG,30%,40.00%\n",
            "\xEF\xBB\xBFsep=;\r\nDepot, 2026;\r\n;\r\nWertpapier;Gewicht\r\nSPY;60,0 %\r\nAGG;0,400\r\nSumme;100 %\r\n",
+           "product,weight\nSPY,60\nAGG,40",
+           "SPY,60\nAGG,40\nTotal,100",
+           "Ticker,Value,Weight,Target\nSPY,8000,80%,60%\nAGG,2000,20%,40%",
+           "Ticker,Current %,Target %,Drift %\nSPY,80,60,20\nAGG,20,40,-20",
+           "Wertpapier;Ist-Anteil;Soll-Anteil\nSPY;80;60\nAGG;20;40",
+           "Ticker,Weight,Weight %,Weighted return,Type\nSPY,0.6,60,0.05,Closed-end fund\nAGG,0.4,40,0.01,ETF",
+           "Ticker,Weight,New weight\nSPY,0.8,0.6\nAGG,0.2,0.4",
+           "Ticker,Weight,Current weight,Target price\nSPY,0.6,0.8,70\nAGG,0.4,0.2,30",
+           "Ticker,Type,Weight,Allocation,Action\nSPY,ETF,0.6,6000,Sell\nAGG,Bond,0.4,4000,Buy",
            "SPY;0,6\nAGG;0,4\n;1\n",
            "Weight (%)\tTicker\n60\tSPY\n40\tAGG\n",
            "SPY    60%\nAGG    40%\n",
@@ -61,6 +70,19 @@ TEST_CASE("Rounded weights keep their total, and labels are not mistaken for pro
     CHECK(plan_table_outcome(table) == parts);
 }
 
+TEST_CASE("The user can choose the column of weights") {
+  PlanTableOptions options;
+  options.table.columns = "weight=2027";
+  CHECK(plan_table_outcome("Ticker,2026,2027\nA,0.6,0.5", options) == "A 0.5");
+  CHECK(plan_table_outcome("Ticker,Weight\nA,0.6", options).starts_with("1: column '2027' is missing"));
+}
+
+TEST_CASE("A column of providers is a note unless it names a signal source") {
+  const PlanTableOptions options{{}, [](const std::string& name) { return name == "trend"; }};
+  CHECK(plan_table_outcome("Ticker,Provider,Weight\nA,Vanguard,0.6\nB,State Street,0.4", options) == "A 0.6, B 0.4");
+  CHECK(plan_table_outcome("Ticker,Provider,Weight\nA,trend,0.6\nB,,0.4", options) == "A 0.6 by trend, B 0.4");
+}
+
 TEST_CASE("A mistake in a table of weights is reported with its row and its cause") {
   for (const auto& [table, error] : PlanTableCases{
            {"A,0.5\n\nB,half", "3: B: the weight 'half' is not a number"},
@@ -68,7 +90,14 @@ TEST_CASE("A mistake in a table of weights is reported with its row and its caus
            {"product,weight\nA,0.5\nGold,\nSaved by Ann", "3: Gold: the weight is missing"},
            {"A,0.5\nGold fund,\nB,0.1", "2: Gold fund: the weight is missing"},
            {"A,\nB,0.5", "1: A: the weight is missing"},
-           {"product,weight\nA,60\nB,40", "2: A: the weight '60' is above 100 %"},
+           {"product,weight\nA,60\nB,30", "2: A: the weight '60' is above 100 %"},
+           {"Ticker,Weight,Allocation\nA,0.6,0.5", "1: columns 'Weight' and 'Allocation' could each be the weight"},
+           {"Ticker,Target 2026,Target 2027\nA,0.6,0.5", "1: columns 'Target 2026' and 'Target 2027' could each"},
+           {"Ticker,Weight,Target\nA,0.8,6000", "1: columns 'Weight' and 'Target' could each"},
+           {"Ticker,Weight,Target\nA,0.8,0.6\nB,0.2,", "3: B: the weight is missing"},
+           {"Ticker,Name,Value\nA,Stocks,6000", "1: column 'weight' is missing"},
+           {"Ticker,Weight,Side\nA,0.6,Long\nB,0.4,Short", "3: Side is 'Short'"},
+           {"Ticker,Weight,Status\nA,0.6,Active\nB,0.4,Sold", "3: Status is 'Sold'"},
            {"A,0.5\nB,-0.1", "2: B: the weight '-0.1' is negative"},
            {"A,0.5\nA,0.1", "2: A: the product is also listed in line 1"},
            {"product,weight\nA,0,6", "2: the row has more cells"},
