@@ -202,8 +202,13 @@ test('A plan of held products starts from a table, and can be edited', limit, as
   await visit(page, 'investors');
   await press(page, 'New plan…');
   await dialog.getByText('from a table').click();
-  await upload('SPY;60\nBTC-USD;40');
+  await upload('SPY;60\nBTC-USD;30');
   await shows(dialog.locator('.refused'), /ine 1: SPY: the weight/);
+  await upload('SPY;60\nBTC-USD;40');
+  await shows(dialog, /Part 2/);
+  await upload('Ticker;Weight;Allocation\nSPY;0,7;0,5');
+  await dialog.getByLabel('Which column has the weight?').selectOption('Allocation');
+  await shows(dialog, /weight from “Allocation”/);
   await upload('SPY;0,6\nBTC-USD;0,4');
   await shows(dialog, /Part 2/);
   await audit();

@@ -1,9 +1,11 @@
 // Browser tests of the operator's task list and the back-office dialogs.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { confirm, eventually, fill, visit } from './fixture.mjs';
 
 const limit = { timeout: 300_000 };
+const workbook = join(process.env.TALLY_PROFILE, '../../tests/lib/files/workbooks/club-xlsxwriter.xlsx');
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
 async function send_from_list(page, hasText) {
@@ -80,6 +82,54 @@ export function task_tests(world) {
     await visit(page, 'money');
     await press(page, 'Reconcile now');
     await page.getByText('Reconciliation is clean').waitFor();
+  });
+
+  test("A bank's export is booked after one question, and a second time it books nothing", limit, async () => {
+    const page = await world.page('ada');
+    const equities = () => ['kim-ode', 'lou-may'].map((id) => world.json('statement', id).investors[0].virtual_capital);
+    for (const name of ['Kim Ode', 'Lou May']) world.tally('investor', 'add', name, '100');
+    const today = world.json('time').now.slice(0, 10);
+    const rows = ['"ODE, KIM",Dues,20.00,20.00', 'J AND L MAY,Dues,15.50,35.50', 'BROKER LTD,Funding,-30.00,5.50'];
+    const text = `Riverside Club\n\nDate,Counterparty,Reference,Amount,Balance\n${rows.map((row) => `${today},${row}\n`).join('')}`;
+    const upload = async () => {
+      await press(page, 'Deposits from a file…');
+      await page.getByLabel('CSV file').setInputFiles({ name: 'export.csv', mimeType: 'text/csv', buffer: Buffer.from(text) });
+    };
+    const questions = page.locator('.table-questions select');
+    await visit(page, 'investors');
+    await upload();
+    await page.getByLabel("there is no investor 'J AND L MAY'").waitFor();
+    assert.equal(await questions.count(), 1);
+    await questions.selectOption('lou-may');
+    await page.getByText(/Line 6 .*BROKER LTD.*an outgoing payment/).waitFor();
+    await page.getByText('investor from “Counterparty”').waitFor();
+    await press(page, 'Book deposits');
+    await page.getByText('The deposits are booked.').waitFor();
+    await page.locator('dialog [role=status] > button.main').click();
+    assert.deepEqual(equities(), ['120', '115.5']);
+
+    await upload();
+    await page.getByText('Booked before').nth(1).waitFor();
+    assert.equal(await questions.count(), 0);
+    assert.equal(await page.getByLabel('Payer J AND L MAY').inputValue(), 'lou-may');
+    assert.ok(await page.getByRole('button', { name: 'Book deposits' }).isDisabled());
+    assert.deepEqual(equities(), ['120', '115.5']);
+    await page.keyboard.press('Escape');
+  });
+
+  test("An operator chooses a workbook's sheet and its column of amounts", limit, async () => {
+    const page = await world.page('ada');
+    await visit(page, 'investors');
+    await press(page, 'Deposits from a file…');
+    await page.getByLabel('CSV file').setInputFiles(workbook);
+    await page.getByLabel('Which sheet has the table?').selectOption('April');
+    await page.getByLabel('Which column has the amount?').selectOption('Net');
+    await page.getByLabel("there is no investor 'Ann Lee'").selectOption({ label: 'Not a member' });
+    await page.getByText('amount from “Net”').waitFor();
+    await press(page, 'Remember the answers');
+    await page.getByText('Your answers are remembered.').waitFor();
+    await page.locator('dialog [role=status] > button.main').click();
+    assert.ok(world.json('investor', 'payer').some(({ payer, investor }) => payer === 'Ann Lee' && !investor));
   });
 
   test('A duplicate deposit needs a second confirmation, and a later payout links to its supplement', limit, async () => {

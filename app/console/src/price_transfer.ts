@@ -2,7 +2,7 @@
 import type { BrokerPricePage, PriceUpload, StoredPrices } from './api';
 import { account_path } from './configuration';
 import { progress_check } from './history_progress';
-import { request } from './request';
+import { base64_of, request } from './request';
 import type { Problem } from './wire';
 
 const piece_bytes = 600_000; // a request has at most 1 MiB
@@ -12,9 +12,9 @@ const attempts_max = 6;
 const refusal = (detail: string): Problem => ({ title: 'No prices were stored', status: 400, detail });
 const product_path = (product: string): string => account_path(`/products/${encodeURIComponent(product)}`);
 
-async function base64_of(piece: Blob): Promise<string> {
+async function piece_in_base64(piece: Blob): Promise<string> {
   const bytes = await piece.arrayBuffer().catch(() => Promise.reject(refusal('The file has changed. Choose it again.')));
-  return btoa(Array.from(new Uint8Array(bytes), (byte) => String.fromCharCode(byte)).join(''));
+  return base64_of(bytes);
 }
 
 export async function upload_prices(
@@ -26,7 +26,7 @@ export async function upload_prices(
   const path = `${product_path(product)}/prices`;
   for (let position = 0; ; position += piece_bytes) {
     const more = position + piece_bytes < file.size;
-    const base64 = await base64_of(file.slice(position, position + piece_bytes));
+    const base64 = await piece_in_base64(file.slice(position, position + piece_bytes));
     const stored = await request<StoredPrices>('POST', path, { ...options, position, more, base64 }, key);
     if (!more) return stored;
   }

@@ -1,6 +1,8 @@
 // Wire types that the generated api.ts lacks: error responses, and the frames of /v1/stream.
 import type { ConsoleStatus, Instant, Notice, Whole } from './api';
 
+export type TableQuestion = { text: string; name: string; choices: string[]; about_payer: boolean };
+
 export type Problem = {
   title: string;
   status: number;
@@ -8,6 +10,7 @@ export type Problem = {
   notice?: Notice; // the same for a person. Absent if the console made the problem itself.
   line?: number; // of the text that was sent
   rule?: string;
+  questions?: TableQuestion[]; // about an uploaded table
   kind?: 'unknown' | 'again'; // unknown: the request may have been applied. again: it was not, and can be retried.
 };
 

@@ -1,18 +1,8 @@
-// A file chooser for a CSV table, below a sample of that table.
+// A file chooser for a table, below a sample of that table. The server decodes the file.
+import { base64_of } from '../request';
 import './csv_field.css';
 
-type Props = { example: string; disabled: boolean; clear: () => void; choose: (csv: string) => void };
-
-/** Spreadsheets also save UTF-16 and Windows-1252. */
-function decode(bytes: ArrayBuffer): string {
-  const [first, second] = new Uint8Array(bytes);
-  const encoding = first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes);
-  }
-}
+type Props = { example: string; disabled: boolean; clear: () => void; choose: (base64: string) => void };
 
 export const CsvField = ({ example, disabled, clear, choose }: Props): JSX.Element => (
   <>
@@ -20,7 +10,7 @@ export const CsvField = ({ example, disabled, clear, choose }: Props): JSX.Eleme
       {example}
     </pre>
     <label>
-      CSV file
+      Excel workbook or CSV file
       <input
         type="file"
         disabled={disabled}
@@ -29,7 +19,7 @@ export const CsvField = ({ example, disabled, clear, choose }: Props): JSX.Eleme
         }}
         onChange={(event) => {
           clear();
-          void event.target.files?.[0]?.arrayBuffer().then(decode).then(choose);
+          void event.target.files?.[0]?.arrayBuffer().then(base64_of).then(choose);
         }}
       />
     </label>

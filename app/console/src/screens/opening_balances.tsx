@@ -7,22 +7,22 @@ import { CsvField } from '../parts/csv_field';
 import { Dialog } from '../parts/dialog';
 import { Money, Quantity } from '../parts/figures';
 import { InvestorName } from '../parts/investor_name';
-import { ErrorNotice } from '../parts/shown';
+import { ReadingSummary, TableProblem, type TableUpload } from '../parts/table_reading';
 
 const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
 
 const send_table = (key: string, table: object): Promise<OpeningPreview> => post_to_account('/opening-balances', table, key);
 
 export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
-  const [csv, set_csv] = useState('');
+  const [upload, set_upload] = useState<TableUpload>({ base64: '' });
   const [allow_difference, set_allow_difference] = useState(false);
   const preview = useRequest(send_table);
   const book = useRequest(send_table);
-  const choose = (text: string): void => {
+  const show = (next: TableUpload): void => {
     book.forget();
     set_allow_difference(false);
-    set_csv(text);
-    void preview.run({ csv: text, dry_run: true });
+    set_upload(next);
+    void preview.run({ ...next, dry_run: true });
   };
   const problem = preview.problem ?? book.problem;
   return (
@@ -37,9 +37,10 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
       ) : (
         <div className="fields">
           <p>Import the cash and positions that your investors already have at the broker, with one row for each lot.</p>
-          <CsvField example={example} disabled={preview.busy || book.busy} clear={preview.forget} choose={choose} />
+          <CsvField example={example} disabled={preview.busy || book.busy} clear={preview.forget} choose={(base64) => show({ base64 })} />
           {preview.busy && <p role="status">Comparing with the broker…</p>}
           {preview.answer && <Comparison of={preview.answer} />}
+          {preview.answer && <ReadingSummary of={preview.answer.reading} />}
           {preview.answer?.questions.map((question) => (
             <p key={question} role="alert">
               Warning: {question}.
@@ -50,11 +51,11 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
               Import anyway, and leave the difference as a reconciliation break
             </CheckField>
           )}
-          {problem && <ErrorNotice problem={problem} />}
+          {problem && <TableProblem problem={problem} upload={upload} show={show} />}
           <button
             className="main"
             disabled={book.busy || !preview.answer || (preview.answer.differs && !allow_difference)}
-            onClick={() => void book.run({ csv, allow_difference })}
+            onClick={() => void book.run({ ...upload, allow_difference })}
           >
             Confirm import
           </button>

@@ -7,7 +7,7 @@ import { TextField } from '../parts/command_dialog';
 import { CsvField } from '../parts/csv_field';
 import { SourceField } from '../parts/name_fields';
 import { NumberField } from '../parts/number_field';
-import { ErrorNotice } from '../parts/shown';
+import { ReadingSummary, TableProblem, type TableUpload } from '../parts/table_reading';
 import {
   command_parts,
   draft_of,
@@ -36,9 +36,12 @@ export function usePartsEditor(initial: PartDraft[]) {
   const [drafts, set_drafts] = useState<(PartDraft | undefined)[]>(initial); // a removal keeps the indices
   const providers = useProviders();
   const products = useProducts().answer?.products.map(({ product }) => product) ?? [];
-  const table = useRequest(async (key, csv: string) => {
-    const read = await post_to_account<PlanTableParts>('/plans/table', { csv }, key);
+  const [upload, set_upload] = useState<TableUpload>({ base64: '' });
+  const table = useRequest(async (key, next: TableUpload) => {
+    set_upload(next);
+    const read = await post_to_account<PlanTableParts>('/plans/table', next, key);
     set_drafts((replaced) => [...replaced.map(() => undefined), ...read.parts.map(draft_of)]);
+    return read.reading;
   });
   const kept = drafts.flatMap((draft, index) => (draft ? [{ draft, index }] : []));
   const parts = kept.flatMap(({ draft }) => part_of(draft) ?? []);
@@ -52,8 +55,9 @@ export function usePartsEditor(initial: PartDraft[]) {
         <details>
           <summary>Take the parts from a table</summary>
           <div className="fields">
-            <CsvField example={example} disabled={table.busy} clear={table.forget} choose={(csv) => void table.run(csv)} />
-            {table.problem && <ErrorNotice problem={table.problem} />}
+            <CsvField example={example} disabled={table.busy} clear={table.forget} choose={(base64) => void table.run({ base64 })} />
+            {table.answer && <ReadingSummary of={table.answer} />}
+            {table.problem && <TableProblem problem={table.problem} upload={upload} show={(next) => void table.run(next)} />}
           </div>
         </details>
         {kept.map(({ draft, index }, place) => (
