@@ -15,6 +15,10 @@ bool check_broker_statement(std::string_view input);
 bool check_facts(std::string_view input);
 bool check_signals(std::string_view input);
 bool check_opening_balances(std::string_view input);
+bool check_deposits(std::string_view input);
+
+bool check_workbook_file(std::string_view input);
+bool check_workbook_parts(std::string_view input);
 
 bool check_plan_file(std::string_view input);
 bool check_webhook(std::string_view input);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "files/facts/fact_file.hpp"
+#include "files/lots/deposit_file.hpp"
 #include "files/lots/opening_file.hpp"
 #include "files/lots/statement_books.hpp"
 #include "files/signals/signal_file.hpp"
@@ -77,6 +78,16 @@ bool check_opening_balances(std::string_view input) {
       expect(!row.investor.empty(), "a balance has an investor");
       expect(!row.total_cost || (!row.product.empty() && row.cost == Price{}), "only a lot has a cost, and in one form");
     }
+  });
+}
+
+bool check_deposits(std::string_view input) {
+  const InMemoryFile file(input);
+  const auto anyone = [](const std::string&) { return PayerMatch{InvestorId("ann")}; };
+  const char* const currency = input.find("GBP") == std::string_view::npos ? "EUR" : "GBP";
+  return accepts<InputError>([&] {
+    for (const DepositRow& row : read_deposit_file(file.path(), import_options(input), {Zone("UTC"), currency}, anyone).rows)
+      expect(row.payment.amount > Money{} && !row.payer.empty(), "a deposit has a payer and an amount above zero");
   });
 }
 
