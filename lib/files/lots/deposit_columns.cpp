@@ -32,7 +32,9 @@ constexpr KnownColumn deposit_columns[] = {
 constexpr std::string_view deposit_required_columns[] = {"investor amount date"};
 
 constexpr std::string_view member_headings = "investor* member* client customer mitglied anleger";
-constexpr std::string_view statement_headings = "counterparty* partnername payee balance* runningbal* saldo* kontostand*";
+constexpr std::string_view statement_headings =
+    "counterparty* partnername payee balance* runningbal* saldo* kontostand* postingdate buchungstag buchungstext "
+    "beguenstigter* begnstigter* auftraggeber* zahlungspflichtige*";
 constexpr std::string_view paid_headings =
     "paid paidusd paideur paidgbp paidamount amountpaid* received amountreceived* gezahlt bezahlt betragbezahlt betraggezahlt "
     "ist";

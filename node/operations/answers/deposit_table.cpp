@@ -3,6 +3,7 @@
 
 #include "actors/transfers/duplicates.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {
@@ -34,7 +35,7 @@ DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::
   for (const PayerAnswer& answer : answers) directory.assume(answer);
   DepositTable table;
   DepositFile read = read_deposit_file(file, options, opening_account_of(books), [&](const std::string& payer) {
-    const PayerMatch match = directory.find(payer);
+    PayerMatch match = directory.find(payer);
     if (match.investor && directory.has_answer(payer) && std::ranges::count(table.payers, payer, &PayerAnswer::payer) == 0)
       table.payers.push_back({payer, match.investor->empty() ? std::nullopt : match.investor});
     return match;

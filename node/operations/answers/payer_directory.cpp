@@ -6,6 +6,7 @@
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/treasury/state.hpp"
 #include "files/tables/column_names.hpp"
+#include "node/core/failure.hpp"
 #include "node/operations/answers/command_result.hpp"
 
 namespace tally {

@@ -86,6 +86,7 @@ TEST_CASE("A row whose type or status is not a deposit that has arrived is skipp
       {"Member,Amount,Type\nAnn,200,Deposit\nBob,5,Interest\nBob,50,Deposit refund", "ann 200; skips 3; skips 4"},
       {"Member,Amount,Flow\nAnn,200,In\nBob,50,Out", "ann 200; skips 3"},
       {"Member,Amount,Payment method\nAnn,200,Debit\nBob,50,Credit", "ann 200; bob 50"},
+      {"Beguenstigter/Zahlungspflichtiger,Betrag\nAnn,200\nBob,-50", "ann 200; skips 3"},
       {"Member,Deposit,Withdrawal\nAnn,200,\nBob,,800", "ann 200; skips 3"},
       {"Name,Amount\nAnn,200\nStranger,9\nShop,-5\nBob,-7", "ann 200; skips 3; skips 4; skips 5"},
       {"Member,Amount,Payment type,State\nAnn,200,Direct debit,NY\nBob,50,Cash,CA", "ann 200; bob 50"},

@@ -52,7 +52,8 @@ class BankExport(AccountTest):
         self.restart()
         table = self.read(BOOK)
         self.assertEqual((table["booked"], self.equity()["ann-lee"]), (False, 1022))
-        self.assertEqual([row["reason"] for row in table["reading"]["skipped"]], ["the payer is not a member", "an outgoing payment"])
+        self.assertEqual([row["reason"] for row in table["reading"]["skipped"]],
+                         ["the payer is not a member", "an outgoing payment"])
         self.assertEqual([row.get("investor") for row in self.read("investor payer")], ["ann-lee", None])
         self.check_books()
 

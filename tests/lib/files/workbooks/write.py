@@ -55,7 +55,8 @@ def main() -> None:
     write_club(HERE / "club-1904-inline.xlsx", True)
     with tempfile.TemporaryDirectory() as folder:
         profile = f"-env:UserInstallation=file://{folder}/profile"
-        subprocess.run(["soffice", profile, "--convert-to", "xlsx", "--outdir", folder, HERE / "club-xlsxwriter.xlsx"], check=True)
+        subprocess.run(["soffice", profile, "--convert-to", "xlsx", "--outdir", folder, HERE / "club-xlsxwriter.xlsx"],
+                       check=True)
         shutil.copy(Path(folder) / "club-xlsxwriter.xlsx", HERE / "club-libreoffice.xlsx")
 
 
