@@ -16,7 +16,8 @@ const not_a_member = ' '; // no id contains a space
 
 type PayerProps<Upload> = Props<Upload> & { payer: string; known?: PayerAnswer; children: string };
 
-export function PayerField<Upload extends TableUpload>({ payer, known, upload, show, children }: PayerProps<Upload>): JSX.Element {
+export function PayerField<Upload extends TableUpload>(props: PayerProps<Upload>): JSX.Element {
+  const { payer, known, upload, show, children } = props;
   const { rows } = useWatch('investors', {}, 'now');
   const name_of = useNames();
   const label_of = (id: string): string => (name_of(id) === id ? id : `${name_of(id)} (${id})`); // two may share a name
@@ -39,7 +40,8 @@ export function PayerField<Upload extends TableUpload>({ payer, known, upload, s
   );
 }
 
-export function TableProblem<Upload extends TableUpload>({ problem, upload, show }: Props<Upload> & { problem: Problem }): JSX.Element {
+export function TableProblem<Upload extends TableUpload>(props: Props<Upload> & { problem: Problem }): JSX.Element {
+  const { problem, upload, show } = props;
   if (problem.questions)
     return (
       <div className="fields table-questions" role="alert">

@@ -36,7 +36,9 @@ export function DepositTableDialog({ close }: { close: () => void }): JSX.Elemen
             <p>Your answers are remembered. Nothing was booked.</p>
           ) : (
             <p>
-              {book.answer.transfer === '0' ? 'The deposits are booked.' : 'Nothing is booked until a second operator approves it.'}{' '}
+              {book.answer.transfer === '0'
+                ? 'The deposits are booked.'
+                : 'Nothing is booked until a second operator approves it.'}{' '}
               Their total is <Money of={book.answer.total} />.
             </p>
           )}

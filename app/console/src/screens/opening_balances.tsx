@@ -37,7 +37,12 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
       ) : (
         <div className="fields">
           <p>Import the cash and positions that your investors already have at the broker, with one row for each lot.</p>
-          <CsvField example={example} disabled={preview.busy || book.busy} clear={preview.forget} choose={(base64) => show({ base64 })} />
+          <CsvField
+            example={example}
+            disabled={preview.busy || book.busy}
+            clear={preview.forget}
+            choose={(base64) => show({ base64 })}
+          />
           {preview.busy && <p role="status">Comparing with the broker…</p>}
           {preview.answer && <Comparison of={preview.answer} />}
           {preview.answer && <ReadingSummary of={preview.answer.reading} />}
