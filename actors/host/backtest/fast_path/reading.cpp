@@ -189,8 +189,10 @@ class StateReader {
            (traded || product.position == Quantity{});
   }
 
+  // No second copy of the account can reach a simulated venue.
   bool load(const BrokerSessionState& state) {
-    return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots closed_kept_ns">(state);
+    return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots closed_kept_ns copies">(state) &&
+           sets_only<"since answered">(state.copies);
   }
 
   bool load(const ReconciliationState& state) {
