@@ -93,7 +93,7 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
   else blaming_rows(name_, [&] { rows_->expect_order(false, late == Late::given); });
   find_calendar();
   if (closes_only_ && calendar_.timeframe().empty()) throw TextFileError(name_ + ": " + missing_price_columns_text(*rows_));
-  if (closes_only_) rows_->also_say("the file has only closes, so each one is also used as the open, high and low");
+  if (closes_only_) rows_->also_say(std::string(closes_only_note));
   inspect_first_prices();
 }
 
@@ -131,11 +131,16 @@ void BarRows::find_prices(std::optional<QuoteSide> side) {
 // Files of daily or longer bars are small, and some start with longer bars than they end with, so all of their rows decide.
 void BarRows::find_calendar() {
   constexpr std::size_t bytes_max = std::size_t{1} << 23;
-  const std::size_t close = sides_.front().back();
   const bool days_allowed = rows_->dated() || rows_->written()[*rows_->time_column()] != "ts_utc";
-  calendar_ = BarCalendar(rows_->first_local_times(close), days_allowed);
+  // A product may be much younger than a file that it shares with others. It then has the calendar of the file's rows.
+  const auto calendar_of_first = [&](std::size_t bytes) {
+    std::vector<std::int64_t> times = rows_->first_local_times(sides_.front().back(), bytes);
+    if (times.size() < BarCalendar::regular_times_min) times = rows_->first_local_times(*rows_->time_column(), bytes);
+    return BarCalendar(std::move(times), days_allowed);
+  };
+  calendar_ = calendar_of_first(0);
   if (calendar_.median_step_ns() < ns_per_day / 2 && !calendar_.has_cut_bars()) return;
-  calendar_ = BarCalendar(rows_->first_local_times(close, bytes_max), days_allowed);
+  calendar_ = calendar_of_first(bytes_max);
   if (traded_ && calendar_.longer_than_months())
     throw TextFileError(name_ + ": the bars are longer than a month. Use monthly or shorter bars");
   if (const std::string note = calendar_.note(); !note.empty()) rows_->also_say(note);

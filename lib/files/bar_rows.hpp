@@ -28,6 +28,9 @@ class TableFile;
 
 enum class QuoteSide { bid, ask, middle };
 
+inline constexpr std::string_view closes_only_note =
+    "the file has only closes, so each one is also used as the open, high and low";
+
 // The numbers of an ordinary row, in the types that an account uses.
 struct PlainBar {
   std::array<Price, 4> prices;  // open, high, low, close
@@ -80,6 +83,7 @@ class BarRows {
   const std::string& contract_header() const { return contract_header_; }
   bool daily() const;  // the stamps are dates
   bool quotes() const { return !trades_; }
+  bool closes_only() const { return closes_only_; }
   bool middles() const { return sides_.size() == 2; }  // prices are halfway between bid and ask
   // How long the bars are, where enough of them tell.
   std::optional<std::int64_t> usual_length_ns() const;

@@ -378,8 +378,8 @@ std::string plan_config_text(const std::vector<std::string>& arguments, const st
   for (const auto& [source, its_products] : sources) products.insert(products.end(), its_products.begin(), its_products.end());
   if (products.empty()) refuse(file.string() + " has no part with a weight. Add one.");
   sources.erase("");
-  std::vector<BarsArgument> bars = measured_arguments(with_close_columns_listed(arguments, [&] { return products; }),
-                                                      table_options, ns_per_minute, settings, files);
+  const std::vector<std::string> listed = with_close_columns_listed(arguments, table_options, [&] { return products; });
+  std::vector<BarsArgument> bars = measured_arguments(listed, table_options, ns_per_minute, settings, files);
   // Other products would only lengthen the period, unless a strategy reads them or a fact delivers them.
   if (auto planned = bars_for_plan(bars, products); sources.empty() && settings.facts.empty()) bars = std::move(planned);
   if (!settings.signals.empty()) {
@@ -421,7 +421,7 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
                            : fs::is_regular_file(settings.plan, unreadable) ? plan_keys_text(folder, settings.plan, table_options)
                                                                             : "dataPlan: " + quoted(settings.plan) + '\n';
   const std::vector<BarsArgument> measured =
-      measured_arguments(with_close_columns_listed(bars, products), table_options, ns_per_minute, settings, files);
+      measured_arguments(with_close_columns_listed(bars, table_options, products), table_options, ns_per_minute, settings, files);
   return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +
          quoted(fs::absolute(data).lexically_normal().string()) + (account ? "\ndataAccount: " + quoted(*account) : "") +
          "\ntimeframe: " + length_text(measured.front().distance_ns) + '\n' +

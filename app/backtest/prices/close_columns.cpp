@@ -2,11 +2,11 @@
 #include "app/backtest/prices/close_columns.hpp"
 
 #include <algorithm>
+#include <array>
 
-#include "files/tables/column_names.hpp"
-#include "files/tables/row_cells.hpp"
+#include "files/csv_text.hpp"
 #include "files/tables/symbol_header.hpp"
-#include "files/text_lines.hpp"
+#include "files/tables/table_file.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -23,28 +23,27 @@ class CutFileBytes final : public FileBytes {
   std::string text_;
 };
 
-// The cells of the first line, and their separator. There are none if the file has bars in the columns O, H, L and C.
-std::pair<std::vector<std::string>, char> close_column_names(TextLines& lines) {
-  std::string_view line;
-  const std::size_t separator = lines.next(line) ? line.find_first_of(",;\t|") : std::string_view::npos;
-  if (separator == std::string_view::npos) return {};
-  RowCells cells(line[separator]);
-  const auto has = [&](char letter) { return std::ranges::count(cells, std::string(1, letter), name_key) > 0; };
-  if (!cells.split(line) || std::ranges::all_of(std::string_view("ohlc"), has)) return {};
-  return {std::vector<std::string>(cells.begin(), cells.end()), line[separator]};
+// The names of the file's columns. There are none if it has whole bars, or an error that the reader of its bars will report.
+std::vector<std::string> names_of_close_columns(const std::string& file, TableOptions options) try {
+  options.product = options.symbol = "";
+  const TableFile table(file, bar_table, options);
+  const auto has_column = [&](const char* name) { return table.column(name).has_value(); };
+  if (std::ranges::all_of(std::array{"open", "high", "low", "close"}, has_column)) return {};
+  return table.written();
+} catch (const InputError&) {
+  return {};
 }
 
 }  // namespace
 
-std::vector<std::string> with_close_columns_listed(const std::vector<std::string>& arguments,
+std::vector<std::string> with_close_columns_listed(const std::vector<std::string>& arguments, const TableOptions& options,
                                                    const std::function<std::vector<std::string>()>& products) {
   std::vector<std::string> all, wanted;
   for (const std::string& argument : arguments) {
     const std::size_t before = all.size();
     if (std::error_code unreadable; std::filesystem::is_regular_file(argument, unreadable)) {
       if (wanted.empty()) wanted = products();
-      TextLines lines(argument);
-      const std::vector<std::string> names = close_column_names(lines).first;
+      const std::vector<std::string> names = names_of_close_columns(argument, options);
       for (std::string product : wanted)
         if (close_column_of(names, product) && std::ranges::count(all, product.append("=").append(argument)) == 0)
           all.push_back(product);
@@ -54,26 +53,37 @@ std::vector<std::string> with_close_columns_listed(const std::vector<std::string
   return all;
 }
 
-CloseColumns::CloseColumns(const std::string& file, const std::string& product) : file_(file) {
-  TextLines lines(file);
-  auto [names, separator] = close_column_names(lines);
-  if (!close_column_of(names, product) || std::ranges::count(names.begin() + 1, names.end(), "date", name_key) > 0) return;
-  std::vector<std::string> tables(names.size());
-  for (std::size_t i = 1; i < names.size(); ++i) tables[i] = names.front() + separator + names[i] + '\n';
-  RowCells cells(separator);
-  for (std::string_view line; lines.next(line);) {
-    if (line.find('"') != std::string_view::npos || !cells.split(line) || cells.size() != names.size()) return;
-    for (std::size_t i = 1; i < cells.size(); ++i)
-      tables[i].append(cells[0]).append(1, separator).append(cells[i]).push_back('\n');
+CloseColumns::CloseColumns(const std::string& file, const TableOptions& options) : file_(file) {
+  const std::vector<std::string> names = names_of_close_columns(file, options);
+  if (!close_column_of(names, options.product) || std::ranges::count(names.begin() + 1, names.end(), "date", name_key) > 0)
+    return;
+  try {
+    cut(names);
+    names_ = names;
+  } catch (const InputError&) {  // each product's reader reports or skips the row
+    tables_.clear();
   }
-  names_ = std::move(names);
-  tables_ = std::move(tables);
+}
+
+void CloseColumns::cut(const std::vector<std::string>& names) {
+  TableFile table(file_);
+  if (table.written() != names) table.fail(InputProblem::no_header, "the header is not in the first row");
+  has_decimal_commas_ = table.decimal() == ',';
+  tables_.resize(names.size());
+  for (std::size_t i = 1; i < names.size(); ++i) tables_[i] = csv_cell(names.front()) + ',' + csv_cell(names[i]);
+  std::string start;
+  for (std::size_t line = 1; table.next(); line = table.line()) {
+    start.assign(table.line() - line, '\n');  // an error names the row's line in the whole file
+    append_csv_cell(start, table.cell(0));
+    start += ',';
+    for (std::size_t i = 1; i < names.size(); ++i) append_csv_cell(tables_[i].append(start), table.cell(i));
+  }
 }
 
 std::shared_ptr<FileBytes> CloseColumns::take(const std::string& product) {
   const auto column = close_column_of(names_, product);
   if (!column || tables_[*column].empty()) return nullptr;
-  return std::make_shared<CutFileBytes>(file_, std::exchange(tables_[*column], {}));
+  return std::make_shared<CutFileBytes>(file_, std::exchange(tables_[*column], {}) + '\n');
 }
 
 }  // namespace tally::backtest

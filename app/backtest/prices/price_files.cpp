@@ -159,10 +159,12 @@ const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions
 std::optional<PriceFile> PriceFiles::read_next_column(const std::string& file, const TableOptions& options,
                                                       std::size_t bytes_max) {
   if (file != previous_.file || bytes_max == 0 || !options.columns.empty() || !options.symbol.empty()) return std::nullopt;
-  if (!previous_.columns) previous_.columns.emplace(file, options.product);
+  if (!previous_.columns) previous_.columns.emplace(file, options);
   const std::shared_ptr<FileBytes> bytes = previous_.columns->take(options.product);
   if (!bytes) return std::nullopt;
-  BarRows rows(file, std::nullopt, options, BarRows::Late::refused, bytes);
+  TableOptions of_column = options;
+  if (previous_.columns->has_decimal_commas()) of_column.columns = "decimal=comma";
+  BarRows rows(file, std::nullopt, of_column, BarRows::Late::refused, bytes);
   PriceFile read = read_price_rows(rows, bytes_max, true);
   read.sha256 = previous_.sha256;
   if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());

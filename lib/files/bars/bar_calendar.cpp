@@ -56,7 +56,7 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
     steps[i - 1] = static_cast<std::int64_t>(std::min<Int128>(Int128{times[i]} - times[i - 1], INT64_MAX / 2));
   median_step_ns_ = median_of_steps(steps);
   const std::int64_t days = (median_step_ns_ + calendar_hour_ns) / ns_per_day;  // allow for a day shortened by daylight saving
-  const bool regular = steps.size() >= 4;
+  const bool regular = times.size() >= regular_times_min;
   if (days >= 1 && days <= 4 && days_allowed) timeframe_ = "1d";
   if (days == 7 && regular) timeframe_ = "1w";
   if (days >= 28 && days <= 31 && regular) timeframe_ = "1mo";

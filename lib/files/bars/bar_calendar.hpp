@@ -15,6 +15,8 @@ namespace tally {
 
 class BarCalendar {
  public:
+  static constexpr std::size_t regular_times_min = 5;  // fewer times are never taken for weeks or months
+
   BarCalendar() = default;
   // `times` are the rows' times as the file shows them, in any order. If `days_allowed` is false, daily and shorter bars are not
   // aligned.

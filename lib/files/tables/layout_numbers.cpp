@@ -12,6 +12,8 @@ bool holds_numbers(const LayoutSearch& search, std::size_t column) {
     return known.number && is_in_name_list(known.also, name_key(search.layout.written[column]));
   };
   if (search.kind.free_headings && !search.has_standard_name(column)) return std::ranges::any_of(search.kind.columns, could_be);
+  // The selected symbol may have no prices in the first rows, so the columns of the others count too.
+  if (search.layout.symbol_in_header && search.layout.names[column].empty()) return true;
   const auto definition = std::ranges::find(search.kind.columns, search.layout.names[column], &KnownColumn::name);
   return definition != search.kind.columns.end() && definition->number;
 }
