@@ -108,7 +108,7 @@ class _Request:
         """Writes the tables and the strategy file to `work`. `swept` has one value of each parameter of a sweep."""
         source = self.python_file()
         given = self.bars if self.plan is None else frames.closes_by_column(_loaded(self.bars))
-        bars = {product: _loaded(table) for product, table in frames.by_product(given).items()}
+        bars = {product: _loaded(table) for product, table in frames.by_product(given, self.plan is not None).items()}
         options = {name.replace("_", "-"): value for name, value in self.options.items()}
         if any(map(frames.has_daily_rows, bars.values())):  # with daily bars, a datetime at midnight means that date
             options.update({name: value.date() for name, value in options.items()

@@ -4,6 +4,7 @@ import re
 from typing import Any, Mapping
 
 PRICE_COLUMNS = ("open", "high", "low", "close")
+CALENDAR_ROWS_MIN = 5  # to recognize weeks and months
 
 
 def is_series(value: Any) -> bool:
@@ -19,14 +20,14 @@ def role_of(ticker: str) -> str:
     return re.sub(r"[\^=$!&+,() ]+", "-", ticker).strip("-")
 
 
-def by_product(bars: Any) -> dict[str, Any]:
+def by_product(bars: Any, for_plan: bool = False) -> dict[str, Any]:
     """The table or file of each product. A single one without a name is called "main"."""
     if bars is None:
         return {}
     if not isinstance(bars, Mapping):
         tickers = _by_ticker(bars)
         bars = tickers if len(tickers) > 1 else {"main": bars}
-    return {product: single_product(table) for product, table in bars.items()}
+    return {product: single_product(table, for_plan) for product, table in bars.items()}
 
 
 def closes_by_column(table: Any) -> Any:
@@ -35,17 +36,21 @@ def closes_by_column(table: Any) -> Any:
         return table
     if has_row_numbers(table):
         table = table.set_index(table.columns[0])
-    return {str(name): table[name].dropna() for name in table.columns}
+    return {str(name): table[name] for name in table.columns}
 
 
-def single_product(table: Any) -> Any:
+def single_product(table: Any, for_plan: bool = False) -> Any:
+    """A plan's closes stay closes if the command accepts them alone, because it then trades at the previous one."""
     tickers = _by_ticker(table)
     if len(tickers) > 1:
         raise ValueError("the DataFrame has several products. Pass it as bars= without a dict, or one DataFrame for each")
     table = next(iter(tickers.values()), table)
-    if is_series(table):
-        table = table.to_frame("close").assign(open=table, high=table, low=table)
-    return table.to_timestamp() if hasattr(getattr(table, "index", None), "to_timestamp") else table
+    table = table.to_timestamp() if hasattr(getattr(table, "index", None), "to_timestamp") else table
+    if not is_series(table):
+        return table
+    if for_plan and len({str(time)[:10] for time in table.index}) == len(table) >= CALENDAR_ROWS_MIN:
+        return table.to_frame("close")
+    return table.to_frame("close").assign(open=table, high=table, low=table)
 
 
 def _by_ticker(table: Any) -> dict[str, Any]:

@@ -235,6 +235,7 @@ struct Config {
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none
   bool is_traded(ProductId id) const;                 // by a subscription, a group or a plan
+  bool is_traded_on_signals(ProductId id) const;      // the same, except by a held part
   bool is_investable(const BarSource& source) const;  // false for contracts, currency pairs and exchange rates
   bool has_held_parts() const;
   bool has_groups() const;  // also as parts of a plan

@@ -5,11 +5,17 @@
 #include <set>
 
 #include "actors/rules/epoch.hpp"
+#include "actors/treasury/facts/fact_register.hpp"
 #include "app/backtest/results/trading_day.hpp"
 #include "files/time_text.hpp"
 #include "market/calendar/civil_day.hpp"
 
 namespace tally::backtest {
+
+bool has_plans_at_open(const Config& config) {
+  const FillModel fills = config.profile.venue.fills;
+  return !config.plans.empty() && fills != FillModel::same_close && fills != FillModel::next_close && config.books.empty();
+}
 
 std::vector<Message> PlanSchedule::setup() {
   const OperatorId by("backtest");
@@ -27,7 +33,7 @@ void PlanSchedule::extend(const MarketChunk& chunk) {
   for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
     const BarObserved& bar = chunk.bars[i];
     if (std::optional<Time>& first = first_bars_[chunk.series[i]]; !first) {
-      first = bar.closed_at;
+      first = bar.opened_at;
       has_new_product = true;
     }
     if (i + 1 == chunk.bars.size() || chunk.bars[i + 1].closed_at != bar.closed_at)
@@ -43,9 +49,8 @@ void PlanSchedule::add_step(const BarObserved& bar, std::size_t series, bool has
   const std::int32_t month = std::max(date.year * 12 + static_cast<std::int32_t>(date.month) - 1, month_.value_or(0));
   if (month == month_ && !has_new_product) return;
   const bool is_first = !month_;
-  if (is_first) first_close_ = bar.closed_at;
-  const FillModel fills = config_.profile.venue.fills;
-  if (fills != FillModel::same_close && fills != FillModel::next_close && config_.books.empty()) {
+  if (is_first) first_open_ = bar.opened_at;
+  if (has_plans_at_open(config_)) {
     // Each kind of command gets time to finish, while the venue still holds the opening price (matching::with_open_held).
     return add_commands(opens_at, std::min((bar.closed_at - opens_at) / 72, 10 * ns_per_s), month);
   }
@@ -103,11 +108,16 @@ std::vector<std::string> PlanSchedule::warnings() const {
       const std::string name(part.products.front().text());
       if (const std::optional<Time> first = first_bar_of(part); !first)
         all.insert(name + " has no prices in this period, so its weight stayed cash. Check its file, --from and --until.");
-      else if (*first - first_close_ > holidays_ns)
+      else if (*first - first_open_ > holidays_ns)
         all.insert(
             name +
             " has no prices at the start, so its weight was cash until its first bar. To test the whole plan, pass --from " +
-            iso_date(*first + -config_.timeframe_ns) + '.');
+            iso_date(*first) + '.');
+      for (const ScheduledFact& scheduled : config_.facts)
+        if (const AccountFact& fact = scheduled.fact;
+            fact.product == part.products.front() && ends_product(fact) && scheduled.due < last_close_)
+          all.insert(name + " was delisted on " + iso_date(fact.effective_at) +
+                     ", so its weight stays cash from then on. To invest it, test the later period with a plan without it.");
     }
   return {all.begin(), all.end()};
 }

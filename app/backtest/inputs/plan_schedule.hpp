@@ -17,6 +17,9 @@ struct PlanCommand {
   bool at_open = false;
 };
 
+// Whether the backtest has plans whose commands act at the open of a bar.
+bool has_plans_at_open(const Config& config);
+
 class PlanSchedule {
  public:
   explicit PlanSchedule(const Config& config)
@@ -30,7 +33,7 @@ class PlanSchedule {
   Time next_at() const { return due_.empty() ? Time{INT64_MAX} : due_.front().at; }
   PlanCommand pop();
 
-  std::vector<std::string> warnings() const;  // about held products whose bars begin late
+  std::vector<std::string> warnings() const;  // about held products whose bars begin late, or that are delisted
 
  private:
   IdempotencyKey next_key() { return IdempotencyKey("scheduled-" + std::to_string(++keys_)); }
@@ -39,10 +42,10 @@ class PlanSchedule {
   std::optional<Time> first_bar_of(const PlanPart& part) const;
 
   const Config& config_;
-  std::vector<std::optional<Time>> first_bars_;  // their closes, by series
+  std::vector<std::optional<Time>> first_bars_;  // their opens, by series
   std::vector<std::size_t> part_counts_;         // by plan: the parts that have joined
   std::optional<std::int32_t> month_;            // of the last time step, counted from the year 0
-  Time first_close_, last_close_{INT64_MIN};
+  Time first_open_, last_close_{INT64_MIN};
   std::deque<PlanCommand> due_;
   std::uint64_t keys_ = 0;
 };

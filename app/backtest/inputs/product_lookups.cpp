@@ -26,9 +26,14 @@ const BarSource* Config::bars_of(ProductId id) const {
 }
 
 bool Config::is_traded(ProductId id) const {
+  return is_traded_on_signals(id) ||
+         has_plan_part(*this, [&](const PlanPart& part) { return std::ranges::count(part.products, id) != 0; });
+}
+
+bool Config::is_traded_on_signals(ProductId id) const {
   const auto lists = [&](const auto& one) { return std::ranges::count(one.products, id) != 0; };
   return std::ranges::count(subscriptions, id, &AddSubscription::product) != 0 || std::ranges::any_of(groups, lists) ||
-         has_plan_part(*this, lists);
+         has_plan_part(*this, [&](const PlanPart& part) { return !part.is_held() && lists(part); });
 }
 
 bool Config::has_held_parts() const { return has_plan_part(*this, &PlanPart::is_held); }

@@ -14,7 +14,9 @@ constexpr std::size_t held_map_node_bytes = 80;
 }  // namespace
 
 HeldBars::HeldBars(const BarRows& rows)
-    : usual_length_ns_(rows.usual_length_ns()), has_action_columns_(PriceHistory::has_action_columns(rows.table())) {
+    : usual_length_ns_(rows.usual_length_ns()),
+      closes_only_(rows.closes_only()),
+      has_action_columns_(PriceHistory::has_action_columns(rows.table())) {
   if (has_action_columns_) action_reader_.emplace(rows.table(), true);
 }
 

@@ -28,6 +28,7 @@ class HeldBars {
   std::size_t size() const { return bars_.size(); }
   std::size_t bytes() const { return times_->bytes() + bars_.bytes() + quotes_.bytes() + factors_.bytes() + other_bytes_; }
   std::optional<std::int64_t> usual_length_ns() const { return usual_length_ns_; }
+  bool closes_only() const { return closes_only_; }
 
   // Restores a bar and its quotes as set_bar() and quotes_of() would produce them. `bar.product` must already be set.
   void read(std::size_t index, bool at_end, std::int64_t length_ns, BarObserved& bar, std::optional<BarQuoted>& quotes) const;
@@ -66,7 +67,7 @@ class HeldBars {
   std::map<std::size_t, std::string> notes_;  // keyed by the index of the first bar to which the note applies
   std::size_t note_version_ = 0, other_bytes_ = 0;
 
-  bool has_action_columns_ = false, rounded_ = false, is_plain_ = true;
+  bool closes_only_ = false, has_action_columns_ = false, rounded_ = false, is_plain_ = true;
   std::optional<PriceHistory::Reader> action_reader_;
   PackedRows<2> factors_;                             // the bits of PriceHistory::Row::factor and error
   std::map<std::size_t, PriceHistory::Row> actions_;  // the rows with a dividend or a split, by index

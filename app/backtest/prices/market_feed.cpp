@@ -7,7 +7,9 @@
 
 #include "actors/rules/epoch.hpp"
 #include "market/boundary/possible.hpp"
+#include "app/backtest/inputs/plan_schedule.hpp"
 #include "app/backtest/prices/batched_bars.hpp"
+#include "app/backtest/prices/close_to_close_bars.hpp"
 #include "app/backtest/prices/held_bars.hpp"
 #include "app/backtest/prices/split_detector.hpp"
 #include "app/exit_code.hpp"
@@ -63,6 +65,7 @@ class StreamedRows {
     return true;
   }
   std::optional<std::int64_t> usual_length_ns() const { return rows_->usual_length_ns(); }
+  bool closes_only() const { return rows_->closes_only(); }
   std::string where() const { return rows_->where(); }
   void print_note() { rows_->say_taken(); }
 
@@ -88,6 +91,7 @@ class HeldRows {
     return true;
   }
   std::optional<std::int64_t> usual_length_ns() const { return bars_->usual_length_ns(); }
+  bool closes_only() const { return bars_->closes_only(); }
   std::string where() const {
     return std::filesystem::path(file_).filename().string() + " line " + std::to_string(bars_->line(next_ - 1));
   }
@@ -152,6 +156,8 @@ class FileBars {
     return false;
   }
 
+  bool closes_only() const { return rows_.closes_only(); }
+
  private:
   friend class AlignedBars;
 
@@ -187,6 +193,7 @@ class AlignedBars : public FileBars<HeldRows> {
 
   static bool suits(const Config& config) {
     const BarSource& first = config.bars.front();
+    if (first.held && first.held->closes_only() && has_plans_at_open(config)) return false;
     return std::ranges::all_of(config.bars, [&](const BarSource& one) {
       return !one.made && one.held && one.held->shares_times_with(*first.held) && one.stamped_at_end == first.stamped_at_end;
     });
@@ -325,11 +332,15 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
                        SplitDetector(config, source, explained));
   const auto open_file = [&](const BatchedBars::Say& say) -> Read {
     BarSource file = source;
-    file.words.say = say;
+    file.words.say = has_plans_at_open(config) ? CloseToCloseBars::with_own_note(say) : say;
     const ProductDefined& product = *config.product(file.product);
     const SplitDetector splits(config, file, explained);
-    if (file.held) return FileBars<HeldRows>(file, product, config.timeframe_ns, until, left_out_, splits);
-    return FileBars<StreamedRows>(file, product, config.timeframe_ns, until, left_out_, splits);
+    const auto read = [&](auto bars) -> Read {
+      if (bars.closes_only() && has_plans_at_open(config)) return CloseToCloseBars(config, file.product, std::move(bars));
+      return bars;
+    };
+    if (file.held) return read(FileBars<HeldRows>(file, product, config.timeframe_ns, until, left_out_, splits));
+    return read(FileBars<StreamedRows>(file, product, config.timeframe_ns, until, left_out_, splits));
   };
   if (!source.file.empty())
     return config.bars.size() == 1 ? open_file(source.words.say) : Read(BatchedBars(source.words.say, open_file));

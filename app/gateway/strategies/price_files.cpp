@@ -8,6 +8,7 @@
 
 #include "files/bar_rows.hpp"
 #include "files/tables/table_file.hpp"
+#include "files/time_text.hpp"
 #include "app/gateway/runs/bar_export.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/account/bundle/upload_limits.hpp"
@@ -37,18 +38,19 @@ std::string timeframe_of_rows(const BarRows& rows) {
 // Rewrites a price file as standard CSV that needs no import options. It keeps the dividend and split columns for backtests.
 class PlainPriceFile {
  public:
-  explicit PlainPriceFile(const TableFile& table) : table_(table) {
-    for (std::size_t i = 0; i < table.written().size(); ++i) {
-      const std::string key = name_key(table.written()[i]);
+  explicit PlainPriceFile(const BarRows& rows) : table_(rows.table()), closes_only_(rows.closes_only()) {
+    if (closes_only_) text_ = table_.column("volume") ? "time,close,volume" : "time,close";  // a plan reads them differently
+    for (std::size_t i = 0; i < table_.written().size(); ++i) {
+      const std::string key = name_key(table_.written()[i]);
       const auto has = [&](const char* part) { return key.find(part) != std::string::npos; };
-      if (table.header()[i] == "close" || !(has("div") || has("split") || (has("adj") && has("close")))) continue;
+      if (table_.header()[i] == "close" || !(has("div") || has("split") || (has("adj") && has("close")))) continue;
       action_columns_.push_back(i);
       text_.append(",").append(key);
     }
   }
 
   void add(const BarObserved& bar) {
-    text_.append("\n").append(exported_bar_row(bar));
+    text_.append("\n").append(closes_only_ ? row_of_close(bar) : exported_bar_row(bar));
     for (const std::size_t column : action_columns_) {
       text_ += ',';
       if (table_.blank(column)) continue;
@@ -61,7 +63,12 @@ class PlainPriceFile {
   std::string text() const { return text_ + '\n'; }
 
  private:
+  std::string row_of_close(const BarObserved& bar) const {
+    return iso_date(bar.opened_at) + ',' + bar.close.text() + (table_.column("volume") ? ',' + bar.volume.text() : "");
+  }
+
   const TableFile& table_;
+  bool closes_only_;
   std::vector<std::size_t> action_columns_;
   std::string text_ = exported_bar_header;
 };
@@ -113,7 +120,7 @@ ImportedPrices import_prices(const std::filesystem::path& file, ProductId produc
     check_unpacked_size("the file", file);
     BarRows rows(file, std::nullopt, options);
     const bool converts = !(options.columns + options.time + options.file_zone + options.symbol + options.bad_bars).empty();
-    PlainPriceFile plain(rows.table());
+    PlainPriceFile plain(rows);
     imported.summary = scan_price_rows(rows, converts ? &plain : nullptr);
     imported.content = converts ? plain.text() : read_file(file);
   } catch (const std::exception& error) {

@@ -21,15 +21,15 @@ EXACT = "--fee-rate 0 --lot 0.000001 --tick 0.000000001"
 
 
 def calculated(payment: float, months: Optional[int]) -> tuple[list[float], list[float]]:
-    """The daily equity of 10,000, and the growth of one unit. A payment comes with each rebalance but the first."""
-    equities, growth, shares, units = [], [], {}, 10_000.0
-    for i, day in enumerate(DAYS):
-        equity = sum(count * CLOSES[name][i] for name, count in shares.items()) or units
-        if is_due := i > 0 and months and day[:7] != DAYS[i - 1][:7] and (int(day[5:7]) - 1) % months == 0:
+    """The daily equity of 10,000 after the first close, and the growth of one unit. A payment comes with each later rebalance."""
+    equities, growth, shares, equity, units = [], [], {}, 10_000.0, 10_000.0
+    for i, day in enumerate(DAYS[1:], 1):
+        if is_due := i > 1 and months and day[:7] != DAYS[i - 1][:7] and (int(day[5:7]) - 1) % months == 0:
             units *= 1 + payment / equity
             equity += payment
-        if is_due or i == 0:
-            shares = {name: weight * equity / CLOSES[name][i] for name, weight in WEIGHTS.items()}
+        if is_due or i == 1:
+            shares = {name: weight * equity / CLOSES[name][i - 1] for name, weight in WEIGHTS.items()}
+        equity = sum(count * CLOSES[name][i] for name, count in shares.items())
         equities.append(equity)
         growth.append(equity / units)
     return equities, growth
@@ -58,11 +58,11 @@ class Plans(PlanTest):
                 figures, (equities, growth) = self.plan(f"{EXACT} {options}")["statistics"], calculated(payment, months)
                 for row, equity in zip(self.rows("equity.csv"), equities, strict=True):
                     self.assertAlmostEqual(float(row["equity"]), equity, delta=0.05, msg=row)
-                drawdown = min(value / max(growth[:i + 1]) - 1 for i, value in enumerate(growth))
+                drawdown = min(value / max(1, *growth[:i + 1]) - 1 for i, value in enumerate(growth))
                 self.assertAlmostEqual(figures["total_return"], growth[-1] - 1, 5)
                 self.assertAlmostEqual(figures["max_drawdown_daily_close"], drawdown, 5)
                 self.assertAlmostEqual(figures["buy_and_hold_return"], calculated(0, None)[1][-1] - 1, 5)
-                flows = [(DAYS[0], 10_000.0), *((row["ts_utc"][:10], float(row["amount"])) for row in self.rows("payments.csv"))]
+                flows = [(DAYS[1], 10_000.0), *((row["ts_utc"][:10], float(row["amount"])) for row in self.rows("payments.csv"))]
                 self.assertEqual(figures["net_deposits"], sum(amount for _, amount in flows))
                 rate, date = figures["annual_money_weighted_return"], datetime.date.fromisoformat
                 compounded = sum(amount * (1 + rate) ** (((date(DAYS[-1]) - date(day)).days + 1) / 365) for day, amount in flows)
@@ -78,6 +78,13 @@ class Plans(PlanTest):
         self.assertEqual(list(result.weights.iloc[0].round(1)), [0.6, 0.4, 0])
         for text in ("Equity and net deposits", "Weights", "Money-weighted return", "Turnover"):
             self.assertIn(text, result.report_html)
+
+    def test_python_reads_a_young_products_month_ends_as_the_command_does(self) -> None:
+        frame = pandas.DataFrame({"A": range(100, 113), "C": [None] * 10 + [50, 55, 60]},
+                                 pandas.period_range("2022-12", periods=13, freq="M").end_time.normalize())
+        frame.to_csv(self.folder / "closes.csv", index_label="Date")
+        result = tallystick.backtest(plan=WEIGHTS, bars=frame, tally=TALLY, options={"capital": 10000})
+        self.assertEqual(result.run["final_equity"], self.plan("")["final_equity"])
 
     def test_the_run_ends_when_the_money_runs_out(self) -> None:
         self.closes(A=[100] * 300, C=[50] * 300)
@@ -96,13 +103,13 @@ class Plans(PlanTest):
         result = self.backtest()
         self.assertEqual((result["denials"], result["last_fill"][:10]), ([], "2024-04-01"))
         self.write("run.yaml", config + "limits: {drawdownMax: 0.2}\n")
-        self.assertRegex(self.backtest()["notices"][0], "a risk limit .* stopped purchases first on 2024-02-01")
+        self.assertRegex(self.backtest()["notices"][0], "a risk limit .* stopped purchases first on 2024-03-01")
 
     def test_a_late_product_is_cash_until_its_first_bar(self) -> None:
         self.closes(A=[100] * 60, C=[""] * 30 + [50] * 30)
         result = self.plan(f"{EXACT} --deposit 1000/month")
-        self.assertIn(f"--from {DAYS[30]}", " ".join(result["warnings"]))
-        self.assertEqual([round(float(row["cash"]), 3) for row in self.rows("weights.csv")], [0.4] * 30 + [0] * 30)
+        self.assertIn(f"--from {DAYS[31]}", " ".join(result["warnings"]))
+        self.assertEqual([round(float(row["cash"]), 3) for row in self.rows("weights.csv")], [0.4] * 30 + [0] * 29)
 
     def test_a_holiday_delays_a_withdrawal_and_its_rebalance(self) -> None:
         self.closes(A=[100] * 10 + [130] * 13 + [""] + [130] * 10, C=[50] * 34)
@@ -120,7 +127,7 @@ class Plans(PlanTest):
     def test_a_dividend_is_reinvested_on_its_pay_date_only_on_request(self) -> None:
         self.closes(A=[100] * 10 + [90] * 20, C=[50] * 30)
         self.write("facts.csv", f"date,product,kind,amount,pay_date\n{DAYS[10]},A,dividend,10,{DAYS[20]}\n")
-        for option, shares, day in ("", 60, DAYS[0]), ("--reinvest", Decimal("66.67"), DAYS[20]):
+        for option, shares, day in ("", 60, DAYS[1]), ("--reinvest", Decimal("66.67"), DAYS[20]):
             result = self.plan(f"{EXACT} --facts facts.csv {option}")
             self.assertEqual({name: round(count, 2) for name, count in result["held"].items()}, {"A": shares, "C": 80})
             self.assertEqual(result["last_fill"][:10], day)
@@ -133,7 +140,7 @@ class Plans(PlanTest):
                                 "        {source: best, products: [X, V], slots: 1, weight: 0.3}]\n")
         self.assertEqual(self.plan(f"{EXACT} --deposit 500/month --rebalance month")["denials"], [])
         self.assertEqual({row["strategy"] for row in self.rows("trades.csv")}, {"tally:hold", "trend", "best"})
-        for before, day, row in zip(DAYS, DAYS[1:], self.rows("weights.csv")[1:]):
+        for before, day, row in zip(DAYS[1:], DAYS[2:], self.rows("weights.csv")[1:]):
             if before[:7] != day[:7]:
                 self.assertIn(round(float(row["A"]), 3), (0.5, 0.7), day)
                 self.assertAlmostEqual(float(row["X"]) + float(row["V"]), 0.3, 3, day)
@@ -207,6 +214,14 @@ class OnANode(PlanTest, AccountTest, Console):
         self.do("plan change main --file plan.yaml")
         run = self.call("plans/backtest", plan="main", withdraw="500/month", rebalance="quarter", management_fee="0.01")
         expected = self.backtest(*f"--data data --plan main {self.BARS} --withdraw 500/month --rebalance quarter".split())
+        self.assertEqual(self.result(run["id"])["final_equity"], expected["final_equity"])
+
+    def test_the_console_keeps_uploaded_closes_as_closes(self) -> None:
+        self.serve("data")
+        for name in CLOSES:
+            self.upload(name, (self.folder / "closes.csv").read_text(), symbol=name)
+        expected = self.backtest(*"--data data --plan main --bars closes.csv --rebalance quarter".split())
+        run = self.call("plans/backtest", plan="main", rebalance="quarter", management_fee="0.01")
         self.assertEqual(self.result(run["id"])["final_equity"], expected["final_equity"])
 
 
