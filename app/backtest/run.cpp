@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/backtest/config/broker_model.hpp"
+#include "app/backtest/config/config_limits.hpp"
 #include "app/backtest/results/run_warnings.hpp"
 #include "app/noun_count.hpp"
 #include "messages/codes.hpp"
@@ -18,7 +19,7 @@ namespace tally::backtest {
 namespace {
 
 constexpr const char* source = "backtest:bars";
-constexpr std::size_t fully_recorded_products_max = 24;  // a group in a larger universe leaves most products idle
+constexpr std::size_t fully_recorded_products_max = 24;  // with more, the journal omits prices that no decision reads
 
 // Other facts need no history, because a backtest books them on time.
 bool covers_a_period(const AccountFact& fact) {
@@ -35,6 +36,16 @@ std::optional<EntryWindow> expired_window(const Config& config, const StrategyIn
   const Time expiry = entry_expiry(closed_at, bar_ns, StrategySetting{}.entry_expiry_bars, {});
   if (bar_ns >= ns_per_day || expiry > closure->second) return std::nullopt;
   return EntryWindow{closed_at + -1, closed_at + -1};
+}
+
+// Whether only the commands of plans lead to trades, and no price move can breach a risk limit.
+bool only_holds_without_limits(const Config& config) {
+  const auto is_signalled = [&](const BarSource& bars) { return config.is_traded_on_signals(bars.product); };
+  const RiskLimits &limits = config.profile.limits, none = nonbinding_limits();
+  return config.has_held_parts() && std::ranges::none_of(config.bars, is_signalled) && config.commands.empty() &&
+         config.profile.equity_limits == EquityLimits{} && limits.drawdown_max == none.drawdown_max &&
+         limits.daily_loss_max == none.daily_loss_max && limits.gross_notional_max == none.gross_notional_max &&
+         limits.leverage_max == none.leverage_max;
 }
 
 bool broker_has_quotes(const Config& config) {
@@ -185,7 +196,7 @@ void Run::set_up_account() {
   for (Message& message : account_configuration(config_.profile)) {
     // A jump would block rebalances until an operator confirms it. The price files were already checked for splits.
     if (auto* account = std::get_if<AccountConfigured>(&message); account && !config_.plans.empty())
-      account->price_jump_factor = Ratio::whole(1'000);
+      account->price_jump_factor = Ratio::whole(1'000'000'000);
     submit(std::move(message), "the profile");
   }
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
@@ -320,6 +331,7 @@ EngineHooks Run::hooks() {
   hooks.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
   if (config_.has_groups() && !config_.has_held_parts() && config_.bars.size() > fully_recorded_products_max)
     hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
+  hooks.risk_needs_prices = config_.bars.size() <= fully_recorded_products_max || !only_holds_without_limits(config_);
   hooks.show = [this](const BarObserved& bar) { show(bar); };
   if (config_.broker || config_.broker_terms)
     hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };

@@ -6,6 +6,7 @@
 #include "actors/host/backtest/time_step.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/programs.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/simulated_exchange/liquidation.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "messages/order_obstacle.hpp"
@@ -20,6 +21,16 @@ AccountPair::AccountPair(Symbol account, Symbol venue, Hooks hooks)
   const auto newest = [this](ProductId product) { return newest_mark(product); };
   account_.watch_prices(newest);
   if (hooks_.liquidation) solvency_.emplace(*hooks_.liquidation, newest);
+}
+
+// The host still needs the stock splits from the risk authority's watch.
+void AccountPair::ignore_risk_bounds() {
+  account_.replace_watches(RiskAuthority::kind, [seen = std::uint64_t{}](const AnyCell& cell, PriceWatch& out) mutable {
+    const RiskState& risk = cell.state_of<RiskAuthority>();
+    if (std::exchange(seen, risk.conversions) == risk.conversions) return false;
+    out.splits = risk.splits;
+    return true;
+  });
 }
 
 MarkCaptured AccountPair::mark_of(const BarObserved& bar) const {
@@ -112,6 +123,13 @@ void AccountPair::submit(Message message, Time now, const char* producer) {
   if (trusted_at_ != now || !std::holds_alternative<DeadlineReached>(message)) account_.watches().complete(message, input_);
   input_.push_back(std::move(message));
   to_account(input_, now, producer);
+  deliver(now);
+}
+
+void AccountPair::submit_prices(std::vector<Message> marks, Time now) {
+  by_entities(now);
+  account_.watches().complete(Message(), marks);  // converts those from before a stock split
+  to_account(marks, now, "prices");
   deliver(now);
 }
 

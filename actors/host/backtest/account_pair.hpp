@@ -57,9 +57,13 @@ class AccountPair {
   void skip_idle_products(bool skips) { active_ = skips ? std::optional(ActiveProducts()) : std::nullopt; }
   ActiveProducts* active_products() { return active_ ? &*active_ : nullptr; }  // null: none is skipped
   bool is_idle(ProductId product) const { return active_ && !active_->contains(product); }
+  // Call it before the first input. The risk authority is then not notified of prices, so it misses the equity peaks in between.
+  void ignore_risk_bounds();
 
   // One input of the account and everything it leads to.
   void submit(Message message, Time now, const char* producer);
+  // The same for marks that accompany no command.
+  void submit_prices(std::vector<Message> marks, Time now);
   // The same of the signal that follows from a strategy's word.
   void hear(const StrategyIntent& intent, std::size_t series);
   // The venue's settings and products.

@@ -79,6 +79,9 @@ struct EngineHooks {
   // Like `sample` at each close of these bars of the only product, during which the account does not change. May be empty.
   // If it returns false, it has taken no sample.
   std::function<bool(std::span<const BarObserved>)> sample_closes{};
+  // If it is false, no risk limit depends on prices, and every input that may trade carries all prices. The risk authority then
+  // gets no prices of its own, except on the last day of each month and at the end. Statements of the journal need those.
+  bool risk_needs_prices = true;
 };
 
 class Engine {
@@ -103,7 +106,7 @@ class Engine {
   // For a scheduled input: opens the next bars of the chunk that is being taken, so that its orders are sized and filled at
   // their opening prices. The caller must have current prices shown for all other products.
   void open_for_command(const MarketChunk& chunk);
-  // Takes the last sample.
+  // Takes the last sample, and records the last prices if they were withheld.
   void finish();
 
   Time now() const { return now_; }                       // the last moment that was begun
@@ -136,8 +139,10 @@ class Engine {
   std::size_t first_awaited(const MarketChunk& chunk, std::size_t from, Time to);
   void pass_quiet_days(const MarketChunk& chunk, Time before);
   void sample_at(Time at);
+  void record_last_prices();
   void end_sampling_interval(const MarketChunk& chunk);
   void act_on(StrategyIntent& intent);
+  bool needs_no_prices(const Message& input);
   void capture(const Message& input, std::vector<Message>& captured);
   QuoteCaptured quote_of(ProductId product) const;
   bool opens_for_entries(const MarketChunk& chunk, const Timed& next) const;
@@ -166,6 +171,7 @@ class Engine {
   StrategySet strategies_;
   std::size_t at_ = 0;  // bars of the chunk that are past
   std::uint64_t bars_ = 0;
+  std::optional<std::uint64_t> bars_at_day_end_;  // bars_ then, if no other input has needed prices since
   Time now_;
   bool opened_ = false;  // the next bars are open
   std::map<ProductId, Price> opens_;  // of these bars, if there are broker terms

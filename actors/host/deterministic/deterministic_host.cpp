@@ -82,7 +82,8 @@ void DeterministicHost::set_watches(bool were_asked) {
   for (const EntityRef& entity : changed_) {
     AnyCell& changed = cell(entity);
     PriceWatch watch;
-    if (changed.watch(watch)) watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
+    if (entity.kind == replaced_watch_.first ? replaced_watch_.second(changed, watch) : changed.watch(watch))
+      watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
     changed.noted = false;
   }
   changed_.clear();

@@ -63,6 +63,9 @@ class DeterministicHost {
 
   // From here on entities are told of prices that they wait for: reached() is their next input, to be submitted until it is empty.
   void watch_prices(PriceWatches::Newest newest = nullptr);
+  // Calls `watch` instead of AnyCell::watch for the entities of one kind.
+  using Watch = std::function<bool(const AnyCell&, PriceWatch&)>;
+  void replace_watches(EntityKind kind, Watch watch) { replaced_watch_ = {kind, std::move(watch)}; }
   std::vector<Message> reached();
   // As of now. Wants watch_prices().
   PriceWatches& watches() {
@@ -131,6 +134,7 @@ class DeterministicHost {
   std::array<BySymbol<std::unique_ptr<AnyCell>>, 16> cells_;  // by kind
   std::optional<PriceWatches> watches_;    // from the first price on
   std::vector<EntityRef> changed_;         // may wait for other prices than watches_ knows
+  std::pair<EntityKind, Watch> replaced_watch_{EntityKind::none, nullptr};
 };
 
 }  // namespace tally
