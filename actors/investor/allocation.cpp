@@ -147,10 +147,13 @@ class LotAllocator {
   // The counted parts, beginning with the one that is furthest below its target.
   Order by_shortfall() const {
     Order order;
-    for (std::size_t i = 0; i < parts_.size(); ++i)
+    Amounts shortfalls;
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      shortfalls.push_back(shortfall(i));
       if (parts_[i].is_counted()) order.push_back(i);
+    }
     std::sort(order.begin(), order.end(),
-              [&](std::size_t a, std::size_t b) { return std::pair(shortfall(b), a) < std::pair(shortfall(a), b); });
+              [&](std::size_t a, std::size_t b) { return std::pair(shortfalls[b], a) < std::pair(shortfalls[a], b); });
     return order;
   }
 
@@ -329,16 +332,19 @@ class LotAllocator {
   void improve_sales(AllocationParts sales) {
     std::size_t trials = 0;
     const auto improves = [&](std::size_t first, std::size_t end) {
-      AllocationParts candidate = sales;
-      bool differs = false;
-      for (std::size_t i = first; i < end; ++i)
-        differs |= candidate[i].capital_of(candidate[i].lots) > targets_[i] && sell_more(candidate[i], 1);
-      if (!differs || ++trials > rounding_trials_max) return false;
+      AllocationParts candidate;  // copied only if it differs
+      for (std::size_t i = first; i < end; ++i) {
+        AllocationPart part = sales[i];
+        if (part.capital_of(part.lots) <= targets_[i] || !sell_more(part, 1)) continue;
+        if (candidate.empty()) candidate = sales;
+        candidate[i] = part;
+      }
+      if (candidate.empty() || ++trials > rounding_trials_max) return false;
       const Money before = distance();
-      const AllocationParts best = parts_;
+      AllocationParts best = std::move(parts_);
       purchase_after(candidate);
       const bool is_closer = distance() < before;
-      (is_closer ? sales : parts_) = is_closer ? candidate : best;
+      (is_closer ? sales : parts_) = std::move(is_closer ? candidate : best);
       return is_closer;
     };
     improves(0, parts_.size());

@@ -38,7 +38,15 @@ bool is_denied_addition(const Investor::Holding& holding) {
 // Matches each holding with at most one part.
 class PartMatcher {
  public:
-  explicit PartMatcher(const Investor::State& state) : state_(state), is_taken_(state.holdings.size()) {}
+  explicit PartMatcher(const Investor::State& state) : state_(state), is_taken_(state.holdings.size()) {
+    for (std::size_t i = 0; i < is_taken_.size(); ++i) {
+      const Investor::Holding& holding = at(i);
+      candidates_.emplace_back(holding.group ? 0 : key_of(holding.product), i);
+      if (!holding.group && holding.plan && !holding.plan->rolled_from.empty())
+        candidates_.emplace_back(key_of(holding.plan->rolled_from), i);
+    }
+    std::sort(candidates_.begin(), candidates_.end());
+  }
 
   PlanPortfolio::Part match(const PlanPart& planned) {
     PlanPortfolio::Part part{&planned};
@@ -70,6 +78,10 @@ class PartMatcher {
   }
 
  private:
+  using Candidate = std::pair<std::uint32_t, std::size_t>;  // a product's key, or 0 for a group, and the index of a holding
+
+  static std::uint32_t key_of(ProductId product) { return product.symbol().index() + 1; }
+
   const Investor::Holding& at(std::size_t index) const { return state_.holdings.nth(index)->second; }
 
   PlanPortfolio::Member claim(std::size_t index, bool is_listed) {
@@ -87,11 +99,9 @@ class PartMatcher {
                         at(i).stake.cash != Money{} || at(i).stake.position != Quantity{});
     };
     std::optional<std::size_t> best;
-    for (std::size_t i = 0; i < is_taken_.size(); ++i) {
-      const Investor::Holding& holding = at(i);
-      if (is_taken_[i] || holding.source != planned.source || holding.group.has_value() != (planned.slots > 0)) continue;
-      if (!holding.group && holding.product != product && !(holding.plan && holding.plan->rolled_from == product)) continue;
-      if (is_denied_addition(holding)) continue;
+    const std::uint32_t key = planned.slots > 0 ? 0 : key_of(product);
+    for (const auto& [its_key, i] : std::ranges::equal_range(candidates_, key, {}, &Candidate::first)) {
+      if (is_taken_[i] || at(i).source != planned.source || is_denied_addition(at(i))) continue;
       if (!best || rank(i) > rank(*best)) best = i;
     }
     return best;
@@ -113,6 +123,7 @@ class PartMatcher {
 
   const Investor::State& state_;
   boost::container::small_vector<bool, 16> is_taken_;
+  boost::container::small_vector<Candidate, 16> candidates_;  // sorted
 };
 
 std::uint64_t price_digest(const InvestmentDue& due) {

@@ -59,6 +59,7 @@ void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Ev
 }
 
 void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& out) {
+  if (state.halt_count == 0) return;  // every pause counts as a halt. This saves a scan of all products for each mark
   unblock_entries(state, &RetriedProduct::awaits_pause_end, out);
 }
 

@@ -6,6 +6,7 @@
 #include "actors/subscription/entry_value.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/plan_terms.hpp"
 
 namespace tally {
 
@@ -86,7 +87,11 @@ void Subscription::watches(const State& state, PriceWatch& out) {
     watched.foreign_cash = foreign;
   }
   const auto bound = [&](Money value) { return converts ? converted(state, foreign + value) : value; };
-  if (const auto stop = market_value_at_stop(state)) out.worth_least = bound(*stop) + Money::from_units(1);
+  // A held part's stop distance is its whole cost, so its many lots need not be added up.
+  const bool stops_at_zero = state.source == holding_source() && state.position > Quantity{} && !state.stop &&
+                             !state.stop_alerted && state.stop_loss_ratio == Ratio::whole(1);
+  if (const auto stop = stops_at_zero ? Money{} : market_value_at_stop(state))
+    out.worth_least = bound(*stop) + Money::from_units(1);
   if (state.withdrawal) out.worth_least = out.worth_most = bound(marked_position_value(state));
   if (limit) out.worth_least = std::max(out.worth_least, limit);
 }

@@ -1,6 +1,7 @@
 // Decides when a deposit is invested, and when a rebalance takes its next step. Both run from a timer event,
 // because that event carries the current prices and never interrupts another command of the investor.
 #include <algorithm>
+#include <boost/container/flat_set.hpp>
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
@@ -49,9 +50,10 @@ InvestmentStep next_step_of(const TreasuryState& state, const WaitingInvestment&
   return gathers ? InvestmentStep::gather : waiting.step;
 }
 
-std::set<ProductId> products_of_plan(const InvestmentPlan& plan) {
-  std::set<ProductId> products;
-  for (const PlanPart& part : plan.parts) products.insert(part.products.begin(), part.products.end());
+boost::container::flat_set<ProductId> products_of_plan(const InvestmentPlan& plan) {
+  boost::container::flat_set<ProductId> products;
+  for (const PlanPart& part : plan.parts)
+    for (const ProductId product : part.products) products.insert(products.end(), product);
   return products;
 }
 
@@ -99,13 +101,15 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
     if (market.price && (market.open > 0 || !currency.empty()))
       due.marks.push_back({product, *market.price, currency.empty() ? Price{} : rate_of(state, currency)});
   }
-  std::set<ProductId> traded = products_of_plan(due.plan);
-  for (const ProductMark& mark : due.marks) traded.insert(mark.product);
+  const auto planned = products_of_plan(due.plan);
+  std::vector<ProductId> marked, traded;
+  std::ranges::transform(due.marks, std::back_inserter(marked), &ProductMark::product);
+  std::ranges::set_union(planned, marked, std::back_inserter(traded));
   for (const ProductId product : traded) add_fixed_costs(state, product, due.costs);
   if (!plan || !allocates_lots(state.rules)) return due;
   const bool may_sell_outside_plan = step == InvestmentStep::restore || step == InvestmentStep::fee_sale;
-  for (const ProductId product : may_sell_outside_plan ? traded : products_of_plan(*plan))
-    due.lots.push_back(current_lot_terms(state, product));
+  if (!may_sell_outside_plan) traded.assign(planned.begin(), planned.end());
+  for (const ProductId product : traded) due.lots.push_back(current_lot_terms(state, product));
   due.sources = open_sources(state, *plan);
   due.allows_credit = state.allows_credit;
   return due;
