@@ -3,6 +3,8 @@
 #include "actors/treasury/fees/fee_assessment.hpp"
 
 #include <algorithm>
+#include <array>
+#include <numeric>
 #include <utility>
 
 #include "actors/rules/accounting/shares.hpp"
@@ -23,6 +25,10 @@ struct FeeSource {
   SignalSourceId source;
   Money equity;
   Money free_cash;
+  std::array<Money, std::size(fee_order)> payables{};  // in the order of the fees
+
+  Money& payable(FactKind kind) { return payables.at(std::ranges::find(fee_order, kind) - std::begin(fee_order)); }
+  Money total_payable() const { return std::accumulate(payables.begin(), payables.end(), Money{}); }
 };
 
 Money at_least_zero(Money amount) { return std::max(amount, Money{}); }
@@ -38,16 +44,18 @@ class InvestorAssessment {
         investor_(investor),
         rows_(rows),
         unit_(state.minimum_unit) {
-    if (const auto existing = state.fees.balances.find(investor); existing != state.fees.balances.end()) fees_ = existing->second;
+    static const InvestorFees none;
+    const auto balances = state.fees.balances.find(investor);
+    const InvestorFees& fees = balances == state.fees.balances.end() ? none : balances->second;
     if (&valuation_books_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
     if (const auto existing = state.fees.delayed.find(investor); existing != state.fees.delayed.end())
       delayed_ = existing->second;
-    original_lines_ = fees_.lines;
-    list_sources();
+    original_lines_ = lines_ = fees.lines;
+    list_sources(fees.payables);
   }
 
   std::vector<FeeBalance> run() {
-    for (FeeLine& line : fees_.lines) line.balance.charged = {};
+    for (FeeLine& line : lines_) line.balance.charged = {};
     if (request_.occasion == FeeOccasion::reversal)
       apply_corrections(request_.corrections);
     else
@@ -67,37 +75,46 @@ class InvestorAssessment {
   Money round_down_cash(Money amount) const { return whole_units(amount, unit_).whole; }
   Money payable_of(const FeeBalance& balance) const { return balance.due + round_down_cash(balance.accrued); }
 
-  Money payable_on(SubscriptionId subscription) const {
-    Money sum;
-    for (const FactKind kind : fee_order)
-      if (const auto placed = fees_.payables.find({kind, subscription}); placed != fees_.payables.end()) sum += placed->second;
-    return sum;
+  void list_sources(const std::map<FeePlace, Money>& payables) {
+    const InvestorAccount& account = state_.accounts[state_.account_index.at(investor_)];
+    sources_.resize(account.subscriptions.size() + 1);
+    for (std::size_t i = 1; i < sources_.size(); ++i) sources_[i].subscription = account.subscriptions[i - 1];
+    for (const FactKind kind : fee_order) {
+      if (std::ranges::none_of(payables, [&](const auto& placed) { return placed.first.first == kind; })) continue;
+      for (FeeSource& source : sources_)
+        if (const auto placed = payables.find({kind, source.subscription}); placed != payables.end())
+          source.payable(kind) = placed->second;
+    }
+    FeeSource& unallotted = sources_.front();
+    unallotted.equity = unallotted_cash(state_, account) + unallotted.total_payable();
+    unallotted.free_cash = round_down_cash(at_least_zero(unallotted.equity));
+    for (FeeSource& source : std::span(sources_).subspan(1)) value_subscription(source);
   }
 
-  void list_sources() {
-    const InvestorAccount& account = state_.accounts[state_.account_index.at(investor_)];
-    const Money unallotted = unallotted_cash(state_, account) + payable_on({});
-    sources_.push_back({{}, {}, unallotted, round_down_cash(at_least_zero(unallotted))});
-    for (const SubscriptionId subscription : account.subscriptions) {
-      const SubscriptionBook& book = state_.book_of(subscription);
-      Stake stake = stake_of(state_, book);
-      stake.payable -= payable_on(subscription);
-      const Price mark = mark_of(state_, book);
-      Money free = free_cash(stake, abs(stake.position), mark, book.leverage_max);
-      if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
-      Stake measured = &valuation_books_ == &state_ ? stake : stake_of(valuation_books_, valuation_books_.book_of(subscription));
-      measured.payable = stake.payable;
-      sources_.push_back({subscription, book.source,
-                          equity(measured, mark_of(valuation_books_, valuation_books_.book_of(subscription))),
-                          round_down_cash(at_least_zero(free))});
+  void value_subscription(FeeSource& source) const {
+    const SubscriptionBook& book = state_.book_of(source.subscription);
+    source.source = book.source;
+    Stake stake = stake_of(state_, book);
+    stake.payable -= source.total_payable();
+    Price mark = mark_of(state_, book);
+    Money free = free_cash(stake, abs(stake.position), mark, book.leverage_max);
+    if (!request_.may_borrow || !state_.allows_credit || book.leverage_max <= Ratio::whole(1)) free = std::min(free, book.cash);
+    source.free_cash = round_down_cash(at_least_zero(free));
+    if (&valuation_books_ != &state_) {
+      const SubscriptionBook& valued = valuation_books_.book_of(source.subscription);
+      const Money payable = stake.payable;
+      stake = stake_of(valuation_books_, valued);
+      stake.payable = payable;
+      mark = mark_of(valuation_books_, valued);
     }
+    source.equity = equity(stake, mark);
   }
 
   void open_line(FactKind kind, SignalSourceId source) {
     const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, kind, source});
     if (!terms || terms->rate == Ratio{} || terms->recipient == investor_) return;
     const auto is_same = [&](const FeeLine& line) { return line.balance.kind == kind && line.balance.source == source; };
-    if (std::ranges::none_of(fees_.lines, is_same)) fees_.lines.push_back({{investor_, kind, source, terms->recipient, {}}});
+    if (std::ranges::none_of(lines_, is_same)) lines_.push_back({{investor_, kind, source, terms->recipient, {}}});
   }
 
   void open_lines() {
@@ -109,7 +126,7 @@ class InvestorAssessment {
 
   // Whether the investor has withdrawn everything except the fees owed. The fee payables were updated before the withdrawal.
   bool has_withdrawn_all(Money equity) const {
-    for (const FeeLine& line : fees_.lines) equity -= payable_of(line.balance);
+    for (const FeeLine& line : lines_) equity -= payable_of(line.balance);
     return request_.occasion == FeeOccasion::flow && request_.collects && equity < unit_;
   }
 
@@ -149,7 +166,7 @@ class InvestorAssessment {
   Money charge_delayed() {
     const bool is_valued = request_.occasion == FeeOccasion::day_end || request_.occasion == FeeOccasion::valuation;
     const auto charges = [this](const FeeLine& line) { return is_due(line.balance) || line.outflow > Money{}; };
-    if (delayed_.empty() || request_.doubted.contains(investor_) || !(is_valued || std::ranges::any_of(fees_.lines, charges)))
+    if (delayed_.empty() || request_.doubted.contains(investor_) || !(is_valued || std::ranges::any_of(lines_, charges)))
       return {};
     delayed_.clear();
     delays_changed_ = true;
@@ -160,25 +177,25 @@ class InvestorAssessment {
   void assess_lines() {
     open_lines();
     Money equity = equity_of(valuation_books_, state_.account_index.at(investor_)) + later_deposits_;
-    for (const FeeLine& line : fees_.lines) equity += payable_of(line.balance);
+    for (const FeeLine& line : lines_) equity += payable_of(line.balance);
     const bool leaves = has_withdrawn_all(equity);
     equity += charge_delayed();
     for (const FactKind kind : fee_order)
-      for (std::size_t i = 0; i < fees_.lines.size(); ++i)
-        if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
+      for (std::size_t i = 0; i < lines_.size(); ++i)
+        if (lines_[i].balance.kind == kind) equity -= assess(i, equity, leaves);
   }
 
   Money measured_equity(const FeeBalance& balance, Money equity) const {
     if (balance.kind == FactKind::provider_share) return equity_in_source(balance.source);
     if (balance.kind == FactKind::performance_fee) return equity - balance.due;
-    for (const FeeLine& line : fees_.lines)
+    for (const FeeLine& line : lines_)
       if (line.balance.kind != FactKind::provider_share) equity -= line.balance.due;
     return equity - later_deposits_;
   }
 
   // Assesses one fee, and returns the amount owed for it. `equity` is before deducting this fee and those that follow it.
   Money assess(std::size_t index, Money equity, bool leaves) {
-    FeeLine& line = fees_.lines[index];
+    FeeLine& line = lines_[index];
     FeeBalance& balance = line.balance;
     const bool is_doubted = request_.doubted.contains(investor_), period_ends = leaves || is_due(balance);
     FeeTermsChange terms = adopt_terms(balance, index >= original_lines_.size());
@@ -206,10 +223,10 @@ class InvestorAssessment {
     return row;
   }
 
-  void move_payable(FactKind kind, SubscriptionId subscription, Money change) {
+  void move_payable(FactKind kind, FeeSource& source, Money change) {
     if (change == Money{}) return;
-    fees_.payables[{kind, subscription}] += change;
-    row_of(kind, investor_, subscription, false).payable += change;
+    source.payable(kind) += change;
+    row_of(kind, investor_, source.subscription, false).payable += change;
   }
 
   void transfer_cash(const FeeBalance& balance, FeeSource& source, Money paid) {
@@ -217,7 +234,7 @@ class InvestorAssessment {
     source.equity -= paid;
     row_of(balance.kind, investor_, source.subscription, false).cash -= paid;
     row_of(balance.kind, balance.recipient, {}, true).cash += paid;
-    for (FeeLine& line : fees_.lines)
+    for (FeeLine& line : lines_)
       if (line.balance.kind == FactKind::provider_share && line.balance.source == source.source)
         line.balance.high_water_mark -= paid;
   }
@@ -227,15 +244,14 @@ class InvestorAssessment {
     if (paid == Money{}) return;
     balance.due -= paid;
     transfer_cash(balance, source, paid);
-    move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
+    move_payable(balance.kind, source, -std::min(paid, source.payable(balance.kind)));
   }
 
   // Only a rebalance or a collection may borrow. Its sales have left each part the cash for its own payable, and the free cash is
   // for purchases.
   void pay(FeeBalance& balance) {
     if (request_.may_borrow && allocates_lots(state_.rules))
-      for (FeeSource& source : sources_)
-        pay_from(source, balance, at_least_zero(fees_.payables[{balance.kind, source.subscription}]));
+      for (FeeSource& source : sources_) pay_from(source, balance, at_least_zero(source.payable(balance.kind)));
     for (FeeSource& source : sources_) pay_from(source, balance, balance.due);
   }
 
@@ -248,7 +264,7 @@ class InvestorAssessment {
       paid.push_back(place == request_.paid.end() ? Money{} : place->second);
     }
     Money repaid;
-    for (FeeLine& line : fees_.lines) {
+    for (FeeLine& line : lines_) {
       FeeBalance& balance = line.balance;
       const auto found = corrections.find({investor_, balance.kind, balance.source});
       if (found == corrections.end()) continue;
@@ -264,7 +280,7 @@ class InvestorAssessment {
       }
     }
     if (request_.reverses_deposit)
-      for (std::size_t i = fees_.lines.size(); i-- > 0;) repaid += cover_overdraft(fees_.lines[i].balance);
+      for (std::size_t i = lines_.size(); i-- > 0;) repaid += cover_overdraft(lines_[i].balance);
     return repaid;
   }
 
@@ -309,26 +325,27 @@ class InvestorAssessment {
   // spread in proportion to the existing payables.
   void distribute_payable(FactKind kind, Money total) {
     Money change = total;
+    for (FeeSource& source : sources_) change -= source.payable(kind);
+    if (change == Money{}) return;
     accounting::Weights placed, equities;
-    for (const FeeSource& source : sources_) {
-      placed.push_back(fees_.payables[{kind, source.subscription}].units());
-      change -= Money::from_units(placed.back());
+    for (FeeSource& source : sources_) {
+      placed.push_back(source.payable(kind).units());
       const bool carries =
-          kind != FactKind::provider_share || std::ranges::any_of(fees_.lines, [&](const FeeLine& line) {
+          kind != FactKind::provider_share || std::ranges::any_of(lines_, [&](const FeeLine& line) {
             return line.balance.kind == kind && line.balance.source == source.source && payable_of(line.balance) > Money{};
           });
-      equities.push_back(carries ? at_least_zero(source.equity - payable_on(source.subscription)).units() : 0);
+      equities.push_back(carries ? at_least_zero(source.equity - source.total_payable()).units() : 0);
     }
     if (!accounting::has_weight(equities)) equities.front() = 1;
     const auto units = accounting::shares_of(change.units() / unit_.units(), change < Money{} ? placed : equities);
     for (std::size_t i = 0; i < sources_.size(); ++i)
-      move_payable(kind, sources_[i].subscription, Money::from_units(units[i] * unit_.units()));
+      move_payable(kind, sources_[i], Money::from_units(units[i] * unit_.units()));
   }
 
   void book_fee(FactKind kind) {
     Money total;
-    for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
-      FeeBalance& balance = fees_.lines[i].balance;
+    for (std::size_t i = 0; i < lines_.size(); ++i) {
+      FeeBalance& balance = lines_[i].balance;
       if (balance.kind != kind) continue;
       if (request_.collects && !state_.payouts.contains(investor_)) pay(balance);
       total += payable_of(balance);
@@ -342,12 +359,12 @@ class InvestorAssessment {
   // After a deposit, a withdrawal or a reversal, every balance is listed, because that event has moved the high-water marks.
   std::vector<FeeBalance> changed_balances() {
     std::vector<FeeBalance> changed;
-    for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
+    for (std::size_t i = 0; i < lines_.size(); ++i) {
       if (i < original_lines_.size()) original_lines_[i].balance.charged = {};
-      const bool same = i < original_lines_.size() && original_lines_[i].balance == fees_.lines[i].balance &&
-                        original_lines_[i].outflow == Money{};
+      const bool same =
+          i < original_lines_.size() && original_lines_[i].balance == lines_[i].balance && original_lines_[i].outflow == Money{};
       if (!same || request_.occasion == FeeOccasion::flow || request_.occasion == FeeOccasion::reversal)
-        changed.push_back(fees_.lines[i].balance);
+        changed.push_back(lines_[i].balance);
     }
     return changed;
   }
@@ -359,8 +376,7 @@ class InvestorAssessment {
   FeeAssessment::Rows& rows_;
   Money unit_;
   Money later_deposits_;  // deposits since the assessed time: in the high-water mark, but no management fee or hurdle yet
-  InvestorFees fees_;
-  std::vector<FeeLine> original_lines_;
+  std::vector<FeeLine> lines_, original_lines_;
   std::vector<DelayedPeriod> delayed_;
   bool delays_changed_ = false;
   std::vector<FeeBasis> bases_;
@@ -385,16 +401,21 @@ FeeBasisRecorded FeeAssessment::basis(Time now) const {
   const bool only_accrues = delayed_.empty() && std::ranges::all_of(bases_, [](const FeeBasis& row) {
                               return row.charged_by == 0 && row.outflow == Money{} && row.terms == FeeTermsChange::none;
                             });
-  std::set<ProductId> products;
-  for (const FeeBasis& row : bases_)
-    for (const SubscriptionId subscription : state_.accounts[state_.account_index.at(row.investor)].subscriptions)
-      products.insert(state_.book_of(subscription).product);
+  auto is_subscribed = [this, products = std::optional<std::set<ProductId>>()](ProductId product) mutable {
+    if (!products) {  // most days need none
+      products.emplace();
+      for (const FeeBasis& row : bases_)
+        for (const SubscriptionId subscription : state_.accounts[state_.account_index.at(row.investor)].subscriptions)
+          products->insert(state_.book_of(subscription).product);
+    }
+    return products->contains(product);
+  };
   const TreasuryState& books = request_.at_close ? *request_.at_close : state_;
   std::vector<PeriodMark> marks;
   for (const auto& [product, market] : books.markets) {
     // A late fact may deliver a product that nobody has subscribed to.
     if (!market.price ||
-        (!products.contains(product) && (market.ended || (only_accrues && request_.occasion != FeeOccasion::day_end))))
+        ((market.ended || (only_accrues && request_.occasion != FeeOccasion::day_end)) && !is_subscribed(product)))
       continue;
     PeriodMark& mark = marks.emplace_back(present_mark(books, product));
     if (mark.at == Time{}) mark.at = state_.markets.at(product).priced_at;  // it has no closing mark

@@ -97,8 +97,9 @@ void record_fee_rows(FeeRegister& fees, const CashAttributed& cash) {
     if (row.payable == Money{}) continue;
     auto& payables = fees.balances[row.investor].payables;
     const FeePlace place{cash.kind, row.subscription};
-    payables[place] += row.payable;
-    if (payables[place] == Money{}) payables.erase(place);
+    Money& payable = payables[place];
+    payable += row.payable;
+    if (payable == Money{}) payables.erase(place);
   }
 }
 
