@@ -41,13 +41,15 @@ std::vector<fs::path> entry_files(const fs::path& directory) {
 
 }  // namespace
 
-EntryFileOut::EntryFileOut(const fs::path& directory, Symbol shard)
-    : file_(directory / (directory_name(shard) + entry_file_ending)), rows_(rows_size + varint_size_max + EntryRows::size_max) {
+EntryFileOut::EntryFileOut(const fs::path& directory, Symbol shard, bool has_many_investors)
+    : file_(directory / (directory_name(shard) + entry_file_ending)),
+      has_many_investors_(has_many_investors),
+      rows_(rows_size + varint_size_max + EntryRows::size_max) {
   file_.line(std::string(head) + std::string(shard.text()));
 }
 
 void EntryFileOut::append(const Entry& entry) {
-  if (++entries_since_row_ <= direct_entries_max) return write(entry);
+  if (!has_many_investors_ || ++entries_since_row_ <= direct_entries_max) return write(entry);
   EntryBatch& batch = entries_.filling();
   batch.envelopes.push_back(
       {entry.offset, entry.term, entry.causation, entry.correlation, entry.at, entry.recorded_at, entry.producer, {}});
@@ -119,12 +121,15 @@ void EntryFileOut::frame(std::span<const std::byte> content) {
   file_.bytes(content.data(), content.size());
 }
 
-EntryFilesOut::EntryFilesOut(fs::path directory) : directory_(std::move(directory)) { fs::create_directories(directory_); }
+EntryFilesOut::EntryFilesOut(fs::path directory, bool has_many_investors)
+    : directory_(std::move(directory)), has_many_investors_(has_many_investors) {
+  fs::create_directories(directory_);
+}
 
 EntryFileOut& EntryFilesOut::of(Symbol shard) {
   for (const auto& [known, file] : files_)
     if (known == shard) return *file;
-  return *files_.emplace_back(shard, std::make_unique<EntryFileOut>(directory_, shard)).second;
+  return *files_.emplace_back(shard, std::make_unique<EntryFileOut>(directory_, shard, has_many_investors_)).second;
 }
 
 void EntryFilesOut::finish() {

@@ -23,11 +23,12 @@ namespace tally::backtest {
 
 inline constexpr const char* entry_file_ending = ".entries";
 
-// A long run of entries is copied, and encoded on another thread. Errors of that thread are thrown by a later call.
+// If the entries have rows for many investors, a long run of them is copied, and encoded on another thread. Errors of that thread
+// are thrown by a later call. Other entries take longer to copy than to encode.
 class EntryFileOut {
  public:
   // In `directory`, named after the shard.
-  EntryFileOut(const std::filesystem::path& directory, Symbol shard);
+  EntryFileOut(const std::filesystem::path& directory, Symbol shard, bool has_many_investors = true);
   void append(const Entry& entry);
   void append(const fast_path::Form& form, const fast_path::Row& row);
   void finish();  // throws std::system_error
@@ -47,6 +48,7 @@ class EntryFileOut {
   void frame(std::span<const std::byte> content);
 
   LineFile file_;
+  bool has_many_investors_;
   std::vector<std::byte> bytes_;   // scratch
   std::vector<std::uint8_t> rows_;  // of the frame under way, and room for one more
   std::size_t rows_size_ = 0;       // 0: none is
@@ -59,13 +61,14 @@ class EntryFileOut {
 // The files of a run's few shards, each begun with its first entry.
 class EntryFilesOut {
  public:
-  explicit EntryFilesOut(std::filesystem::path directory);  // which is made
+  explicit EntryFilesOut(std::filesystem::path directory, bool has_many_investors = true);  // creates the directory
   EntryFileOut& of(Symbol shard);
   void finish();  // throws std::system_error
   std::vector<const LineFile*> files() const;
 
  private:
   std::filesystem::path directory_;
+  bool has_many_investors_;
   std::vector<std::pair<Symbol, std::unique_ptr<EntryFileOut>>> files_;
 };
 

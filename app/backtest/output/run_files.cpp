@@ -27,6 +27,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::size_t trades_per_batch = 512, equity_rows_per_batch = 1'024;
+constexpr std::size_t many_investors = 30;
 
 std::string csv(std::initializer_list<std::string_view> cells) {
   std::size_t size = cells.size() - 1;
@@ -111,7 +112,7 @@ RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> 
   if (config.mode != Mode::full) return;
   equity_ = std::make_unique<LineFile>(directory.at("equity.csv"));
   equity_->line("ts_utc,equity,cash,trading_day");
-  journal_ = std::make_unique<EntryFilesOut>(directory.at("journal"));
+  journal_ = std::make_unique<EntryFilesOut>(directory.at("journal"), config.investors.size() >= many_investors);
 }
 
 RunFiles::~RunFiles() = default;

@@ -2,6 +2,7 @@
 
 import json
 import math
+import re
 from decimal import Decimal
 from itertools import accumulate
 from typing import Any
@@ -66,6 +67,16 @@ class LargePlan(BacktestTest):
                          for options in (["--period", "2024-04"], []))
         self.assertEqual(round(Decimal(month["closing"]), 2), round(equity["2024-04-30"], 2))
         self.assertEqual(Decimal(latest["investors"][0]["virtual_capital"]), result["equity"])
+
+    def test_the_journal_of_many_investors_replays_although_another_thread_encodes_it(self) -> None:
+        self.plan()
+        investors = json.dumps([{"investor": f"i{n}", "deposit": 100_000 + n} for n in range(30)])
+        config = (self.folder / "out/config.yaml").read_text()
+        self.write("out/many.yaml", re.sub(r"(?m)^investors:.*\n( .*\n)*", f"investors: {investors}\n", config))
+        result = json.loads(self.tally("backtest", "--config", "out/many.yaml", "--out", "many", "--json"))
+        self.assertEqual(result["initial_equity"], "3000435")
+        self.tally("journal", "import", "--data", "imported", "many/journal")
+        self.tally("replay", "--verify", "--data", "imported")
 
 
 if __name__ == "__main__":
