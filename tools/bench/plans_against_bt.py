@@ -18,7 +18,7 @@ from datetime import date, timedelta
 from pathlib import Path
 from typing import Any, Callable, Iterator, NamedTuple
 
-from whole_commands import ROOT, bt_peer, plan_arguments, write_closes
+from whole_commands import ROOT, python_of
 
 WEIGHTS = {"SPY": 0.5, "IBM": 0.3, "QQQ": 0.2}
 CASES = {"held": (0, ""), "rebalanced each year": (0, "year"), "savings plan": (500, "month"), "withdrawals": (-500, "month")}
@@ -38,6 +38,41 @@ class IncomeCase(NamedTuple):
 INCOME_CASES = {"savings plan, fractions, paid at once": IncomeCase(500, 1e-6, 0, True),
                 "savings plan, whole shares, paid late": IncomeCase(500, 1, 42, False),
                 "held, whole shares, paid late": IncomeCase(0, 1, 42, True)}
+
+
+def bt_peer(peers: Path) -> Callable[[dict[str, Any]], Any]:
+    peer = subprocess.Popen([python_of(peers, "bt"), "-W", "ignore", ROOT / "tools/bench/peers/bt_from_csv.py"],
+                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def run(case: dict[str, Any]) -> Any:
+        assert peer.stdin and peer.stdout
+        print(json.dumps(case), file=peer.stdin, flush=True)
+        return json.loads(peer.stdout.readline())
+    return run
+
+
+def write_closes(file: Path, closes: dict[str, dict[str, str]]) -> None:
+    """One column for each product, on the first product's days.
+
+    bt trades at the first close of a period, so Tallystick gets a folder of bars that also open at that price.
+    """
+    file.with_suffix("").mkdir()
+    for product, column in closes.items():
+        (file.with_suffix("") / f"{product}.csv").write_text(
+            "date,open,high,low,close\n" + "".join(f"{day}{4 * f',{close}'}\n" for day, close in column.items()))
+    with file.open("w") as out:
+        print("date", *closes, sep=",", file=out)
+        for day in next(iter(closes.values())):
+            print(day, *(column[day] for column in closes.values()), sep=",", file=out)
+
+
+def plan_arguments(case: dict[str, Any]) -> list[str]:
+    """Writes the plan of a case of peers/bt_from_csv.py, and returns the options that test it."""
+    plan, payment = Path(case["closes"]).with_suffix(".yaml"), case["payment"]
+    plan.write_text(json.dumps({"parts": [{"product": name, "weight": weight} for name, weight in case["weights"].items()]}))
+    return [f"--plan={plan}", f"--bars={plan.with_suffix('')}", f"--capital={case['capital']}",
+            *([f"--{'deposit' if payment > 0 else 'withdraw'}={abs(payment)}/month"] if payment else []),
+            *([f"--rebalance={case['rebalance']}"] if case["rebalance"] else [])]
 
 
 def read_closes(file: Path, first_year: str = "2012") -> dict[str, str]:

@@ -1,17 +1,15 @@
 #!/usr/bin/env python3
-"""Times whole `tally backtest` processes in turns with vectorbt or bt, and prints the ratios of the medians.
+"""Times whole `tally backtest` processes in turns with vectorbt, and prints the ratios of the medians.
 
 crossover  SMA(15/60) on a year of minute bars in a 32 MB file, with full output (elapsed time)
 investors  the same for 100 investors, against 100 portfolios (elapsed time)
 rotation   each month into the best 20 of 500 stocks, on ten years of daily bars in 500 files (CPU time)
 sweep      900 pairs of moving averages on 23 years of daily bars (CPU time)
-plan       twenty years of monthly deposits and rebalances in 2, 50 and 200 products, against bt (CPU time and peak memory)
+plan       equal weights in 50 and 200 products, rebalanced monthly on twenty years of daily bars (CPU time and elapsed time)
 
 vectorbt is already imported and compiled. Install it with: micromamba create -p PEERS/vectorbt -c conda-forge vectorbt=0.28
-bt has already run once. Install it with: micromamba create -p PEERS/bt -c conda-forge bt=1.1.3
 """
 import argparse
-import csv
 import datetime
 import json
 import os
@@ -26,12 +24,21 @@ import time
 from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import NamedTuple
 
 from optimized import require_optimized
 
 ROOT = Path(__file__).resolve().parents[2]
-Measure = Callable[[], tuple[float, int]]  # runs once, and returns the seconds and the fills
+EQUITY_TOLERANCE = 1e-5  # of the equity. Tallystick moves whole cents
+
+
+class Result(NamedTuple):
+    seconds: float
+    fills: int
+    equity: float  # 0 unless it must equal the peer's
+
+
+Measure = Callable[[], Result]  # runs once
 
 
 def write_bars(file: Path, times: Iterable[object], cents: int, volatility: float, seed: int = 1) -> None:
@@ -80,14 +87,15 @@ def write_config(tally: Path, folder: Path, investors: int) -> str:
 
 
 def run_tally(tally: Path, folder: Path, arguments: list[str],
-              clock: Callable[[], float] = time.perf_counter) -> tuple[float, int]:
+              clock: Callable[[], float] = time.perf_counter, same_equity: bool = False) -> Result:
     with tempfile.TemporaryDirectory(dir=folder) as out:
         began = clock()
         printed = subprocess.run([tally, "backtest", *arguments, "--json", "--out", f"{out}/run"], cwd=folder, check=True,
                                  stdout=subprocess.PIPE).stdout
         seconds = clock() - began
     result = json.loads(printed)
-    return seconds, sum(int(row["fills"]) for row in result.get("rows") or [result["happened"]])
+    fills = sum(int(row["fills"]) for row in result.get("rows") or [result["happened"]])
+    return Result(seconds, fills, float(result["final_equity"]) if same_equity else 0)
 
 
 def python_of(peers: Path, name: str) -> Path:
@@ -96,35 +104,27 @@ def python_of(peers: Path, name: str) -> Path:
     return peers / name / "bin/python"
 
 
-def bt_peer(peers: Path) -> Callable[[dict[str, Any]], Any]:
-    peer = subprocess.Popen([python_of(peers, "bt"), "-W", "ignore", ROOT / "tools/bench/peers/bt_from_csv.py"],
-                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-
-    def run(case: dict[str, Any]) -> Any:
-        assert peer.stdin and peer.stdout
-        print(json.dumps(case), file=peer.stdin, flush=True)
-        return json.loads(peer.stdout.readline())
-    return run
-
-
 def vectorbt(python: Path, workload: str, folder: Path) -> Measure:
     peer = subprocess.Popen([python, "-W", "ignore", ROOT / "tools/bench/peers/vectorbt_from_csv.py", workload],
                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
-    def run() -> tuple[float, int]:
+    def run() -> Result:
         assert peer.stdin and peer.stdout
         print(folder, file=peer.stdin, flush=True)
-        seconds, orders = peer.stdout.readline().split()
-        return float(seconds), int(orders)
+        seconds, orders, equity = peer.stdout.readline().split()
+        return Result(float(seconds), int(orders), float(equity))
     run()  # compiles
     return run
 
 
 def compare(baseline: str, measures: dict[str, Measure], rounds: int) -> None:
     results = [{name: measure() for name, measure in measures.items()} for _ in range(rounds)]
-    medians = {name: statistics.median(result[name][0] for result in results) for name in measures}
+    medians = {name: statistics.median(result[name].seconds for result in results) for name in measures}
     for name, seconds in medians.items():
-        print(f"{name:44} {seconds:8.3f} s {seconds / medians[baseline]:7.2f} {results[0][name][1] or '':>9}", flush=True)
+        _, fills, equity = results[0][name]
+        print(f"{name:52} {seconds:8.3f} s {seconds / medians[baseline]:7.2f} {fills:9}", flush=True)
+        if equity and abs(equity / results[0][baseline].equity - 1) > EQUITY_TOLERANCE:
+            sys.exit(f"The final equity is {equity:.2f}, but that of {baseline} is {results[0][baseline].equity:.2f}.")
 
 
 def crossover(tally: Path, folder: Path) -> dict[str, Measure]:
@@ -159,47 +159,23 @@ def sweep(tally: Path, folder: Path) -> dict[str, Measure]:
     return {"S6 sweep": partial(run_tally, tally, folder, arguments, children_cpu_time)}
 
 
-def write_closes(file: Path, closes: dict[str, dict[str, str]]) -> None:
-    """One column for each product, on the first product's days."""
-    with file.open("w") as out:
-        print("date", *closes, sep=",", file=out)
-        for day in next(iter(closes.values())):
-            print(day, *(column[day] for column in closes.values()), sep=",", file=out)
+def plan(products: int, tally: Path, folder: Path) -> dict[str, Measure]:
+    names, days = [f"S{number:03}" for number in range(products)], weekdays(20)
+    for seed, name in enumerate(names):
+        write_bars(folder / f"{name}.csv", days, 10_000, 0.005, seed)
+    (folder / "plan.yaml").write_text(json.dumps({"parts": [{"product": name, "weight": 1 / products} for name in names]}))
+    arguments = ["--plan=plan.yaml", "--bars=.", f"--capital={10_000 * products}", "--rebalance=month", "--fee-rate=0",
+                 "--lot=0.000001", "--tick=0.000000001"]
+    run, title = partial(run_tally, tally, folder), f"plan, {products} products"
+    return {title: partial(run, arguments, children_cpu_time, same_equity=True),
+            f"{title}, elapsed": partial(run, arguments),
+            f"{title}, management fee": partial(run, [*arguments, "--management-fee=0.01"], children_cpu_time)}
 
 
-def plan_arguments(case: dict[str, Any]) -> list[str]:
-    """Writes the plan of a case of peers/bt_from_csv.py, and returns the options that test it."""
-    plan, payment = Path(case["closes"]).with_suffix(".yaml"), case["payment"]
-    plan.write_text(json.dumps({"parts": [{"product": name, "weight": weight} for name, weight in case["weights"].items()]}))
-    return [f"--plan={plan}", f"--bars={case['closes']}", f"--capital={case['capital']}",
-            *([f"--{'deposit' if payment > 0 else 'withdraw'}={abs(payment)}/month"] if payment else []),
-            *([f"--rebalance={case['rebalance']}"] if case["rebalance"] else [])]
-
-
-def savings_plan(folder: Path, products: int) -> dict[str, Any]:
-    closes, days = {}, weekdays(20)
-    for seed in range(products):
-        write_bars(folder / "bars.csv", days, 10_000, 0.005, seed)
-        with (folder / "bars.csv").open() as rows:
-            closes[f"S{seed:03}"] = {sys.intern(row["time"]): sys.intern(row["close"]) for row in csv.DictReader(rows)}
-    write_closes(folder / f"closes{products}.csv", closes)
-    return {"closes": str(folder / f"closes{products}.csv"), "weights": dict.fromkeys(closes, 1 / products),
-            "capital": 10_000 * products, "payment": 250 * products, "rebalance": "month", "whole_shares": True}
-
-
-def compare_plans(tally: Path, peers: Path, folder: Path, rounds: int) -> None:
-    peer, cases = bt_peer(peers), {products: savings_plan(folder, products) for products in (2, 50, 200)}
-    peer(cases[2])
-    ours = {products: partial(run_tally, tally, folder, plan_arguments(case), children_cpu_time)
-            for products, case in cases.items()}
-    for products in (2, 50):
-        compare("bt", {"bt": lambda: (peer(cases[products])["seconds"], 0), f"plan, {products} products": ours[products]}, rounds)
-    compare("plan, 50 products", {f"plan, {products} products": ours[products] for products in (50, 200)}, rounds)
-    print(f"{'peak memory of all commands so far':44} {resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss / 1024:6.0f} MiB")
-
-
-WORKLOADS: dict[str, Callable[[Path, Path], dict[str, Measure]]] = {
-    "crossover": crossover, "investors": many_investors, "rotation": rotation, "sweep": sweep}
+Workload = Callable[[Path, Path], dict[str, Measure]]
+WORKLOADS: list[tuple[str, Workload]] = [
+    ("plan", partial(plan, 50)), ("plan", partial(plan, 200)), ("crossover", crossover), ("investors", many_investors),
+    ("rotation", rotation), ("sweep", sweep)]
 
 
 def main() -> None:
@@ -207,22 +183,21 @@ def main() -> None:
     parser.add_argument("--tally", type=Path, default=ROOT / "build/release/tally")
     parser.add_argument("--peers", type=Path, default=Path(os.environ.get("TALLY_PEERS", "/tmp/tally-peers")))
     parser.add_argument("--baseline", type=Path, help="another tally to time as well, such as that of a release")
-    parser.add_argument("--only", action="append", choices=["plan", *WORKLOADS])
+    parser.add_argument("--only", action="append", choices=list(dict(WORKLOADS)))
     parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
     require_optimized(*filter(None, (options.tally, options.baseline)))
     tally = options.tally.resolve()
-    print(f"{'':44} {'median':>10} {'ratio':>7} {'fills':>9}")
-    for workload in options.only or ["plan", *WORKLOADS]:
+    print(f"{'':52} {'median':>10} {'ratio':>7} {'fills':>9}")
+    python = python_of(options.peers, "vectorbt")
+    for workload, prepare in WORKLOADS:
+        if options.only and workload not in options.only:
+            continue
         with tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR")) as name:
             folder = Path(name)
-            if workload == "plan":
-                compare_plans(tally, options.peers, folder, options.rounds)
-                continue
-            python = python_of(options.peers, "vectorbt")
-            measures = WORKLOADS[workload](tally, folder)
+            measures = prepare(tally, folder)
             if options.baseline:
-                earlier = WORKLOADS[workload](options.baseline.resolve(), folder)
+                earlier = prepare(options.baseline.resolve(), folder)
                 measures |= {f"{title}, baseline": measure for title, measure in earlier.items()}
             compare("vectorbt", {"vectorbt": vectorbt(python, workload, folder), **measures}, options.rounds)
 

@@ -1,11 +1,10 @@
-"""Runs plans in bt, from read_csv to the statistics.
+"""Runs plans in bt.
 
 Each line of input is a JSON object with `closes` (a file), `weights`, `capital`, `payment` (monthly), `rebalance` and
-`whole_shares`. Each line of output has the CPU seconds, the daily equity, the total return and the maximum drawdown.
+`whole_shares`. Each line of output has the daily equity, the total return and the maximum drawdown.
 """
 import json
 import sys
-import time
 from typing import Any
 
 import bt  # type: ignore[import]
@@ -13,7 +12,7 @@ import pandas  # type: ignore[import]
 
 
 def run(case: dict[str, Any]) -> dict[str, Any]:
-    began, algos = time.process_time(), bt.algos
+    algos = bt.algos
     closes = pandas.read_csv(case["closes"], index_col=0, parse_dates=True)
     due = {"": algos.RunOnce, "month": algos.RunMonthly, "quarter": algos.RunQuarterly, "year": algos.RunYearly}
     payment = bt.AlgoStack(algos.RunMonthly(run_on_first_date=False), algos.CapitalFlow(case["payment"]))
@@ -21,7 +20,7 @@ def run(case: dict[str, Any]) -> dict[str, Any]:
     test = bt.Backtest(bt.Strategy("plan", [algos.Or([payment, rebalance])]), closes, initial_capital=float(case["capital"]),
                        integer_positions=case["whole_shares"], progress_bar=False)
     test.run()
-    return {"seconds": time.process_time() - began, "equity": list(test.strategy.values)[1:],
+    return {"equity": list(test.strategy.values)[1:],
             "total_return": test.stats.total_return, "max_drawdown_daily_close": test.stats.max_drawdown}
 
 

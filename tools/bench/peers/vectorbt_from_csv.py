@@ -1,6 +1,7 @@
 """A workload of tools/bench/whole_commands.py by vectorbt, from `read_csv` to its statistics. The argument names the workload.
 
-It runs once for each line on standard input, which names a folder of CSV files, and prints the seconds and the number of orders.
+It runs once for each line on standard input, which names a folder of CSV files, and prints the seconds, the number of orders,
+and a plan's final equity.
 """
 import gc
 import itertools
@@ -15,6 +16,11 @@ import vectorbt as vbt  # type: ignore[import]
 
 def read_bars(file: Path) -> Any:
     return pd.read_csv(file, index_col=0, parse_dates=True)
+
+
+def read_opens_and_closes(folder: Path) -> list[Any]:
+    bars = {file.stem: read_bars(file) for file in sorted(folder.glob("*.csv"))}
+    return [pd.DataFrame({name: table[column] for name, table in bars.items()}) for column in ("open", "close")]
 
 
 def trade_crossings(bars: Any, fast_length: Any, slow_length: Any, frequency: str, size: Any = 1) -> Any:
@@ -41,8 +47,7 @@ def investors(folder: Path) -> Any:
 
 
 def rotation(folder: Path) -> Any:
-    bars = {file.stem: read_bars(file) for file in sorted(folder.glob("*.csv"))}
-    opens, closes = (pd.DataFrame({name: table[column] for name, table in bars.items()}) for column in ("open", "close"))
+    opens, closes = read_opens_and_closes(folder)
     first_of_month = ~closes.index.to_period("M").duplicated()
     ranks = (closes / closes.shift(126))[first_of_month].rank(axis=1, ascending=False).reindex(closes.index).shift(1)
     portfolio = vbt.Portfolio.from_signals(closes, entries=ranks <= 20, exits=ranks > 20, price=opens, size=1, fees=0.0004,
@@ -62,11 +67,24 @@ def sweep(folder: Path) -> Any:
     return portfolio
 
 
-workload = {"crossover": crossover, "investors": investors, "rotation": rotation, "sweep": sweep}[sys.argv[1]]
+def plan(folder: Path) -> Any:
+    """Equal weights, restored at the first open of each month."""
+    opens, closes = read_opens_and_closes(folder)
+    weights = pd.DataFrame(float("nan"), closes.index, closes.columns)
+    weights[~closes.index.to_period("M").duplicated()] = 1 / len(closes.columns)
+    portfolio = vbt.Portfolio.from_orders(closes, weights, size_type="targetpercent", price=opens, val_price=opens, freq="1D",
+                                          call_seq="auto", cash_sharing=True, group_by=True, init_cash=10_000 * closes.shape[1])
+    portfolio.stats()
+    return portfolio
+
+
+workload = {"crossover": crossover, "investors": investors, "rotation": rotation, "sweep": sweep, "plan": plan}[sys.argv[1]]
 clock = time.perf_counter if workload in (crossover, investors) else time.process_time
 for line in sys.stdin:
     began = clock()
-    orders = len(workload(Path(line.rstrip("\n"))).orders.values)
-    seconds = clock() - began
+    portfolio = workload(Path(line.rstrip("\n")))
+    orders, seconds = len(portfolio.orders.values), clock() - began
+    equity = portfolio.final_value() if workload is plan else 0
+    del portfolio
     gc.collect()  # the arrays of 100 portfolios take gigabytes, and may be in reference cycles
-    print(seconds, orders, flush=True)
+    print(seconds, orders, equity, flush=True)
