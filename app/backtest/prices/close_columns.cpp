@@ -53,21 +53,19 @@ std::vector<std::string> with_close_columns_listed(const std::vector<std::string
   return all;
 }
 
-CloseColumns::CloseColumns(const std::string& file, const TableOptions& options) : file_(file) {
-  const std::vector<std::string> names = names_of_close_columns(file, options);
-  if (!close_column_of(names, options.product) || std::ranges::count(names.begin() + 1, names.end(), "date", name_key) > 0)
-    return;
+CloseColumns::CloseColumns(const std::string& file, const std::string& product) : file_(file) {
   try {
-    cut(names);
-    names_ = names;
+    cut(product);
   } catch (const InputError&) {  // each product's reader reports or skips the row
-    tables_.clear();
+    names_.clear();
   }
 }
 
-void CloseColumns::cut(const std::vector<std::string>& names) {
+void CloseColumns::cut(const std::string& product) {
   TableFile table(file_);
-  if (table.written() != names) table.fail(InputProblem::no_header, "the header is not in the first row");
+  const std::vector<std::string>& names = table.written();
+  if (!close_column_of(names, product) || std::ranges::count(names.begin() + 1, names.end(), "date", name_key) > 0) return;
+  names_ = names;
   has_decimal_commas_ = table.decimal() == ',';
   tables_.resize(names.size());
   for (std::size_t i = 1; i < names.size(); ++i) tables_[i] = csv_cell(names.front()) + ',' + csv_cell(names[i]);

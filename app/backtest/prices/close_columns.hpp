@@ -18,14 +18,14 @@ std::vector<std::string> with_close_columns_listed(const std::vector<std::string
 // The file, cut into one small table for each product. Otherwise each product's reader would scan the columns of all others.
 class CloseColumns {
  public:
-  // Cuts nothing unless `options.product` has a column, and all rows are complete.
-  CloseColumns(const std::string& file, const TableOptions& options);
+  // Cuts nothing unless `product` has a column, and all rows are complete.
+  CloseColumns(const std::string& file, const std::string& product);
 
   std::shared_ptr<FileBytes> take(const std::string& product);     // null if its table is missing or already taken
   bool has_decimal_commas() const { return has_decimal_commas_; }  // one product's table may not show that
 
  private:
-  void cut(const std::vector<std::string>& names);
+  void cut(const std::string& product);
 
   std::string file_;
   std::vector<std::string> names_, tables_;

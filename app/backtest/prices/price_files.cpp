@@ -159,7 +159,7 @@ const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions
 std::optional<PriceFile> PriceFiles::read_next_column(const std::string& file, const TableOptions& options,
                                                       std::size_t bytes_max) {
   if (file != previous_.file || bytes_max == 0 || !options.columns.empty() || !options.symbol.empty()) return std::nullopt;
-  if (!previous_.columns) previous_.columns.emplace(file, options);
+  if (!previous_.columns) previous_.columns.emplace(file, options.product);
   const std::shared_ptr<FileBytes> bytes = previous_.columns->take(options.product);
   if (!bytes) return std::nullopt;
   TableOptions of_column = options;
@@ -192,7 +192,7 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   PriceFile read =
       read_price_file(file, bytes, side, options, bytes_max, infers_settings, calendars_[{options_key, infers_settings}]);
   if (bytes) read.sha256 = bytes->finish();
-  if (bytes && file != previous_.file) previous_ = {file, read.sha256, std::nullopt};
+  if (read.bars && read.bars->closes_only() && file != previous_.file) previous_ = {file, read.sha256, std::nullopt};
   if (read.bars) bytes_left_ -= std::min(bytes_left_, read.bars->bytes());
   return files_[key] = std::move(read);
 }

@@ -50,7 +50,7 @@ class PriceFiles {
   struct {
     std::string file, sha256;
     std::optional<CloseColumns> columns;
-  } previous_;  // the file that was last read in full
+  } previous_;  // the file of closes that was last read in full
   std::map<Key, PriceFile> files_;
   // The timestamps of the latest parsed file, for reuse by files with the same dates. Keyed by the options and by
   // `infers_settings`.
