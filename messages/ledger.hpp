@@ -275,10 +275,11 @@ struct FixedCosts {
   Money per_lot{};         // the commission per unit, the ticks of spread and slippage, and converting the proceeds
   Money per_order{};       // the minimum commission
   Money per_conversion{};  // the same for the pair that converts the product's currency
+  Money purchase_min{};    // a smaller purchase waits. It is set only for a deposit or for income
 
   Money per_trade() const { return per_order + per_conversion; }
 };
-BOOST_DESCRIBE_STRUCT(FixedCosts, (), (product, per_lot, per_order, per_conversion))
+BOOST_DESCRIBE_STRUCT(FixedCosts, (), (product, per_lot, per_order, per_conversion, purchase_min))
 
 struct WithdrawalRequested {
   static constexpr About about{56, 4, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 11,

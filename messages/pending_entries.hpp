@@ -20,7 +20,7 @@ enum class QuoteStatus : std::uint8_t {
   closed,          // the market is closed, and the broker refuses orders
   queueing,        // the market is closed, and the broker holds orders for the open
   none,            // the broker has no quotes
-  none_with_gaps,  // the broker has no quotes, and the price can gap between sessions
+  none_with_gaps,  // the broker has no current quotes, and the price can gap
 };
 BOOST_DESCRIBE_ENUM(QuoteStatus, current, missing, closed, queueing, none, none_with_gaps)
 
@@ -46,9 +46,10 @@ struct Commission {
   ProductId product{};
   std::optional<Ratio> rate{};
   std::optional<Money> minimum{};  // per order, in the product's currency
+  Money purchase_min{};            // the smallest purchase that is worth that minimum, or zero
   bool operator==(const Commission&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Commission, (), (product, rate, minimum))
+BOOST_DESCRIBE_STRUCT(Commission, (), (product, rate, minimum, purchase_min))
 
 // The broker's commissions that differ from the recorded ones.
 struct CommissionsReported {

@@ -127,8 +127,8 @@ class AllocationBuilder {
   }
 
   // Nobody has asked for this purchase, so it must be small and cheap. A leveraged part would buy with its gains too.
-  static void set_income_terms(AllocationPart& share, const Investor::Holding* holding, const LotTerms& lot) {
-    if (share.is_counted())
+  void set_income_terms(AllocationPart& share, const Investor::Holding* holding, const LotTerms& lot) const {
+    if (share.is_counted() && fixed_costs_of(inputs_.costs, lot.product).purchase_min == Money{})
       share.lots_min = std::max(
           share.lots_min, static_cast<std::int64_t>(share.order_cost.units() * reinvested_per_order_cost / lot.value.units()));
     if (!holding) return;
@@ -208,12 +208,15 @@ class AllocationBuilder {
         is_capped ? std::max(scaled(lot.value, Ratio::whole(1) + lot.cash_cap_rate, Ratio::whole(1), Rounding::up), capital)
                   : capital;
     const FixedCosts fixed = fixed_costs_of(inputs_.costs, member.product);
+    const std::int64_t lots_min =
+        std::max(lot.lots_min, static_cast<std::int64_t>((fixed.purchase_min.units() - 1) / lot.value.units() + 1));
     // It could have entered with its own capital, so it is flat by choice, or its entry is waiting.
-    if (held == 0 && (share.equity - fixed.per_trade()).units() / lot.lots_min >= cost.units()) return;
+    if (held == 0 && (share.equity - fixed.per_trade()).units() / lots_min >= cost.units()) return;
     share.lot_capital = capital;
     share.purchase_cost = cost - capital;
     share.held = held;
     set_order_terms(share, lot, fixed);
+    share.lots_min = std::max(share.lots_min, lots_min);
   }
 
   const Investor::State& state_;

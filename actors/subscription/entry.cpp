@@ -82,6 +82,12 @@ Sized capped_entry(const State& state, const IntentCreated& intent, const Sized&
   return refused_entry(rules::below_min_lot, "the subscription's cash does not pay for one lot and its fee at the current price");
 }
 
+// A deposit's first purchase in a product. The allocation rule itself holds back a small addition to a position.
+bool waits_for_more_money(const State& state, Money value) {
+  return is_growing(state) && held(state) == Quantity{} && state.costs.purchase_min > Money{} &&
+         abs(value) < in_product_currency(state, state.costs.purchase_min);
+}
+
 }  // namespace
 
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
@@ -169,7 +175,9 @@ void set_entry_terms(const State& state, IntentCreated& intent, const Moment& mo
 void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped, const Moment& moment, Outlet& out) {
   if (await_quote(state, intent, uncapped.quantity, moment, out)) return;
   const IntentId id = intent.intent;
-  const Sized sized = capped_entry(state, intent, uncapped);
+  Sized sized = capped_entry(state, intent, uncapped);
+  if (sized.rule.empty() && waits_for_more_money(state, notional(intent.price, sized.quantity, state.multiplier)))
+    sized = refused_entry(rules::below_min_lot, "the purchase is too small for the broker's minimum commission");
   intent.open = sized.quantity;
   intent.target += sized.quantity;
   if (sized.rule.empty()) {

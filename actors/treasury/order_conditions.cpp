@@ -120,6 +120,11 @@ void add_fixed_costs(const TreasuryState& state, ProductId product, std::vector<
   if (own.per_lot + own.per_trade() > Money{}) costs.push_back(own);
 }
 
+Money smallest_purchase(const TreasuryState& state, ProductId product) {
+  const HeldMarket& market = state.markets.at(product);
+  return rounded_up_value(state, market, market.orders.commission.purchase_min);
+}
+
 void Treasury::evolve(State& state, const CommissionsReported& reported) {
   for (const Commission& row : reported.rows) {
     const auto market = state.markets.find(row.product);

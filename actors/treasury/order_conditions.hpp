@@ -13,4 +13,7 @@ std::vector<LotTerms> subscribed_lot_terms(const TreasuryState& state, InvestorI
 // Appends the product's costs, unless it has none.
 void add_fixed_costs(const TreasuryState& state, ProductId product, std::vector<FixedCosts>& costs);
 
+// The smallest purchase with a deposit or with income, in the account's currency. Zero if the broker's adapter sets none.
+Money smallest_purchase(const TreasuryState& state, ProductId product);
+
 }  // namespace tally

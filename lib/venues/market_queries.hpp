@@ -44,8 +44,9 @@ struct QuoteReply {
   Time at{};
   std::optional<Price> bid{};
   std::optional<Price> ask{};
+  bool delayed = false;  // the broker has newer prices, but withholds them
 };
-BOOST_DESCRIBE_STRUCT(QuoteReply, (), (status, error, retry_after_ms, price, at, bid, ask))
+BOOST_DESCRIBE_STRUCT(QuoteReply, (), (status, error, retry_after_ms, price, at, bid, ask, delayed))
 
 // A product's market hours. The times are absent if the market never closes, or the broker does not report them.
 struct MarketSession {
@@ -67,9 +68,10 @@ BOOST_DESCRIBE_STRUCT(TradingTerms, (), (product, fee_rate, queues_orders))
 
 struct MinimumCommission {
   ProductId product{};
-  Money amount{};  // per order, in the product's currency
+  Money amount{};        // per order, in the product's currency
+  Money purchase_min{};  // as in Commission
 };
-BOOST_DESCRIBE_STRUCT(MinimumCommission, (), (product, amount))
+BOOST_DESCRIBE_STRUCT(MinimumCommission, (), (product, amount, purchase_min))
 
 struct HoursReply {
   QueryStatus status = QueryStatus::unsupported;

@@ -21,8 +21,9 @@ void EntryQuotes::take(const HoursReply& reply) {
     products_[terms.product].terms = terms;
     products_[terms.product].commission_min.reset();
   }
-  for (const auto& [product, amount] : reply.minimum_commissions.value_or(std::vector<MinimumCommission>()))
-    if (amount >= Money{} && amount <= commission_min_max) products_[product].commission_min = amount;
+  const auto is_plausible = [](Money amount) { return amount >= Money{} && amount <= commission_min_max; };
+  for (const MinimumCommission& row : reply.minimum_commissions.value_or(std::vector<MinimumCommission>()))
+    if (is_plausible(row.amount) && is_plausible(row.purchase_min)) products_[row.product].commission_min = row;
   queue_setting_ = reply.queue_setting.value_or("");
 }
 
@@ -51,7 +52,8 @@ bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure
 
 Commission EntryQuotes::commission(ProductId product) const {
   const CachedProduct cached = cached_product(product);
-  Commission result{product, {}, cached.commission_min};
+  Commission result{product};
+  if (cached.commission_min) result = {product, {}, cached.commission_min->amount, cached.commission_min->purchase_min};
   if (const auto rate = cached.terms.fee_rate; rate && *rate < Ratio::whole(1)) result.rate = std::max(*rate, Ratio{});
   return result;
 }
@@ -74,6 +76,7 @@ BrokerQuote EntryQuotes::quote(ProductId product, std::span<const MarketClosure>
     result.price = reply.ask > Price{} && reply.ask >= reply.bid ? *reply.ask : reply.price;
     const bool precedes_open = closure.closed_at < closure.opens_at && reply.at < closure.opens_at;
     if (!precedes_open) result.status = QuoteStatus::current;
+    if (reply.delayed) result.status = QuoteStatus::none_with_gaps;  // waiting would bring no better one
   }
   return result;
 }

@@ -28,7 +28,7 @@ class EntryQuotes {
     bool has_sessions = false;
     QuoteReply reply{QueryStatus::try_again};
     Time replied_at{};
-    std::optional<Money> commission_min{};
+    std::optional<MinimumCommission> commission_min{};
   };
   CachedProduct cached_product(ProductId product) const;
 

@@ -106,6 +106,8 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
   std::ranges::transform(due.marks, std::back_inserter(marked), &ProductMark::product);
   std::ranges::set_union(planned, marked, std::back_inserter(traded));
   for (const ProductId product : traded) add_fixed_costs(state, product, due.costs);
+  if (step == InvestmentStep::gather || step == InvestmentStep::deposit || is_income_step(step))
+    for (FixedCosts& costs : due.costs) costs.purchase_min = smallest_purchase(state, costs.product);
   if (!plan || !allocates_lots(state.rules)) return due;
   const bool may_sell_outside_plan = step == InvestmentStep::restore || step == InvestmentStep::fee_sale;
   if (!may_sell_outside_plan) traded.assign(planned.begin(), planned.end());

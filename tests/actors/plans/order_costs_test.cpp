@@ -67,6 +67,23 @@ TEST_CASE("A deposit's purchases leave the cash for their minimum commissions") 
   CHECK(account.orders() == 6);
 }
 
+TEST_CASE("A deposit waits until a purchase is worth the minimum commission, but a sale does not") {
+  ChargedAccount account(CostSource::broker_report);
+  for (const char* product : {"F", "G", "H"})
+    account.submit(CommissionsReported{{{ProductId(product), Ratio{}, account.commission, Money::whole(500)}}, account.rig.now});
+  const bool has_positions = GENERATE(false, true);
+  account.add("bob", has_positions ? 30'000 : 200);
+  if (has_positions) account.deposit(200);
+  const auto orders_before = account.orders();
+  CHECK(orders_before == (has_positions ? 3 : 0));
+  account.deposit(200);
+  CHECK(account.orders() == orders_before);
+  account.deposit(200);
+  CHECK(account.orders() == orders_before + 1);
+  account.take_out("300");
+  CHECK(account.paid() == "300");
+}
+
 TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
   ChargedAccount account(GENERATE(from_range(cost_sources)));
   account.add("bob", 3'000);

@@ -30,3 +30,13 @@ TEST_CASE("Only a recent quote from after the open is current") {
   CHECK(quotes.needs_request(spy, next_night, at(350)));
   CHECK(status(213) == QuoteStatus::none_with_gaps);
 }
+
+TEST_CASE("A delayed quote caps an entry with the larger reserve, and nothing waits for a better one") {
+  const ProductId fund("VWCE");
+  const Time open{200 * ns_per_s};
+  const std::vector<MarketClosure> night{{Time{100 * ns_per_s}, open}};
+  EntryQuotes quotes;
+  quotes.take(fund, {.status = QueryStatus::ok, .price = Price::whole(100), .at = open + -ns_per_s, .delayed = true}, open);
+  CHECK(quotes.quote(fund, night, open).status == QuoteStatus::none_with_gaps);
+  CHECK(quotes.quote(fund, night, open).price == Price::whole(100));
+}

@@ -96,6 +96,7 @@ void report_commission(World& world, Random& random) {
   Commission commission{some_product(world, random)};
   if (random.chance(60)) commission.rate = Ratio::parse("0.001");
   if (random.chance(60)) commission.minimum = Money::whole(random.below(3));
+  if (commission.minimum == Money::whole(2)) commission.purchase_min = Money::whole(200);
   world.report(CommissionsReported{{commission}, world.now()});
 }
 
