@@ -150,8 +150,7 @@ class Broker:
         params = order.reference()
         if by_client_id:
             params["order_id"] = None
-        if params["protective"]:
-            params.update(side=order.params["side"], quantity=order.params["quantity"])
+        params.update(side=order.params["side"], quantity=order.params["quantity"])
         report: Json = self.query("order", since=self.since, **params).get("order") or {}
         if report and report.get("client_id") in (None, order.client_id):
             order.order_id = order.order_id or report["order_id"]
