@@ -48,13 +48,15 @@ function replay(request: HttpExchange): Response {
   return new Response(response.body || null, { status: Number(response.status), headers: response.headers });
 }
 
-/** Outside a self-test, this is `fetch`. */
-export async function tappedFetch(url: string | URL, init?: RequestInit): Promise<Response> {
-  if (!mode) return fetch(url, init);
+export type Fetch = (url: string | URL, init?: RequestInit) => Promise<Response>;
+
+/** Outside a self-test, this is `send`. */
+export async function tappedFetch(url: string | URL, init?: RequestInit, send: Fetch = fetch): Promise<Response> {
+  if (!mode) return send(url, init);
   const exchange: HttpExchange = { method: init?.method ?? "GET", url: String(url), body: String(init?.body ?? "") };
   try {
     if (mode === "replay") return replay(exchange);
-    const response = await fetch(url, { ...init, redirect: "error" });
+    const response = await send(url, { ...init, redirect: "error" });
     const headers = Object.fromEntries([...response.headers].filter(([name]) => reportedHeaders.test(name)));
     exchange.response = { status: String(response.status), headers, body: await response.clone().text() };
     return response;

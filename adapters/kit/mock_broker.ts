@@ -40,6 +40,8 @@ export interface MockResponse {
   headers?: Record<string, string>;
   /** Sent as JSON. */
   body?: unknown;
+  /** Sent as it is, instead of `body`. */
+  text?: string;
 }
 
 export interface MockBroker {

@@ -114,7 +114,7 @@ export class MockServer<Broker extends MockBroker> {
       return;
     }
     outgoing.writeHead(response.status ?? 200, { "content-type": "application/json", ...response.headers });
-    outgoing.end(JSON.stringify(response.body));
+    outgoing.end(response.text ?? JSON.stringify(response.body));
   }
 
   /** Returns undefined to drop the connection without a response. */

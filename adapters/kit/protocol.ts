@@ -59,6 +59,7 @@ export interface Capabilities {
   balance_rounding?: string;
   protective_stops?: boolean;
   http_tap?: boolean;
+  needs_selftest?: boolean;
 }
 
 export interface NewOrder {
@@ -83,7 +84,7 @@ export interface OrderReference {
   protective?: boolean;
 }
 
-/** `side` and `quantity` are set in the query for a protective stop. */
+/** `side` and `quantity` are set if the order is the host's own. */
 export type OrderQuery = OrderReference & { since: string; side?: Side; quantity?: string };
 
 export interface Order {
@@ -135,6 +136,8 @@ export interface Instrument {
   max_notional?: string;
   fee_rate?: string;
   min_commission?: string;
+  min_purchase?: string;
+  delayed_quotes?: boolean;
   queue_setting?: string;
   multiplier?: string;
   base?: string;
@@ -194,6 +197,18 @@ export interface Quote {
   time: string;
   bid?: string;
   ask?: string;
+  delayed?: boolean;
+}
+
+export interface Listing {
+  symbol: string;
+  description: string;
+}
+
+export interface AccountDescription {
+  currency: string;
+  /** The settings that tie a configuration to this account. */
+  settings: Record<string, string>;
 }
 
 export interface ListQuery {
@@ -270,6 +285,9 @@ export interface Adapter {
   account(): Promise<Account>;
   history(request: HistoryRequest): Promise<HistoryPage>;
   check(): Promise<Check[]>;
+  /** These two serve `tally init`. */
+  describeAccount?(): Promise<AccountDescription>;
+  search?(params: { query: string; currency: string }): Promise<Listing[]>;
 }
 
 export const isoTime = (milliseconds: number): string => new Date(milliseconds).toISOString();

@@ -18,7 +18,11 @@ export function requireNodeVersion(version: string): void {
   );
 }
 
-type Params<Method extends Exclude<keyof Adapter, "capabilities">> = Parameters<Adapter[Method]>[0];
+type Params<Method extends Exclude<keyof Adapter, "capabilities">> = Parameters<Required<Adapter>[Method]>[0];
+
+function lacks(method: string): never {
+  throw new AdapterError("unsupported", `the method ${method} is not implemented`);
+}
 
 /** `create` should import the broker's library dynamically, because it runs after the version check. */
 export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapter>): void {
@@ -61,5 +65,7 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
     account: () => adapter().account(),
     history: (params: Params<"history">) => adapter().history(params),
     check: async () => ({ checks: await adapter().check() }),
+    describe_account: () => adapter().describeAccount?.() ?? lacks("describe_account"),
+    search: async (params: Params<"search">) => ({ listings: await (adapter().search?.(params) ?? lacks("search")) }),
   });
 }

@@ -35,6 +35,12 @@ export class Settings {
     return /^\d{1,9}$/.test(value) ? Number(value) : this.refuse(name, "must be a whole number");
   }
 
+  decimal(name: string): string | undefined {
+    const value = this.text(name);
+    if (value === undefined || /^\d{1,9}(\.\d{1,9})?$/.test(value)) return value;
+    return this.refuse(name, "must be a number that is not negative, such as 0.01");
+  }
+
   /** No broker states how long it may take to process and list an order, so the default is generous. */
   graceMs(): string {
     return String(this.count("graceMs") ?? 60_000);

@@ -2,7 +2,7 @@
 // postings.
 import { divide, multiply, negate, round, subtract, truncate } from "../../kit/decimal.js";
 import { MockServer } from "../../kit/mock_server.js";
-import { newYorkDate } from "../src/calendar.js";
+import { newYorkDate } from "../../kit/new_york.js";
 import { MockAlpaca } from "./broker.js";
 import { activityId, type ChainedOrder, type MockActivity, uuid, wireOrder } from "./wire.js";
 

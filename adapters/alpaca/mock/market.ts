@@ -1,7 +1,8 @@
 // The mock's calendar and market data API. Weekdays trade from 9:30 to 16:00, with synthetic bars from 4:00 to 20:00.
 import { marketData, trading } from "@alpacahq/alpaca-trade-api";
 import type { MockResponse } from "../../kit/mock_broker.js";
-import { dayMs, minuteMs, newYorkDate, newYorkTime, utcDate } from "../src/calendar.js";
+import { newYorkDate, newYorkTime, utcDate } from "../../kit/new_york.js";
+import { dayMs, minuteMs } from "../src/calendar.js";
 
 const holidays = ["2025-07-04"];
 const earlyCloses = ["2025-07-03"];

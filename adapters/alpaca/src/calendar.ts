@@ -1,4 +1,5 @@
-// Trading days and regular hours in New York. A date is a string such as "2026-01-05".
+// Trading days and regular hours in New York.
+import { newYorkDate, newYorkTime, utcDate } from "../../kit/new_york.js";
 import { type Instrument, isoTime } from "../../kit/protocol.js";
 import type { Client } from "./client.js";
 
@@ -11,17 +12,6 @@ export const closureMsMax = 5 * dayMs;
 export interface Session {
   open: number;
   close: number;
-}
-
-const offsetFormat = new Intl.DateTimeFormat("en-US", { timeZone: "America/New_York", timeZoneName: "shortOffset" });
-const offsetMs = (time: number): number => Number(/GMT(-\d+)/.exec(offsetFormat.format(time))?.[1]) * 60 * minuteMs;
-
-export const utcDate = (time: number | Date): string => new Date(time).toISOString().slice(0, 10);
-export const newYorkDate = (time: number): string => utcDate(time + offsetMs(time));
-
-export function newYorkTime(date: string, clock = "00:00"): number {
-  const wall = Date.parse(`${date}T${clock}:00Z`);
-  return wall - offsetMs(wall - offsetMs(wall));
 }
 
 /** Caches the calendar, because every symbol needs the same days and the request shares its rate limit with orders. */

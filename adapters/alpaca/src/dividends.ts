@@ -2,7 +2,8 @@
 import type { marketData } from "@alpacahq/alpaca-trade-api";
 import { plain } from "../../kit/decimal.js";
 import { type Fact, isoTime } from "../../kit/protocol.js";
-import { dayMs, newYorkTime, utcDate } from "./calendar.js";
+import { newYorkTime, utcDate } from "../../kit/new_york.js";
+import { dayMs } from "./calendar.js";
 
 interface Reported {
   fact: Fact;

@@ -4,7 +4,8 @@ import { readBar } from "../../kit/bar_values.js";
 import { add, plain } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
-import { dayMs, isRegular, minuteMs, newYorkDate, sessions } from "./calendar.js";
+import { newYorkDate } from "../../kit/new_york.js";
+import { dayMs, isRegular, minuteMs, sessions } from "./calendar.js";
 import type { Client } from "./client.js";
 
 const firstBar = Date.parse("2016-01-01T00:00:00Z");

@@ -10,7 +10,8 @@ import { type Adapter, type Bar, isoTime, type NewOrder, type Order, type Setup 
 import { stopClock } from "../../kit/test_clock.js";
 import { createMock } from "../mock/controls.js";
 import { createAdapter } from "../src/adapter.js";
-import { dayMs, minuteMs, newYorkDate, newYorkTime } from "../src/calendar.js";
+import { newYorkDate, newYorkTime } from "../../kit/new_york.js";
+import { dayMs, minuteMs } from "../src/calendar.js";
 import { wholeRatio } from "../src/facts.js";
 import { toOrderRequest } from "../src/orders.js";
 
