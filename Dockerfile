@@ -8,7 +8,7 @@ COPY tools/setup.sh tools/
 RUN source tools/setup.sh; install_missing "${packages_to_build[@]}" "${packages_to_build_quickly[@]}" "npm|builds the adapters"
 
 COPY . .
-RUN for name in alpaca ccxt; do sh adapters/install.sh "$name" /adapters; done; chmod -R a+rX /adapters
+RUN for name in alpaca ccxt ibkr; do sh adapters/install.sh "$name" /adapters; done; chmod -R a+rX /adapters
 ARG TALLY_JOBS
 RUN source tools/setup.sh; export CCACHE_DISABLE=1; \
     configure release -DTALLY_TESTS=OFF; compile release tally tallyd; \

@@ -9,7 +9,7 @@
 
 namespace tally {
 
-inline const std::vector<std::string> bundled_adapters{"ccxt", "alpaca"};
+inline const std::vector<std::string> bundled_adapters{"ccxt", "alpaca", "ibkr"};
 
 // Downloads the adapter's packages with npm, builds it, and returns its directory. Progress goes to standard error. Throws
 // Failure, and then leaves an earlier installation as it was.

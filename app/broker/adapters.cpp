@@ -43,7 +43,7 @@ const std::vector<BrokerKind>& broker_kinds() {
   static const std::vector<BrokerKind> all{
       {"fix", "Connect to a broker or exchange over FIX 4.4", make_fix, repair_fix},
       {"binance", "Binance spot", make_binance_spot},
-      {"external", "Connect through ccxt, Alpaca or an adapter of your own", make_external},
+      {"external", "Connect through ccxt, Alpaca, Interactive Brokers or an adapter of your own", make_external},
   };
   return all;
 }

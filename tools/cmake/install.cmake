@@ -42,7 +42,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
-# For the ccxt and Alpaca adapters, rehearsals and Python strategies, and alerts.
+# For the bundled adapters, rehearsals and Python strategies, and alerts.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18.19), npm, python3, curl, apprise")
 # For models.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0")

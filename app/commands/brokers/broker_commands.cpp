@@ -274,7 +274,7 @@ void show_broker_status(const CommandLine& line) {
 void add_adapter_install_command(Command broker_group, CommandLine& line) {
   Command command = broker_group.add_subcommand(
       "install",
-      "Install or update the ccxt or the Alpaca adapter. This needs Node.js and npm, and downloads the adapter's packages. "
+      "Install or update the adapter ccxt, alpaca or ibkr. This needs Node.js and npm, and downloads the adapter's packages. "
       "The environment variable TALLY_ADAPTERS selects the directory (default: ~/.local/share/tallystick/adapters).");
   command.example("tally broker install ccxt");
   const auto name = std::make_shared<std::string>();
