@@ -19,6 +19,7 @@
 #include "app/setup/broker_access.hpp"
 #include "app/setup/broker_files.hpp"
 #include "app/setup/first_plan.hpp"
+#include "app/setup/ibkr_setup.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/account/bundle/alert_change.hpp"
 #include "node/operations/answers/command_result.hpp"
@@ -242,7 +243,7 @@ class AccountSetup {
   void ask_for_strategies() {
     plan_.strategies.clear();
     if (plan_.offered) return add_strategies_of_plan();
-    const char* example = real_money_ ? "" : plan_.broker ? "crossing" : "quickstart";
+    const char* example = real_money_ || is_at_ibkr(plan_) ? "" : plan_.broker ? "crossing" : "quickstart";
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
       ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", chosen_strategy_.value_or(example)},
           given, [&](const std::string& choice) {
@@ -292,6 +293,7 @@ class AccountSetup {
   }
 
   void connect() {
+    if (is_at_ibkr(plan_)) require_ibkr_scope(plan_, answers_.protection);
     provide_keys();
     retry_with_corrections(
         [this] {
@@ -332,6 +334,7 @@ class AccountSetup {
 
   void read_account_at_broker() {
     plan_.broker->choose_bars(plan_.bar_ns());
+    if (is_at_ibkr(plan_)) choose_ibkr_listings(plan_, draft_.path(), interactive_);
     const BrokerSurvey& survey = plan_.survey = survey_broker(plan_.broker->config(draft_.path()));
     if (survey.simulated == real_money_)
       throw BadRequest(real_money_ ? "the broker reports a paper account. Choose --money paper, or correct the broker's settings"
@@ -368,7 +371,7 @@ class AccountSetup {
   }
 
   void ask_for_protection() const {
-    if (interactive_ && plan_.broker && !is_attended() && answers_.protection.stop_multiple.empty())
+    if (interactive_ && plan_.broker && !is_at_ibkr(plan_) && !is_attended() && answers_.protection.stop_multiple.empty())
       std::cerr << "warning: the account has no protective stops, because a script is not asked about them. "
                    "Pass --stop-multiple, or add them with `tally protection stop`.\n";
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();

@@ -66,7 +66,7 @@ BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
     load_file(name);
     return;
   }
-  default_products_ = name == "alpaca" ? "SPY" : has_paper_accounts(name) ? "BTC/USDT" : "BTC/USD";
+  if (name != "ibkr") default_products_ = name == "alpaca" ? "SPY" : has_paper_accounts(name) ? "BTC/USDT" : "BTC/USD";
   if (name == builtin_binance_choice) {
     binance_.emplace(false);
     file_["broker"] = venue_ = kind();
@@ -74,14 +74,15 @@ BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
     file_[kind()]["selfTrade"] = "expire_taker";
     return;
   }
-  preset_ = name == "alpaca" ? "alpaca" : "ccxt";
+  preset_ = name == "alpaca" || name == "ibkr" ? name : "ccxt";
   file_["broker"] = "external";
   YAML::Node external = file_["external"];
   external["adapter"] = preset_;
   external["currency"] = "USD";
   external["keyFile"] = own_key_file;
-  external["pollMs"] = name == "kraken" ? "5000" : name == "alpaca" ? "2000" : "1000";  // within their rate limits
-  if (preset_ == "ccxt") external["orderWindowMs"] = "15000";
+  external["pollMs"] = name == "kraken" ? "5000" : preset_ == "ccxt" ? "1000" : "2000";  // within their rate limits
+  if (preset_ != "alpaca") external["orderWindowMs"] = "15000";
+  if (preset_ == "ibkr") external["timeoutMs"] = "60000";  // a lookup may need several lists, five seconds apart
   if (preset_ == "ccxt") external["settings"]["exchange"] = name;
 }
 
@@ -123,7 +124,7 @@ void BrokerChoice::choose_real_money(bool real) {
   if (preset_.empty()) return;
   if (!real && !has_paper_accounts(venue_))
     throw BadRequest(venue_ + " has no paper accounts. Choose real, which starts as a dry run, or another broker");
-  set(preset_ == "alpaca" ? (real ? "paper=false" : "paper=true") : real ? "environment=live" : "environment=demo");
+  set(preset_ != "ccxt" ? (real ? "paper=false" : "paper=true") : real ? "environment=live" : "environment=demo");
 }
 
 void BrokerChoice::choose_products(const std::string& list) {

@@ -11,7 +11,7 @@
 
 namespace tally {
 
-inline constexpr const char* broker_choices = "alpaca, binance, binance-builtin, bybit, coinbase, kraken, okx";
+inline constexpr const char* broker_choices = "alpaca, binance, binance-builtin, bybit, coinbase, ibkr, kraken, okx";
 
 // Parses a list of SYMBOL or NAME=SYMBOL, separated by commas or spaces. Throws BadRequest and NameError.
 std::vector<BrokerProduct> products_named(const std::string& list, bool ccxt_symbols);
@@ -27,6 +27,10 @@ class BrokerChoice {
   void choose_products(const std::string& list);
   void choose_bars(std::int64_t strategy_bar_ns);  // keeps an interval that the broker file specifies
   void set(const std::string& assignment);         // KEY=VALUE, for the adapter's `settings`
+
+  // The results of a search at the broker.
+  void set_symbol(std::size_t product, const std::string& symbol) { products_.at(product).symbol = symbol; }
+  void set_currency(const std::string& currency) { file_[kind()]["currency"] = currency; }
 
   const std::string& venue() const { return venue_; }
   bool is_preset() const { return !preset_.empty(); }  // false for a broker file

@@ -12,16 +12,17 @@
 namespace tally {
 namespace {
 
-void survey_instruments(AdapterLink& link, SymbolTable& symbols, backtest::BrokerSection& broker) {
+void survey_instruments(AdapterLink& link, SymbolTable& symbols, BrokerSurvey& survey) {
   const auto listed = link.call("instruments");
   for (const auto row : adapter_wire::WireObject(listed).objects("instruments")) {
     const adapter_wire::WireInstrument instrument = adapter_wire::read_instrument(row);
     symbols.update(instrument);
     const SymbolTable::Row* configured = symbols.find(instrument.symbol);
     if (!configured) continue;
-    backtest::ProductAtBroker& terms = broker.of(configured->product);
+    backtest::ProductAtBroker& terms = survey.terms.of(configured->product);
     terms.set_order_size_limits(instrument.rules);
     terms.sessions = instrument.next_change.has_value();
+    survey.has_delayed_quotes |= row.flag_or("delayed_quotes", false);
     if (row.has("fee_rate")) terms.fee_rate = std::max(row.decimal<Ratio>("fee_rate"), Ratio{});
   }
   for (const SymbolTable::Row& row : symbols.rows()) {
@@ -77,7 +78,7 @@ BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
   BrokerSurvey survey{traits.simulated};
   survey.terms = {traits.simulated, traits.allows_short, traits.allows_credit, capabilities.quotes};
   SymbolTable symbols(config.products, settings.currency);
-  survey_instruments(link, symbols, survey.terms);
+  survey_instruments(link, symbols, survey);
   survey_holdings(link, symbols, capabilities.quotes, survey);
   survey.terms.asks = capabilities.quotes && has_ask_quote(link, config.products.front().symbol);
   return survey;

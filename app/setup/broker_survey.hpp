@@ -20,6 +20,7 @@ struct BrokerSurvey {
   std::map<ProductId, SurveyedHolding> holdings{};  // configured products only
   std::vector<std::string> other_holdings{};        // symbols
   backtest::BrokerSection terms{};
+  bool has_delayed_quotes = false;
 };
 
 // Reads the account through an external adapter, which it starts, or the built-in Binance adapter. Throws Failure or

@@ -51,6 +51,7 @@ EntryStops entry_stops_of(const strategy::Program& program) {
   EntryStops stops{strategy::rules_have_stops(program.definition)};
   const std::vector<StrategyIntent> entries = sample_entries(program);
   if (entries.empty()) return stops;
+  stops.goes_short = std::ranges::any_of(entries, [](const StrategyIntent& entry) { return entry.direction.value < 0; });
   const std::optional<Ratio> first = entries.front().stop_loss_ratio;
   if (std::ranges::count(entries, first, &StrategyIntent::stop_loss_ratio) == std::ssize(entries)) stops.example = first;
   if (!stops.always.has_value())

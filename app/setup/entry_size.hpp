@@ -9,6 +9,7 @@ namespace tally {
 struct EntryStops {
   std::optional<bool> always{};    // whether every entry has a stop ratio; none if that is unknown
   std::optional<Ratio> example{};  // the stop ratio, if all sampled entries have the same one
+  bool goes_short = false;         // a sampled entry is short
 };
 
 // Runs the strategy on synthetic bars until it enters.

@@ -5,6 +5,7 @@
 
 #include "actors/treasury/protection/instructions.hpp"
 #include "app/commands/parser/parsed.hpp"
+#include "app/setup/ibkr_setup.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/config/yaml_keys.hpp"
 #include "node/core/failure.hpp"
@@ -32,7 +33,7 @@ std::string with_protection(std::string profile, const AccountPlan& plan, const 
                             bool interactive) {
   const bool has_ratios = std::ranges::any_of(
       plan.strategies, [](const ChosenStrategy& one) { return one.stops.always.value_or(true) || one.stops.example; });
-  const bool offers_stops = interactive && has_ratios;
+  const bool offers_stops = interactive && has_ratios && !is_at_ibkr(plan);
   std::string section;
   answer_question(
       {"--stop-multiple", "Protective stop orders (a multiple of the strategy's stop distance, or none. 2 is recommended)",
