@@ -70,3 +70,11 @@ FRACTION_ASSUMPTIONS = [Assumption(*row) for row in [
     ("fraction_sale", "fraction_purchase", "That fraction can be sold, and leaves no position.",
      "After a stop has sold the whole shares, the fraction stays in the account."),
 ]]
+
+# These follow if the adapter declares `needs_selftest`. They are methods in later_day.py.
+LATER_DAY_ASSUMPTIONS = [Assumption(*row) for row in [
+    ("earlier_orders", "cash", "An earlier day's orders are found, with their filled quantities.",
+     "After a night without a node, an order stays unknown or is repeated."),
+    ("earlier_fills", "cash", "An earlier day's fills are listed unchanged.",
+     "After a night without a node, fills are missed or booked twice."),
+]]

@@ -10,7 +10,7 @@ from .link import Json
 from .redaction import MASK, Redaction
 
 FORMAT = "tallystick-selftest/1"
-BUNDLED_ADAPTERS = ("alpaca", "ccxt")  # a recording may come from a stranger, so it cannot name any other program
+BUNDLED_ADAPTERS = ("alpaca", "ccxt", "ibkr")  # a recording may come from a stranger, so it cannot name any other program
 
 
 def create_recording(path: str) -> TextIO:

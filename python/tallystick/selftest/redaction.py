@@ -18,7 +18,8 @@ from .link import Json
 MASK = "REDACTED"
 SECRET_NAME = re.compile(
     r".*(apikey|accesskey|listenkey|keyid|secret|signature|password|passphrase|email|uid|address)|sign|key|otp|jwt|ips?"
-    r"|note|label|(access|refresh|auth|session)?token|(sub)?(account|acct)"
+    r"|note|label|(access|refresh|auth|session)?token|(sub|selected)?(account|acct)s?|session(id)?|submitter|mac|hardwareinfo"
+    r"|account(title|van|code)|acctcode|displayname|desc"
     r"|.*(account|acct|user|member|portfolio|profile|inviter|affiliate|owner)(id|idint64|number|no|alias|name)")
 FREE_TEXT_NAMES = ("note", "label", "name")  # a key's label, such as "testnet", may occur elsewhere with another meaning
 ACCOUNT_PATH = re.compile(r"/(accounts?|user|query-api|portfolios)$")  # in these responses, `id` identifies the account

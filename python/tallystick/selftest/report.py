@@ -42,6 +42,8 @@ class Printer:
         if not report["left"]:
             self.line(f"The self-test left no position and no open order in {report['symbol']}.")
             self.cost(report)
+        if report.get("next_step"):
+            self.line(report["next_step"])
 
     def cost(self, report: Json) -> None:
         if report["dust"]:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from .assumptions import ASSUMPTIONS, FRACTION_ASSUMPTIONS
+from .assumptions import ASSUMPTIONS, FRACTION_ASSUMPTIONS, LATER_DAY_ASSUMPTIONS
 from .broker import Broker
 from .cleanup import Cleanup
 from .errors import DIFFERS, FAILED, AdapterError, Broken, NotNeeded, NotTested, Stopped, describe
+from .later_day import LaterDaySteps
 from .link import Json
 from .market import plain
 from .preflight import Start
@@ -32,7 +33,9 @@ def run_step(steps: Steps, name: str) -> Json:
 def run_steps(steps: Steps, printer: Printer) -> tuple[list[Json], Stopped | None]:
     rows: dict[str, Json] = {}
     stopped = None
-    for name, needs, statement, consequence in ASSUMPTIONS + (FRACTION_ASSUMPTIONS if steps.market.has_fractions else []):
+    assumptions = (ASSUMPTIONS + (FRACTION_ASSUMPTIONS if steps.market.has_fractions else [])
+                   + (LATER_DAY_ASSUMPTIONS if isinstance(steps, LaterDaySteps) else []))
+    for name, needs, statement, consequence in assumptions:
         row = rows[name] = {"name": name, "result": "not tested", "statement": statement, "detail": "the self-test ended early",
                             "consequence": consequence}
         if needs and rows[needs]["result"] != "held":
@@ -50,7 +53,8 @@ def run_steps(steps: Steps, printer: Printer) -> tuple[list[Json], Stopped | Non
 def run(broker: Broker, start: Start, printer: Printer) -> tuple[Json, Stopped | None]:
     """Returns the report, and the reason why the command fails, if it does."""
     printer.line(f"Testing {broker.capabilities['name']} with orders of {plain(start.quantity)} {broker.symbol}.\n")
-    steps, cleanup = Steps(broker, start), Cleanup(broker, start)
+    steps = (LaterDaySteps if broker.capabilities.get("needs_selftest") else Steps)(broker, start)
+    cleanup = Cleanup(broker, start)
     try:
         rows, failure = run_steps(steps, printer)
         printer.line(f"\nCleaning up. If an order is in doubt, this can take {cleanup.seconds_max:.0f} s.")
@@ -73,4 +77,6 @@ def run(broker: Broker, start: Start, printer: Printer) -> tuple[Json, Stopped |
     elif broken and not failure:
         failure = Stopped(DIFFERS, f"these assumptions are broken: {', '.join(broken)}. Read their consequences before you "
                                    "trade real money at this broker")
+    if not failure and isinstance(steps, LaterDaySteps):
+        report.update(steps.conclude(rows))
     return report, failure

@@ -273,7 +273,10 @@ class Steps:
             raise NotTested(f"the adapter declares no fee rate. Observed: {observation}")
         if any(amount and asset not in (self.market.base, self.market.currency) for asset, amount in books.fees.items()):
             raise NotTested(f"a fee in a third asset has no price here. Observed: {observation}")
-        require(books.fee_value <= books.turnover * Decimal(rate) + books.fee_rounding, f"{observation}, but the rate is {rate}")
+        minimum = number(self.market.instrument, "min_commission")
+        orders = len({fill["order_id"] for fill in self.fills.values()})
+        require(books.fee_value <= books.turnover * Decimal(rate) + orders * minimum + books.fee_rounding,
+                f"{observation}, but the rate is {rate}" + (f", and the minimum {minimum}" if minimum else ""))
         return observation
 
     def cash(self) -> None:
