@@ -11,15 +11,11 @@ from decimal import Decimal
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl
 
-from adapter_support import compiled, isolate_with
+from adapter_support import compiled
 from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules
 from tallystick.rehearsal.clock import DAY, MILLISECOND, SECOND, from_iso, to_iso
 from tallystick.rehearsal.market import EXCHANGE_MIDNIGHT
 from tallystick.rehearsal.plan import plain
-
-
-def isolate():
-    isolate_with(*FACADES)
 
 
 def side_of(order):
@@ -64,12 +60,14 @@ class Handler(BaseHTTPRequestHandler):
 class Facade:
     """`routes` maps a pattern of the request line to a method's name, and `errors` maps a BrokerError's kind to a response."""
 
+    keys = {"keyId": "mockKeyId", "apiKey": "mockApiKey", "secret": "mockSecret"}
+
     @contextmanager
     def serve(self, broker, directory):
         self.broker, self.log = broker, directory / "adapter.log"
         self.pid_file = directory.resolve() / "adapter.pid"  # HTTP does not show which process sent a cancel
         keys = directory / "keys.yaml"
-        keys.write_text(json.dumps({"keyId": "mockKeyId", "apiKey": "mockApiKey", "secret": "mockSecret"}))
+        keys.write_text(json.dumps(self.keys))
         keys.chmod(0o600)
         with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
             server.facade = self
@@ -93,7 +91,7 @@ class Facade:
         with self.broker.lock:
             try:
                 self.broker.admit("quote" if name in ("latest", "ticker", "corporate_actions") else name)
-                response = 200, json.dumps(getattr(self, name)(params, *match.groups()))
+                response = 200, self.encode(getattr(self, name)(params, *match.groups()))
             except BrokerError as error:
                 response = None
                 if error.kind != "lost":
@@ -102,6 +100,9 @@ class Facade:
             with self.log.open("a") as log:
                 print(to_iso(self.now), request, params, "->", str(response)[:1000], file=log)
         return response
+
+    def encode(self, body):
+        return json.dumps(body)
 
     @property
     def now(self):
@@ -311,6 +312,3 @@ class BinanceFacade(Facade):
 
     def open_orders(self, params):
         return [self.wire_order(order) for order in self.broker.open_orders() if order.product == self.product(params)]
-
-
-FACADES = {facade.adapter: facade for facade in (AlpacaFacade, BinanceFacade)}

@@ -82,6 +82,9 @@ class Scenario:
         self.adapter = MockAdapter(rules if self.is_plain else rules.with_noise(seed // 4), features)
         self.broker_options = [] if facade else ["--closed-market", "queue" if rules.queues_while_closed else "refuse",
                                                  *([] if "quotes" in features else ["--no-quotes"])]
+        self.has_splits = facade != "ibkr"  # its adapter does not report them
+        if facade == "ibkr":
+            self.broker_options = ["--closed-market", "refuse"]
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
         self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
         self.times = self.bar_times()
@@ -114,11 +117,11 @@ class Scenario:
         is_daily_stock = self.recipe.daily and not self.always_open
         self.zone = "America/New_York" if is_daily_stock and (facade or random.random() < 0.5) else "UTC"
         self.past_facts, self.missing_bar = [], None
-        if is_daily_stock and "adjusted_history" in self.adapter.features and random.random() < 0.4:
+        if is_daily_stock and self.has_splits and "adjusted_history" in self.adapter.features and random.random() < 0.4:
             self.past_facts = [(self.times[self.recipe.history - 8], self.products[0], "split", (4, 1))]
         if is_daily_stock and not facade and random.random() < 0.3:
             self.missing_bar = self.products[-1], random.choice(self.times[self.recipe.history + 1:-3])
-        self.splits_at_a_trade = self.recipe.daily and self.has_facts and random.random() < 0.7
+        self.splits_at_a_trade = self.recipe.daily and self.has_facts and self.has_splits and random.random() < 0.7
 
     def draw_facts(self):
         """Returns (time, product, kind, value) for a split and a dividend."""
@@ -127,7 +130,8 @@ class Scenario:
         played = self.times[self.recipe.history + 2:-1]
         days = sorted({time.replace(hour=0, minute=0) for time in played})[1:]
         return [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
-                for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
+                for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))
+                if self.has_splits or kind != "split"]
 
     def draw_prices(self, product, facts):
         """Swings with noise and gaps. A crash near the end makes the stop-losses fire after the last fault."""

@@ -93,7 +93,7 @@ def run_seed(seed, facade=None, keep=False, always_faults=False, protected=False
     scenario = Scenario(seed, facade, always_faults, protected)
     adapter = scenario.adapter
     if facade:
-        from rehearsal_facades import FACADES
+        from rehearsal_adapters import FACADES
         adapter = FACADES[facade]()
     repeat = f"tests/system/python/rehearse.py --seed {seed}" + (f" --adapter {facade}" if facade else "")
     repeat += " --faults" * always_faults + " --protected" * protected
@@ -115,7 +115,7 @@ def main():
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
     parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="the number of seeds that run at once")
-    parser.add_argument("--adapter", choices=["alpaca", "ccxt"], help="reach the mock broker through this real adapter")
+    parser.add_argument("--adapter", choices=["alpaca", "ccxt", "ibkr"], help="reach the mock broker through this real adapter")
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed seeds, and print their reports")
     parser.add_argument("--faults", action="store_true", help="inject faults into every run")
     parser.add_argument("--protected", action="store_true", help="give the strategies protective stops")
@@ -127,7 +127,7 @@ def main():
     parser.add_argument("--lost-week", action="store_true", help="lose a week to a restored backup instead")
     options = parser.parse_args()
     if options.adapter:
-        from rehearsal_facades import isolate
+        from rehearsal_adapters import isolate
         isolate()
     seeds, failed = range(options.seed, options.seed + options.seeds), []
     run = partial(run_seed, facade=options.adapter, keep=options.keep, always_faults=options.faults, protected=options.protected)
