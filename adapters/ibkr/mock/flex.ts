@@ -40,6 +40,7 @@ export class MockFlex {
   /** Changes the statement's text, as another query would. */
   edit = (xml: string): string => xml;
   downloads = 0;
+  requests = 0;
   private isReady = false;
 
   constructor(
@@ -49,6 +50,7 @@ export class MockFlex {
 
   respond(endpoint: string, { t, q }: Partial<Row>): MockResponse {
     const fail = (ErrorCode: string, ErrorMessage: string) => status({ Status: "Fail", ErrorCode, ErrorMessage });
+    this.requests++;
     if (this.errorCode) return fail(this.errorCode, "The request has failed.");
     if (t !== flexKeys.flexToken) return fail("1015", "Token is invalid.");
     if (endpoint === "SendRequest") {

@@ -7,13 +7,23 @@ import { type Contracts, conidOf } from "./contracts.js";
 import type { FlexService } from "./flex_service.js";
 import { delayedSymbols } from "./instruments.js";
 import { manual } from "./options.js";
+import { search } from "./search.js";
 import type { Session } from "./session.js";
 
-async function productChecks(contracts: Contracts, symbols: string[]): Promise<Check[]> {
+/** Helps to add a product to the profile. */
+async function missingConid(session: Session, symbol: string, currency: string): Promise<string> {
+  const choices = await search(session, symbol, currency).then(
+    (listings) => `Set \`symbol\` to ${listings.map((row) => `${row.symbol} (${row.description})`).join(" or ")}`,
+    errorText,
+  );
+  return `it lacks IBKR's contract id. ${choices}`;
+}
+
+async function productChecks(session: Session, contracts: Contracts, { symbols, currency }: Setup): Promise<Check[]> {
   const checks: Check[] = [];
   for (const symbol of symbols) {
     const conid = conidOf(symbol);
-    const obstacle = conid ? (await contracts.find(conid))?.obstacle : "it lacks IBKR's contract id, as in VWCE@128831206";
+    const obstacle = conid ? (await contracts.find(conid))?.obstacle : await missingConid(session, symbol, currency);
     if (obstacle) checks.push({ name: symbol, result: "missing", text: `cannot be traded: ${obstacle}` });
   }
   return checks;
@@ -71,7 +81,7 @@ export async function check(session: Session, contracts: Contracts, flex: FlexSe
   return [
     { name: "Node.js", result: "good", text: process.versions.node },
     { name: "login", result: "good", text: login },
-    ...(await productChecks(contracts, setup.symbols)),
+    ...(await productChecks(session, contracts, setup)),
     ...(await holdingChecks(session, setup)),
     commissionCheck(session, setup.currency),
     await quoteCheck(session, setup.symbols),

@@ -1,4 +1,4 @@
-// IBKR's contracts and their trading rules. A symbol such as VWCE@128831206 is a ticker, which only serves the reader, and IBKR's
+// IBKR's contracts and their trading rules. A symbol such as VWCE@101 is a ticker, which only serves the reader, and IBKR's
 // contract id (conid).
 import { compare, plain } from "../../kit/decimal.js";
 import { AdapterError } from "../../kit/protocol.js";
@@ -39,7 +39,7 @@ export const symbolAmong = (symbols: string[], conid: number | string | undefine
 export function requiredConid(symbol: string): number {
   const conid = conidOf(symbol);
   if (conid) return conid;
-  throw new AdapterError("unsupported", `the symbol ${symbol} lacks IBKR's contract id. Write it like VWCE@128831206`);
+  throw new AdapterError("unsupported", `the symbol ${symbol} lacks IBKR's contract id. Write it like VWCE@101`);
 }
 
 export async function definitions(session: Session, conids: number[]): Promise<Definition[]> {

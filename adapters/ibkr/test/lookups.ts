@@ -31,7 +31,7 @@ test("A login that the adapter has not noticed does not hide an earlier day's fi
   await adapter.fills(sinceStart);
   const query = await trade("10");
   controls.age({ days: 1 });
-  controls.log_in({});
+  broker.sessions.start(true);
   broker.sessions.trading?.isFirst("accounts"); // as if another program had requested them
   const order = await adapter.order({ ...query, order_id: undefined, since: isoTime(start - 2 * dayMs) });
   assert.equal(order?.status, "filled");

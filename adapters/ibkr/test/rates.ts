@@ -1,4 +1,4 @@
-// Tests of the rate limits, in real time at a twentieth of their periods.
+// Tests of the rate limits, in real time with shortened periods.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isoTime } from "../../kit/protocol.js";
@@ -20,6 +20,12 @@ test("A burst of requests from a node and a check stays within the limits", asyn
   ];
   await Promise.allSettled([...Array.from({ length: 8 }, burst).flat(), check.check().then(() => check.openOrders())]);
   await Promise.all([check.openOrders(), adapter.openOrders().then(() => restart().openOrders())]);
+  assert.deepEqual(broker.limits.excesses, []);
+});
+
+test("Many quotes at once stay within ten requests a second", async (context) => {
+  const { adapter, broker } = await createRig(context, { pauseFactor: "0.3" });
+  await Promise.allSettled(Array.from({ length: 16 }, () => adapter.quote({ symbol })));
   assert.deepEqual(broker.limits.excesses, []);
 });
 

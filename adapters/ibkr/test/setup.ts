@@ -34,7 +34,7 @@ test("A check names everything outside the adapter's scope", async (context) => 
   assert.match(await check(["VWRA@103"]), /^missing .*trades in USD/);
   assert.match(await check(["LOCKED@109"]), /^missing .*trading permission/);
   assert.match(await check(["VOD@108"], { currency: "GBP" }), /^missing .*pence/);
-  assert.match(await check(["SPY"]), /^missing .*contract id/);
+  assert.match(await check(["AGGH"]), /^missing .*contract id. Set `symbol` to AGGH@104/);
   assert.match(await check([], { currency: "SEK" }), /^missing commission: set `minCommission`/);
   assert.match(await check([], { credentials: {} }), /^warning Flex statement: not set up/);
   for (const [quantity, flaw] of Object.entries({ "-3": /^missing .*short position/, "2.5": /^missing .*fraction of a share/ })) {

@@ -101,8 +101,9 @@ test("The statement is downloaded rarely, and an old one is not used", async (co
   assert.equal(broker.flex.downloads, 1);
   controls.flex_error({ code: "1012" });
   clock.now += 2 * hourMs;
+  const { requests } = broker.flex;
   await adapter.facts(sinceStart);
-  await sleep(50);
+  while (broker.flex.requests === requests) await sleep(5); // the download runs in the background
   clock.now += 9 * hourMs;
   await fails(adapter.facts(sinceStart), "rejected", /1012.*Correct `flexToken`/);
   controls.flex_error({ code: "" });
