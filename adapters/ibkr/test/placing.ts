@@ -1,9 +1,12 @@
 // Tests of new orders and of IBKR's questions about them.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import { test } from "node:test";
 import { isoTime } from "../../kit/protocol.js";
 import { failure, ok, refused, unavailable } from "../mock/responses.js";
 import { hourMs } from "../src/durations.js";
+import { fetchWith, unsentCode } from "../src/transport.js";
 import { createRig, fails, symbol } from "./rig.js";
 
 test("An order is a day order in regular hours, and its limit is rounded to the tick in its favour", async (context) => {
@@ -105,6 +108,19 @@ test("Only a certain refusal is reported as one, and no order is posted twice", 
   }
   assert.equal(sent(/POST .*orders/).length, cases.length);
   assert.equal(sent(/DELETE .*order\/77/).length, 1);
+});
+
+test("A request that times out may have been executed, and is not repeated", async (context) => {
+  let connections = 0;
+  const silent = createServer((socket) => {
+    connections++;
+    socket.resume();
+  });
+  context.after(() => silent.close());
+  await once(silent.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const { cause } = await fetchWith({ timeoutMs: 1000 })(url, { method: "POST" }).catch((error) => error);
+  assert.deepEqual([cause.message, cause.code === unsentCode, connections], ["the request timed out", false, 1]);
 });
 
 test("A repeated client id leaves the order in doubt", async (context) => {
