@@ -14,6 +14,7 @@
 #include "app/commands/operations/config_commands.hpp"
 #include "app/commands/investors/opening_import.hpp"
 #include "app/commands/parser/parsed.hpp"
+#include "app/commands/table_dialog.hpp"
 #include "app/setup/account_draft.hpp"
 #include "app/setup/backup_question.hpp"
 #include "app/setup/broker_access.hpp"
@@ -159,7 +160,9 @@ class AccountSetup {
   void read_offered_plan() {
     if (!answers_.capital.empty() || !answers_.risk.empty() || !answers_.slots.empty())
       throw BadRequest("--plan specifies the weights, the risk and the slots. Omit --capital, --risk and --slots");
-    ask({"--plan", ""}, answers_.plan_file, [&](const std::string& file) { plan_.offered = read_plan_file(file); });
+    const PlanTableOptions options{{}, [this](const std::string&) { return !answers_.strategies.empty(); }};
+    ask({"--plan", ""}, answers_.plan_file,
+        [&](const std::string& file) { plan_.offered = read_plan_file(file, options, ask_about_table); });
   }
 
   void require_node_js() const {

@@ -66,6 +66,10 @@ class WithoutBroker(InitTest):
         self.assertRegex(halted.stdout, r"TRADING_HALTED.*\n.*tally risk resume")
         self.assert_refused("", 4, "already holds an account")
 
+    def test_a_funds_provider_is_no_signal_source(self):
+        self.write("weights.csv", "Ticker,Provider,Weight\nA,Vanguard,60\nB,iShares,40\n")
+        self.assertIn("60 % A, 40 % B", self.init("--plan=weights.csv"))
+
     def test_a_plan_sets_the_products_their_strategy_and_the_limits(self):
         self.write("plan.yaml", "parts: [{product: A, weight: 40%}, {source: crossing, product: B, weight: 40%, leverage: 1.5}]")
         self.assert_refused("--plan plan.yaml", 2, "crossing needs its strategy")
