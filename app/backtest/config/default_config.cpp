@@ -316,12 +316,12 @@ std::vector<BarsArgument> bars_for_plan(const std::vector<BarsArgument>& bars, c
   return selected;
 }
 
-// --strategy serves the source of its name, or the plan's only one. A strategy may read products that the plan does not trade.
 std::string plan_keys_text(const fs::path& folder, const fs::path& plan, const TableOptions& options) {
   return "plan: " + quoted_path_from(folder, plan) + '\n' +
          (options.columns.empty() ? "" : "planColumns: " + quoted(options.columns) + '\n');
 }
 
+// --strategy serves the source of its name, or the plan's only one. A strategy may read products that the plan does not trade.
 std::string plan_strategies_text(const fs::path& plan, const std::map<std::string, std::vector<std::string>>& sources,
                                  const std::string& strategy, const std::vector<BarsArgument>& bars, const fs::path& folder,
                                  const DefaultSettings& settings) {

@@ -2,6 +2,7 @@
 #include "files/lots/deposit_columns.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "files/lots/investor_table.hpp"
 
@@ -27,11 +28,12 @@ constexpr KnownColumn deposit_columns[] = {
     {"reference",
      "ref paymentreference bankreference transactionid note notes memo description comment purpose verwendungszweck referenz "
      "notiz bemerkung"},
-    {"currency", "ccy curr whrung waehrung"},
+    {"currency", "ccy curr whrung waehrung currencycode paymentcurrency transactioncurrency"},
 };
 constexpr std::string_view deposit_required_columns[] = {"investor amount date"};
 
 constexpr std::string_view member_headings = "investor* member* client customer mitglied anleger";
+constexpr std::string_view balance_headings = "balance* runningbal* saldo* kontostand*";
 constexpr std::string_view statement_headings =
     "counterparty* partnername payee balance* runningbal* saldo* kontostand* postingdate buchungstag buchungstext "
     "beguenstigter* begnstigter* auftraggeber* zahlungspflichtige*";
@@ -72,10 +74,13 @@ class DepositSurvey {
     found.may_be_unpaid = found.money_out || is_headed(amount, paid_headings);
     found.is_signed =
         found.money_out || std::ranges::any_of(cells_[amount], [&](const std::string& cell) { return number(cell) < Money{}; });
+    found.has_bank_codes = found.is_signed && (found.is_statement || found.money_out) && !found.lists_members;
     for (const KnownColumn& known : deposit_columns)
       if (const auto at = table_.column(known.name)) found.used.push_back({std::string(known.name), table_.written()[*at]});
     if (found.money_out) found.used.push_back({"money out", table_.written()[*found.money_out]});
     add_label_columns(found);
+    if (!found.is_signed && !found.lists_members && std::ranges::none_of(found.labels, &LabelColumn::has_directions))
+      require_incoming_rows(amount);
     found.is_statement = found.is_statement || found.money_out || std::ranges::any_of(found.labels, &LabelColumn::has_directions);
     return found;
   }
@@ -134,8 +139,11 @@ class DepositSurvey {
       keep_if_any([&](std::size_t i) { return is_headed(i, money_in_headings); });
 
     const std::size_t first = columns.front();
-    const auto is_status = [&](const std::string& heading) { return label_role(heading, mapping_) == LabelRole::status; };
-    const bool is_owed = is_headed(first, owed_headings) && std::ranges::none_of(table_.written(), is_status);
+    bool is_owed = is_headed(first, owed_headings);
+    const auto is_membership = [](const std::string& cell) { return is_in_name_list("active aktiv", name_key(cell)); };
+    for (std::size_t i = 0; i < keys_.size(); ++i)
+      if (label_role(table_.written()[i], mapping_) == LabelRole::status && std::ranges::none_of(cells_[i], is_membership))
+        is_owed = false;
     if (!is_owed && !is_headed(first, money_out_headings) &&
         std::ranges::all_of(columns, [&](std::size_t i) { return credit_the_same(first, i); }))
       return first;
@@ -143,6 +151,24 @@ class DepositSurvey {
     headings.reserve(columns.size());
     for (const std::size_t i : columns) headings.push_back(table_.written()[i]);
     ask_for_column(table_.file_name(), table_.line(), "amount", headings);
+  }
+
+  // Nothing in a row shows its direction. A balance can, whether the oldest or the newest row comes first.
+  void require_incoming_rows(std::size_t amount) const {
+    const std::size_t payer = table_.required_column("investor");
+    if (keys_[payer] == "payee" && !mapping_.of("investor"))
+      ask_for_column(table_.file_name(), table_.line(), "investor", {table_.written()[payer]});
+    for (std::size_t column = 0; column < keys_.size(); ++column)
+      for (std::size_t row = 1; is_headed(column, balance_headings) && row < cells_[column].size(); ++row) {
+        const Money change = number(cells_[column][row]) - number(cells_[column][row - 1]);
+        const Money own = number(cells_[amount][row]), above = number(cells_[amount][row - 1]);
+        const bool has_direction = std::ranges::any_of(std::array{row - 1, row}, [&](std::size_t at) {
+          return is_in_name_list("dr s", name_key(number_text(cells_[amount][at], table_.decimal()).value_or(NumberText{}).unit));
+        });
+        if (own != above && own > Money{} && above > Money{} && (change == -own || change == above) && !has_direction)
+          table_.fail(InputProblem::contradiction, "the balance falls by " + (change == -own ? own : above).text() +
+                                                       ", but that amount has no minus sign. Give outgoing rows one");
+      }
   }
 
   void add_label_columns(DepositColumns& found) const {

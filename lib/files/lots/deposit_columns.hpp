@@ -19,10 +19,11 @@ struct LabelColumn {
 struct DepositColumns {
   std::optional<std::size_t> money_out{};
   std::vector<LabelColumn> labels{};
-  bool lists_members = false;  // the payers' heading is one such as Member
-  bool is_statement = false;   // it has a column that only a list of all payments has, such as a balance
-  bool is_signed = false;      // outgoing rows are negative, or have their own column
-  bool may_be_unpaid = false;  // an empty amount is no mistake
+  bool lists_members = false;   // the payers' heading is one such as Member
+  bool is_statement = false;    // it has a column that only a list of all payments has, such as a balance
+  bool is_signed = false;       // outgoing rows are negative, or have their own column
+  bool has_bank_codes = false;  // it is a signed statement, so the sign outranks an unknown type
+  bool may_be_unpaid = false;   // an empty amount is no mistake
   std::vector<UsedColumn> used{};
 };
 

@@ -29,8 +29,10 @@ std::string payer_in_description(const std::string& text) {
   if (from == std::string::npos || label_of(text.substr(0, from)) > RowLabel::incoming) return text;
   const std::string payer = boost::trim_copy(text.substr(from + 6));
   const std::size_t last = payer.rfind(' ');
-  const bool ends_with_id =
-      last != std::string::npos && payer.size() - last > 6 && payer.find_first_of("0123456789", last) != std::string::npos;
+  if (last == std::string::npos || payer.size() - last <= 6) return payer;
+  const bool ends_with_id = boost::icontains(text.substr(0, from), "zelle")
+                                ? payer.find_first_of("0123456789", last) != std::string::npos
+                                : payer.find_first_not_of("0123456789", last + 1) == std::string::npos;
   return ends_with_id ? payer.substr(0, last) : payer;
 }
 
@@ -180,12 +182,11 @@ class DepositReader : InvestorTable {
     const auto says_incoming = [&](const LabelColumn& column) {
       return column.role == LabelRole::direction && label_in_column(column, table_.cell(column.index)) == RowLabel::incoming;
     };
-    const bool is_incoming =
-        (columns_.is_signed && !columns_.lists_members) || std::ranges::any_of(columns_.labels, says_incoming);
+    const bool is_incoming = columns_.has_bank_codes || std::ranges::any_of(columns_.labels, says_incoming);
     const LabelColumn* unclear = nullptr;
     for (const LabelColumn& column : columns_.labels) {
       const std::string_view cell = table_.cell(column.index);
-      const auto chosen = cell.empty() && column.role == LabelRole::none ? std::nullopt : chosen_reading(cell, mapping_);
+      const auto chosen = chosen_reading(table_.written()[column.index], cell, mapping_);
       const std::optional<bool> reads = chosen ? chosen : allows_deposit(column, is_incoming);
       if (reads == false) return label_text(table_.written()[column.index], cell);
       if (!reads && !unclear) unclear = &column;
@@ -202,27 +203,35 @@ class DepositReader : InvestorTable {
     const std::string_view cell = table_.cell(column.index);
     const RowLabel label = label_in_column(column, cell);
     if (column.role == LabelRole::exclusion) return is_missing_value(cell) || label == RowLabel::unsettled;  // such as No
-    if (column.role == LabelRole::none) {
-      constexpr std::string_view unarrived_words =
-          "failed declined rejected bounced returned reversed refunded cancelled canceled void pending unpaid umsatzvorgemerkt "
-          "vorgemerkt storniert";
-      if (is_in_name_list(unarrived_words, name_key(cell))) return false;
-      const bool may_be_outgoing = is_in_name_list("withdraw* payout* redemption* refund* auszahlung* entnahme*", name_key(cell));
-      if (!may_be_outgoing || is_incoming) return true;
-      return cell.find(' ') == std::string_view::npos ? std::optional(false) : std::nullopt;
-    }
+    if (column.role == LabelRole::none) return note_allows_deposit(column, label, is_incoming);
     if (column.role == LabelRole::direction && is_debit_letter(column, cell)) return false;
     if (label == RowLabel::ended || label == RowLabel::short_sale) return std::nullopt;
     if (label >= RowLabel::income) return false;
     if (label == RowLabel::incoming) return true;
     if (column.role == LabelRole::status) return label == RowLabel::settled ? std::optional(true) : std::nullopt;
+    if (!columns_.has_bank_codes && is_in_name_list("standingorder dauerauftrag monthly regular initial extra", name_key(cell)))
+      return true;
     return is_incoming || (label != RowLabel::unknown && !column.has_directions) ? std::optional(true) : std::nullopt;
+  }
+
+  // A note can be about anything, so only a cell of one word skips the row.
+  std::optional<bool> note_allows_deposit(const LabelColumn& column, RowLabel label, bool is_incoming) const {
+    const std::string_view cell = table_.cell(column.index);
+    const std::string key = name_key(cell);
+    const bool is_one_word = cell.find(' ') == std::string_view::npos;
+    if (is_in_name_list("pending unpaid umsatzvorgemerkt vorgemerkt", key)) return false;
+    if (label == RowLabel::cancelled) return is_one_word ? std::optional(false) : std::nullopt;
+    if (is_incoming) return true;
+    if (is_in_name_list("withdraw* payout* redemption* refund* auszahlung* entnahme*", key))
+      return is_one_word ? std::optional(false) : std::nullopt;
+    const bool is_method = name_key(table_.written()[column.index]).ends_with("method");
+    return is_one_word && !is_method && (label == RowLabel::outgoing || key == "sell") ? std::nullopt : std::optional(true);
   }
 
   // D may also stand for a deposit.
   bool is_debit_letter(const LabelColumn& column, std::string_view cell) const {
     const std::string heading = name_key(table_.written()[column.index]), key = name_key(cell);
-    return key == "s" || (key == "d" && is_in_name_list("debit* credit* drcr crdr dc cd", heading));
+    return key == "s" || (key == "d" && is_in_name_list("debit* credit* drcr* crdr* dc cd", heading));
   }
 
   ColumnMapping mapping_;

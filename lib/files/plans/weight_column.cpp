@@ -13,15 +13,15 @@ namespace {
 
 constexpr std::string_view weight_words =
     "weight* allocation* alloc gewicht* anteil* allokation poids pondration peso vekt vikt weging percent percentage pct share";
-constexpr std::string_view target_words = "target* ziel* soll* goal desired new neu proposed model ideal optimal planned cible";
+constexpr std::string_view target_words = "target* ziel* soll* goal desired cible";
+constexpr std::string_view possible_target_words = "new neu proposed model ideal optimal plan planned";  // plain beside "weight"
 constexpr std::string_view other_weight_words =
     "current* actual* present existing old previous now today ist istanteil istgewicht* aktuell* drift diff* deviation change "
     "delta gap abweichung min max minimum maximum benchmark index";
 constexpr std::string_view other_figure_words =
     "price value amount shares units quantity qty date class return yield gain loss count volatility fee expense kurs wert "
-    "betrag "
-    "targetprice "
-    "targetvalue targetamount targetshares targetdate zielkurs zielwert sollwert";
+    "betrag money band tolerance threshold range targetprice targetvalue targetamount targetshares targetdate zielkurs zielwert "
+    "sollwert";
 
 bool heading_has_word(const std::string& heading, std::string_view words) {
   std::string spaced;
@@ -55,7 +55,8 @@ bool is_percent_heading(const std::string& heading) {
 
 bool may_head_weights(const std::string& heading) {
   if (is_in_name_list("weight* targetweight* targetallocation* gewicht* anteil*", name_key(heading))) return true;
-  const bool names_share = heading_has_word(heading, weight_words) || heading_has_word(heading, target_words);
+  const bool names_share = heading_has_word(heading, weight_words) || heading_has_word(heading, target_words) ||
+                           heading_has_word(heading, possible_target_words);
   const bool is_percent = heading == "%" || is_in_name_list("ofportfolio portfolio oftotal", name_key(heading));
   return (names_share && !heading_has_word(heading, other_figure_words)) || (is_percent && is_percent_heading(heading));
 }
@@ -66,7 +67,9 @@ std::size_t choose_weight_column(std::vector<WeightColumn> columns, const std::s
   };
   const auto is_other = [](const WeightColumn& column) { return heading_has_word(column.heading, other_weight_words); };
   const auto is_target = [&](const WeightColumn& column) {
-    return heading_has_word(column.heading, target_words) && !is_other(column);
+    const bool is_share = heading_has_word(column.heading, weight_words) || is_percent_heading(column.heading);
+    return !is_other(column) && (heading_has_word(column.heading, target_words) ||
+                                 (is_share && heading_has_word(column.heading, possible_target_words)));
   };
   keep_if_any([](const WeightColumn& column) { return !heading_has_word(column.heading, other_figure_words); });
   // A target that is empty or an amount of money does not make the other column the target.

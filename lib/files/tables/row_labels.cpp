@@ -52,8 +52,8 @@ RowLabel label_of_word(const std::string& word) {
 }
 
 // Stands for the cell in --columns.
-std::string label_setting(std::string_view cell) {
-  return cell.empty() ? "(empty)" : boost::erase_all_copy(std::string(cell), "=");
+std::string label_setting(std::string_view heading, std::string_view cell) {
+  return boost::erase_all_copy(cell.empty() ? "(empty " + std::string(heading) + ')' : std::string(cell), "=");
 }
 
 }  // namespace
@@ -81,22 +81,25 @@ LabelRole label_role(std::string_view heading, const ColumnMapping& mapping) {
     return mapped ? name_key(*mapped) == key : by_heading;
   };
   constexpr std::string_view directions =
-      "direction side inout inorout debitcredit* creditdebit* drcr crdr dc cd sh sollhaben* afbij richtung longshort "
+      "direction side inout inorout debitcredit* creditdebit* drcr* crdr* dc cd dw sh sollhaben* afbij richtung longshort "
       "depositwithdrawal einausgang";
   constexpr std::string_view types = "kind art umsatzart buchungsart zahlungsart transaktionsart vorgang movement";
   const bool is_direction = is_in_name_list(directions, key);
   const bool is_type = key.ends_with("type") || key.ends_with("typ") || is_in_name_list(types, key);
-  if (has_role("type", is_direction || (is_type && key != "accounttype")))
+  const bool is_about_payer = is_in_name_list("member* investor* mitglied* accounttype", key);
+  if (has_role("type", is_direction || (is_type && !is_about_payer)))
     return is_direction ? LabelRole::direction : LabelRole::type;
-  constexpr std::string_view statuses = "paid received cleared confirmed settled bezahlt erhalten eingegangen";
-  if (has_role("status", key.ends_with("status") || is_in_name_list(statuses, key))) return LabelRole::status;
+  constexpr std::string_view statuses =
+      "paid received cleared confirmed settled bezahlt erhalten eingegangen datepaid paidon paiddate datereceived";
+  if (has_role("status", (key.ends_with("status") && !is_about_payer) || is_in_name_list(statuses, key)))
+    return LabelRole::status;
   constexpr std::string_view exclusions = "refunded cancelled canceled failed void reversed returned bounced pending storniert";
   return !mapping.of("status") && is_in_name_list(exclusions, key) ? LabelRole::exclusion : LabelRole::none;
 }
 
-std::optional<bool> chosen_reading(std::string_view cell, const ColumnMapping& mapping) {
+std::optional<bool> chosen_reading(std::string_view heading, std::string_view cell, const ColumnMapping& mapping) {
   for (const auto& [name, value] : mapping.by_name)
-    if ((value == "read" || value == "skip") && boost::iequals(name, label_setting(cell))) return value == "read";
+    if ((value == "read" || value == "skip") && boost::iequals(name, label_setting(heading, cell))) return value == "read";
   return std::nullopt;
 }
 
@@ -105,7 +108,7 @@ std::string label_text(std::string_view heading, std::string_view cell) {
 }
 
 TableQuestion label_question(std::string_view heading, std::string_view cell) {
-  return {"Read or skip the rows in which " + label_text(heading, cell) + '?', label_setting(cell), {"read", "skip"}};
+  return {"Read or skip the rows in which " + label_text(heading, cell) + '?', label_setting(heading, cell), {"read", "skip"}};
 }
 
 std::string label_remedy(const TableQuestion& question) {
@@ -118,17 +121,19 @@ std::string reason_to_skip_row(std::span<const std::string> headings, std::span<
     const LabelRole role = label_role(headings[i], mapping);
     if (role == LabelRole::none || cells[i].empty()) continue;
     const std::string text = label_text(headings[i], cells[i]), key = name_key(cells[i]);
-    const std::optional<bool> chosen = chosen_reading(cells[i], mapping);
+    const std::optional<bool> chosen = chosen_reading(headings[i], cells[i], mapping);
     if (chosen == false) return label_text(headings[i], cells[i]);
     if (chosen) continue;
     const RowLabel label = label_of(cells[i]);
+    const bool is_about_product = role == LabelRole::type && !is_in_name_list("type position* trade*", name_key(headings[i]));
+    if (is_about_product && label == RowLabel::short_sale) continue;  // such as a bond's maturity
     const bool is_short = label == RowLabel::short_sale || (role == LabelRole::direction && is_in_name_list("s sell", key));
     if (is_short && !is_negative)
       throw InputError(InputProblem::contradiction, file, line,
                        text + ", but the number is positive. Give a short position a minus sign, or remove the row");
     const bool is_doubtful = role == LabelRole::exclusion
                                  ? label != RowLabel::unsettled
-                                 : label >= RowLabel::outgoing && !is_short && !is_in_name_list("open offen", key);
+                                 : label >= RowLabel::outgoing && !is_short && !is_in_name_list("open offen distribution", key);
     const bool is_description = role == LabelRole::type && cells[i].find_first_of(" -") != std::string::npos;  // Closed-end fund
     if (!is_doubtful || is_description || is_negative) continue;
     const TableQuestion question = label_question(headings[i], cells[i]);

@@ -37,7 +37,7 @@ enum class LabelRole {
 LabelRole label_role(std::string_view heading, const ColumnMapping& mapping);
 
 // Whether the user wants the rows with this cell to be read.
-std::optional<bool> chosen_reading(std::string_view cell, const ColumnMapping& mapping);
+std::optional<bool> chosen_reading(std::string_view heading, std::string_view cell, const ColumnMapping& mapping);
 
 std::string label_text(std::string_view heading, std::string_view cell);  // such as "Type is 'Withdrawal'"
 TableQuestion label_question(std::string_view heading, std::string_view cell);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string.hpp>
 #include <charconv>
 #include <cmath>
 #include <map>
@@ -39,12 +40,15 @@ WorkbookNumbers::Format number_format_of_code(std::string_view code) {
   }
   const auto has = [&](const char* letters) { return symbols.find_first_of(letters) != std::string::npos; };
   WorkbookNumbers::Format format;
+  for (const char* const sign : {"$", "€", "£", "¥"})
+    if ((symbols + literals).find(sign) != std::string::npos) format.currency_sign = sign;
+  std::vector<std::string> words;
+  boost::split(words, literals, !boost::is_upper());
+  if (const auto name = std::ranges::find(words, 3U, &std::string::size); name != words.end()) format.currency_code = ' ' + *name;
   if (symbols.find("general") != std::string::npos || symbols.find("standard") != std::string::npos) return format;
   format.time = has("hs");
   format.date = has("dy") || (has("m") && !format.time);
   format.percent = has("%");
-  for (const char* const sign : {"$", "€", "£", "¥"})
-    if ((symbols + literals).find(sign) != std::string::npos) format.currency_sign = sign;
   return format;
 }
 
@@ -91,7 +95,9 @@ std::string WorkbookNumbers::text(std::string_view stored, std::size_t style) co
     return spreadsheet_time(format.date ? days : std::fmod(value, 1), format);
   if (format.percent) return spreadsheet_digits(value * 100) + '%';
   const bool is_whole = stored.find_first_not_of("-0123456789") == std::string_view::npos;  // an id keeps all its digits
-  return format.currency_sign + (is_whole ? std::string(stored) : spreadsheet_digits(value));
+  std::string digits = is_whole ? std::string(stored) : spreadsheet_digits(value);
+  if (digits.size() > 4 && digits[digits.size() - 4] == '.') digits += '0';  // so that the point cannot separate thousands
+  return format.currency_sign + digits + format.currency_code;
 }
 
 }  // namespace tally

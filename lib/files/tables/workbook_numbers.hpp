@@ -18,6 +18,7 @@ class WorkbookNumbers {
   struct Format {
     bool date = false, time = false, percent = false;
     const char* currency_sign = "";
+    std::string currency_code{};  // with a space before it
   };
 
  private:

@@ -89,6 +89,10 @@ TEST_CASE("A row whose type or status is not a deposit that has arrived is skipp
       {"Beguenstigter/Zahlungspflichtiger,Betrag\nAnn,200\nBob,-50", "ann 200; skips 3"},
       {"Member,Deposit,Withdrawal\nAnn,200,\nBob,,800", "ann 200; skips 3"},
       {"Name,Amount\nAnn,200\nStranger,9\nShop,-5\nBob,-7", "ann 200; skips 3; skips 4; skips 5"},
+      {"Name,Amount,Dr/Cr Indicator\nAnn,200,C\nBob,800,D", "ann 200; skips 3"},
+      {"Name,Amount,Member type,Membership status\nAnn,200,Founder,Full", "ann 200"},
+      {"Member,Amount,Type\nAnn,200,Deposit\nBob,50,Standing order", "ann 200; bob 50"},
+      {"Name,Amount,Balance\nAnn,200,250\nBob,50,50", "ann 200; bob 50"},
       {"Member,Amount,Payment type,State\nAnn,200,Direct debit,NY\nBob,50,Cash,CA", "ann 200; bob 50"},
   });
 }
@@ -98,8 +102,15 @@ TEST_CASE("An unclear type or status is a question, and its answer decides") {
       {"Member,Type,Amount\nAnn,Deposit,200\nBob,Transfer,800", "asks Transfer=read|skip"},
       {"Member,Type,Amount\nAnn,Loan,200\nBob,Deposit,-5", "asks Loan=read|skip"},
       {"Member,Type,Amount\nAnn,D,200\nBob,W,800", "asks D=read|skip W=read|skip"},
-      {"Member,Status,Amount\nAnn,Paid,200\nBob,,800\nBob,In arrears,5", "asks (empty)=read|skip In arrears=read|skip"},
+      {"Member,Status,Amount\nAnn,Paid,200\nBob,,800\nBob,In arrears,5", "asks (empty Status)=read|skip In arrears=read|skip"},
       {"Member,Amount,Note\nAnn,200,Withdrawal for a car", "asks Withdrawal for a car=read|skip"},
+      {"Name,Type,Amount\nAnn,D,200\nBob,W,800\nBank,Fee,-5", "asks D=read|skip W=read|skip"},
+      {"Name,D/W,Amount\nAnn,D,200\nBob,W,800", "asks D=read|skip W=read|skip"},
+      {"Name,Amount,Details\nAnn,200,Savings\nBob,50,Debit", "asks Debit=read|skip"},
+      {"Name,Amount,Action\nAnn,200,Buy\nBob,50,Sell", "asks Sell=read|skip"},
+      {"Name,Amount,Note\nAnn,200,Cheque bounced", "asks Cheque bounced=read|skip"},
+      {"Name,Amount,Date paid\nAnn,200,2026-03-02\nBob,50,", "asks (empty Date paid)=read|skip"},
+      {"Payee,Amount\nAnn,200", "asks investor=Payee"},
       {"Name,Amount\nZoe,200\nZoe,100\nMax,5", "asks Zoe= Max="},
   });
   const std::string table = "Member,Type,Amount\nAnn,D,200\nBob,W,800";
@@ -120,6 +131,7 @@ TEST_CASE("The amount is the column that is plainly paid, or else a question") {
       {"Member,Gross,Net\nAnn,200,197", "asks amount=Gross|Net"},
       {"Member,Amount,Value\nAnn,200,5000", "asks amount=Amount|Value"},
       {"Member,Amount due\nAnn,200", "asks amount=Amount due"},
+      {"Member,Amount due,Status\nAnn,200,Active", "asks amount=Amount due"},
   });
   CHECK(deposits_in_rows("Member,Gross,Net\nAnn,200,197", "amount=Net") == "ann 197");
 }
@@ -138,6 +150,9 @@ TEST_CASE("A mistake in a table of deposits is reported with its cause") {
            {"Member,Credit,Debit\nAnn,200,5", "the row has money in and money out"},
            {"Member,Amount,Type\nAnn,200,Withdrawal", "the table has no deposit"},
            {"Member,Amount (EUR)\nAnn,200", "Amount (EUR): '200' does not seem to be in USD"},
+           {"Member,Amount,Currency code\nAnn,200,EUR", "Amount: '200' does not seem to be in USD"},
+           {"Name,Amount,Balance\nAnn,200,200\nBob,50,150", "the balance falls by 50"},
+           {"Name,Amount,Balance\nBob,50,150\nAnn,200,200", "the balance falls by 50"},
            {long_table.c_str(), "the table has more than 1000 deposits"},
        })
     CHECK(deposits_in_rows(table).substr(0, std::string_view(error).size()) == error);

@@ -23,14 +23,15 @@ TableOptions sheet_option(const std::string& sheet) {
   return options;
 }
 
-// The CSV of a workbook with one sheet, or the error. Styles 1 to 3 are a date, euros and a number with a unit.
+// The CSV of a workbook with one sheet, or the error. Styles 1 to 4 are a date, euros, a number with a unit and francs.
 std::string csv_of_rows(const std::string& rows, const std::string& strings = "") try {
   std::map<std::string, std::string> parts{
       {workbook_part, R"(<calcPr fullCalcOnLoad="1"/><sheet name="a>b" r:id="1"/>)"},
       {"xl/_rels/workbook.xml.rels", R"(<Relationship Id="1" Target="/sheet"/>)"},
       {"xl/styles.xml", R"(<numFmts><numFmt numFmtId="70" formatCode="[$-409]d\-mmm"/><numFmt numFmtId="71" formatCode=")"
-                        R"(#,##0 [$€-407];[Red]-0"/><numFmt numFmtId="72" formatCode="0 &quot;days&quot;"/></numFmts><cellXfs>)"
-                        R"(<xf/><xf numFmtId="70"/><xf numFmtId="71"/><xf numFmtId="72"/></cellXfs>)"},
+                        R"(#,##0 [$€-407];[Red]-0"/><numFmt numFmtId="72" formatCode="0 &quot;days&quot;"/>)"
+                        R"(<numFmt numFmtId="73" formatCode="[$CHF-807] 0.00"/></numFmts><cellXfs>)"
+                        R"(<xf/><xf numFmtId="70"/><xf numFmtId="71"/><xf numFmtId="72"/><xf numFmtId="73"/></cellXfs>)"},
       {"xl/sharedStrings.xml", strings},
       {"sheet", "<x:sheetData>" + rows + "</x:sheetData>"}};
   return sheet_as_csv("w", {}, [&](const std::string& name) { return parts[name]; }).substr(3);
@@ -54,6 +55,10 @@ TEST_CASE("A sheet gives its stored values, with each row on its own line") {
     CHECK(bars.cell(0) == "2024-01-02 14:30:00");
     CHECK(bars.cell(4) == "1.2");
   }
+}
+
+TEST_CASE("A stored number keeps its currency code, and its point cannot separate thousands") {
+  CHECK(csv_of_rows(R"(<row><c s="4"><v>200</v></c><c><v>123.456</v></c></row>)") == "200 CHF,123.4560\n");
 }
 
 TEST_CASE("With several sheets of data the reader asks which, and offers no hidden sheet or note") {
