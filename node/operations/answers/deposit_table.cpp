@@ -3,6 +3,7 @@
 
 #include "actors/transfers/duplicates.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "files/tables/column_names.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -20,10 +21,17 @@ std::optional<InvestorId> credited_elsewhere(const TransfersState& transfers, co
   for (const InvestorId investor : directory.ever_credited(row.payer)) {
     const auto deposits = transfers.payments.deposits.find(investor);
     if (investor == row.payment.investor || deposits == transfers.payments.deposits.end()) continue;
-    if (std::ranges::count(deposits->second, deposit_row_key(investor, row.payment, counts), &BookedDeposit::key) > 0)
-      return investor;
+    const auto booked = std::ranges::find(deposits->second, deposit_row_key(investor, row.payment, counts), &BookedDeposit::key);
+    if (booked != deposits->second.end() && booked->at <= directory.answered_at(row.payer)) return investor;
   }
   return std::nullopt;
+}
+
+// Release 3434294 ignored these headings, so the keys of the rows that it booked have no reference.
+bool has_new_reference(const TableReading& reading) {
+  const auto column = std::ranges::find(reading.columns, "reference", &UsedColumn::name);
+  return column != reading.columns.end() &&
+         is_in_name_list("verwendungszweck referenz notiz bemerkung", name_key(column->heading));
 }
 
 }  // namespace
@@ -48,6 +56,10 @@ DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::
   for (DepositRow& named : read.rows) {
     Payment& row = named.payment;
     row.key = deposit_row_key(row.investor, row, counts);
+    if (Payment older = row; !std::exchange(older.reference, "").empty() && has_new_reference(table.reading)) {
+      older.key = deposit_row_key(row.investor, older, counts);
+      if (is_booked_payment(transfers, older)) row.key = older.key;
+    }
     row.another = flags.another;
     row.keep_cash = flags.keep_cash;
     const auto other = credited_elsewhere(transfers, directory, named, counts);

@@ -72,6 +72,7 @@ PayerDirectory::PayerDirectory(const TreasuryState& treasury, const AccountBooks
     Answered& known = answers_[payer_key(assigned.payer)];
     known.answer = {assigned.payer, assigned.investor.empty() ? std::nullopt : std::optional(assigned.investor)};
     known.entry = entry;
+    known.at = assigned.at;
     known.investors.insert(assigned.investor);
     if (assigned.forget) known.answer.reset();
   }
@@ -89,6 +90,7 @@ void PayerDirectory::assume(const PayerAnswer& answer) {
   Answered& known = answers_[payer_key(answer.payer)];
   known.answer = answer;
   known.entry = std::numeric_limits<Offset>::max();
+  known.at = Time{INT64_MAX};
 }
 
 std::map<InvestorId, Offset> PayerDirectory::fitting(const std::string& payer) const {
@@ -125,7 +127,14 @@ PayerMatch PayerDirectory::find(const std::string& payer) const {
 
 bool PayerDirectory::has_answer(const std::string& payer) const {
   const auto known = answers_.find(payer_key(payer));
-  return known != answers_.end() && known->second.answer;
+  if (known == answers_.end() || !known->second.answer) return false;
+  const std::map<InvestorId, Offset> fits = fitting(payer);  // an answer about the name Ann Lee does not cover the id ann-lee
+  return known->second.answer->payer == payer || fits.empty() || fits.begin()->first.text() != payer;
+}
+
+Time PayerDirectory::answered_at(const std::string& payer) const {
+  const auto known = answers_.find(payer_key(payer));
+  return known == answers_.end() ? Time{} : known->second.at;
 }
 
 std::set<InvestorId> PayerDirectory::ever_credited(const std::string& payer) const {

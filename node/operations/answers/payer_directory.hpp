@@ -23,6 +23,7 @@ class PayerDirectory {
   // An answer outranks the names, until a newer investor has the payer's name.
   PayerMatch find(const std::string& payer) const;
   bool has_answer(const std::string& payer) const;
+  Time answered_at(const std::string& payer) const;  // the last time, or zero
   // Everyone to whom an earlier table may have credited this payer's money.
   std::set<InvestorId> ever_credited(const std::string& payer) const;
   std::vector<PayerAnswer> answers() const;
@@ -32,6 +33,7 @@ class PayerDirectory {
   struct Answered {
     std::optional<PayerAnswer> answer{};  // none if it was forgotten
     Offset entry = 0;
+    Time at{};
     std::set<InvestorId> investors{};  // of all answers so far
   };
   struct Bearer {

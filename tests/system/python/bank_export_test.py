@@ -66,6 +66,23 @@ class BankExport(AccountTest):
         self.do("investor payer family --forget")
         self.fails(BOOK, 1, "there is no investor 'FAMILY'")
 
+    def test_an_answer_covers_neither_an_id_nor_a_later_payment_of_its_former_investor(self) -> None:
+        self.do("investor payer GRANNY bob-ray")
+        self.do("investor payer GRANNY ann-lee")
+        self.settled("investor", "payer", "Ann Lee", "bob-ray")
+        self.assertEqual(self.matched("ann-lee", "ANN LEE"), ["ann-lee", "bob-ray"])
+        self.play(21, SPY=100)
+        for payer in "Bob Ray", "GRANNY":
+            self.export(payer)
+            self.do(BOOK)
+        self.assertEqual((self.equity()["ann-lee"], self.equity()["bob-ray"]), (1010, 1010))
+
+    def test_a_row_that_was_booked_without_its_german_reference_is_not_booked_again(self) -> None:
+        for heading in "Unknown", "Verwendungszweck":
+            self.write("export.csv", f"Date,Name,Amount,{heading}\n2026-03-02,Ann Lee,10,Beitrag\n")
+            self.do(BOOK)
+        self.assertEqual(self.equity()["ann-lee"], 1010)
+
     def test_a_payer_who_joins_later_is_asked_about_again(self) -> None:
         self.settled("investor", "payer", "POE, DAN", "--not-a-member")
         self.assertEqual(self.matched("POE, DAN"), [])
