@@ -1,6 +1,11 @@
-// IBKR's rate limits: ten requests a second, and one in five seconds for three endpoints. An excess blocks the address.
+// IBKR's rate limits: ten requests a second, and longer pauses for four endpoints. An excess blocks the address.
 
-const slowPaths = ["/iserver/account/orders", "/iserver/account/trades", "/portfolio/accounts"];
+const gapsMs: Record<string, number> = {
+  "/iserver/account/orders": 5000,
+  "/iserver/account/trades": 5000,
+  "/portfolio/accounts": 5000,
+  "/tickle": 1000,
+};
 const blockMs = 600_000;
 
 export class RateLimits {
@@ -18,9 +23,9 @@ export class RateLimits {
     if (now < this.blockedUntil) return false;
     const tenthLast = this.recent.push(now) > 10 ? this.recent.shift() : undefined;
     const previous = this.lastUse.get(path);
-    if (slowPaths.includes(path)) this.lastUse.set(path, now);
+    if (path in gapsMs) this.lastUse.set(path, now);
     const isWithin = (time: number | undefined, ms: number) => time !== undefined && now - time < ms * this.factor;
-    if (!isWithin(tenthLast, 1000) && !isWithin(previous, 5000)) return true;
+    if (!isWithin(tenthLast, 1000) && !isWithin(previous, gapsMs[path] ?? 0)) return true;
     this.excesses.push(path);
     this.blockedUntil = now + blockMs * this.factor;
     return false;

@@ -6,6 +6,7 @@ import { check } from "./checks.js";
 import { Client } from "./client.js";
 import { Contracts, requiredConid } from "./contracts.js";
 import { Fills } from "./fills.js";
+import { FlexBacklog } from "./flex_backlog.js";
 import { flexFacts } from "./flex_facts.js";
 import { FlexService } from "./flex_service.js";
 import { barDelayMs, history, intervalOf } from "./history.js";
@@ -36,7 +37,8 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
   const contracts = new Contracts(session, setup.currency);
   const schedules = new Schedules(session);
   const flex = options.flex && new FlexService(session, options.flex);
-  const fills = new Fills(new RecentTrades(session, setup), flex, setup);
+  const fills = new Fills(new RecentTrades(session, setup), flex, setup, emit);
+  const backlog = new FlexBacklog(options.flex?.url ?? "");
   const list = new OrderList(session);
   const orders = new Orders(session, list, fills, schedules, symbols);
   const sender = new OrderSender(session, contracts, schedules, list);
@@ -72,7 +74,10 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     fills: async ({ since, symbol }) => ({ rows: await fills.list(Date.parse(since), symbol) }),
     async facts({ since }) {
       if (!flex) throw new AdapterError("unsupported", "dividends and fees need `flexToken` and `flexQuery` in the key file");
-      return { rows: flexFacts(await flex.statement(), symbols, Date.parse(since)) };
+      const from = backlog.extend(Date.parse(since));
+      const statement = await flex.statement().catch((error) => Promise.reject(backlog.noteFailure(from, error)));
+      backlog.noteSuccess();
+      return { rows: flexFacts(statement, symbols, from) };
     },
     time: () => Promise.reject(new AdapterError("unsupported", "IBKR's Web API has no clock")),
     async quote({ symbol }) {

@@ -25,7 +25,8 @@ export class SessionEnded extends AdapterError {
 }
 
 /** A repeated client id means that the order exists, and a failure inside IBKR leaves its outcome open. */
-const doubtfulText = /already registered|local order id|reply id not found|time.?out|timed out|exception|system error/i;
+const doubtfulText =
+  /already registered|local order id|duplicate|reply id not found|time.?out|timed out|exception|system error|internal|try again/i;
 const sessionText = /no bridge|not authenticated|query \/accounts first/i;
 
 function parse(text: string): unknown {

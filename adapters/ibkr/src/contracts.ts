@@ -27,7 +27,12 @@ export interface Contract extends Definition {
   ticks: { from: string; tick: string }[];
   /** The reason why this adapter does not trade the contract, if there is one. */
   obstacle?: string;
+  /** Whether it can be sold despite the obstacle, because that is only a missing permission. */
+  maySell: boolean;
 }
+
+/** A listing in these currencies must state that its prices are in the whole unit. */
+const hasMinorUnitListings = ["GBP", "ZAR", "ILS"];
 
 export const conidOf = (symbol: string): number | undefined => Number(/@(\d{1,10})$/.exec(symbol)?.[1]) || undefined;
 export const symbolOf = (ticker: string, conid: number | string): string => `${ticker.replace(/[^\w.]+/g, ".")}@${conid}`;
@@ -54,14 +59,16 @@ async function readContract(session: Session, conid: number, currency: string): 
   const rules = await session.query<WireRules>("/iserver/contract/rules", { method: "POST", body: { conid, isBuy: true } });
   const bands = rules.incrementRules?.length ? rules.incrementRules : [{ lowerEdge: 0, increment: rules.increment }];
   const ticks = bands.map((band) => ({ from: plain(band.lowerEdge), tick: plain(required(band.increment, "increment")) }));
+  const isInMinorUnit = (rules.priceMagnifier || (hasMinorUnitListings.includes(currency) ? 0 : 1)) !== 1;
   const obstacles: [boolean, string][] = [
     [definition.assetClass !== "STK", `it is of the class ${definition.assetClass}, and only stocks and ETFs are supported`],
     [definition.currency !== currency, `it trades in ${definition.currency}, and only the account's ${currency} is supported`],
-    [(rules.priceMagnifier || 1) !== 1, "its prices are in a minor unit, such as pence, which is not supported"],
+    [isInMinorUnit, "its prices may be in a minor unit, such as pence, which is not supported"],
     [rules.canTradeAcctIds?.includes(session.account) === false, "the account lacks the trading permission. Request it at IBKR"],
   ];
   const obstacle = obstacles.find(([applies]) => applies)?.[1];
-  return { ...definition, ticks: ticks.sort((a, b) => compare(a.from, b.from)), obstacle };
+  const maySell = !obstacles.slice(0, -1).some(([applies]) => applies);
+  return { ...definition, ticks: ticks.sort((a, b) => compare(a.from, b.from)), obstacle, maySell };
 }
 
 export class Contracts {

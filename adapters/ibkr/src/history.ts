@@ -61,7 +61,8 @@ export async function history(session: Session, schedules: Schedules, request: H
     .replace("T", "-");
   const query = { conid, bar, period, startTime, direction: -1, outsideRth: "false" };
   const { zone } = await schedules.hours(conid);
-  const response = await session.query<WireHistory>("/iserver/marketdata/history", { query }).catch((error) => {
+  const send = () => session.query<WireHistory>("/iserver/marketdata/history", { query });
+  const response = await session.client.pacer.forHistory(send).catch((error) => {
     if (/no data/i.test(error.message)) return { data: [] };
     throw error;
   });

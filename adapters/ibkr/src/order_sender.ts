@@ -65,6 +65,9 @@ function beforePosting(error: unknown): never {
 }
 
 export class OrderSender {
+  /** In this session an order may still wait at a question, which the confirmation of another order would answer too. */
+  private doubtfulSession?: number;
+
   constructor(
     private readonly session: Session,
     private readonly contracts: Contracts,
@@ -78,13 +81,19 @@ export class OrderSender {
     const conid = requiredConid(order.symbol);
     await this.session.ensure().catch(beforePosting);
     const contract = await this.contracts.find(conid).catch(beforePosting);
-    if (!contract || contract.obstacle)
-      throw new AdapterError("rejected", `${order.symbol} cannot be traded: ${contract?.obstacle ?? "IBKR does not know it"}`);
+    if (!contract) throw new AdapterError("unavailable", `IBKR does not list the contract of ${order.symbol}`);
+    if (contract.obstacle && !(order.side === "sell" && contract.maySell))
+      throw new AdapterError("rejected", `${order.symbol} cannot be traded: ${contract.obstacle}`);
     // IBKR would hold the order for the next day.
     if (!(await this.schedules.hours(conid).catch(beforePosting)).isOpen)
       throw new OrderRefused("market_closed", "the market is closed");
     if (order.side === "sell") await this.requireShares(order, conid);
-    const ibkrId = await this.session.client.pacer.exclusively(() => this.submit(order, contract));
+    const ibkrId = await this.session.client.pacer.exclusively(() =>
+      this.submit(order, contract).catch((error) => {
+        if (error.code === "unknown") this.doubtfulSession = this.session.number;
+        throw error;
+      }),
+    );
     this.list.remember(order.client_id, ibkrId);
     return orderIds(order.client_id, ibkrId).order_id;
   }
@@ -136,6 +145,8 @@ export class OrderSender {
     const text = `the order was declined, because IBKR asked the question ${question}. Check the order precautions at IBKR`;
     if (others.length > 0 && others.every((id) => sizeQuestions.includes(id))) return new OrderRefused("order_too_large", text);
     if (others.length > 0 || messageIds.length === 0) return new AdapterError("rejected", text);
+    if (this.doubtfulSession === this.session.number)
+      return new AdapterError("unavailable", "a confirmation could also release an order in doubt. Log in at IBKR again");
     if (answered >= questionsMax)
       return new AdapterError("rejected", "the order was declined, because IBKR kept asking questions");
     return Date.now() > deadline ? new AdapterError("unavailable", "the order's deadline has passed") : undefined;

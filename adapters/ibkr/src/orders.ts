@@ -147,7 +147,7 @@ export class Orders {
     if (!isComplete)
       throw new AdapterError("unknown", "IBKR lists the fills of only seven days. An older order needs a Flex token");
     if (anonymous.some((fill) => fill.symbol === symbol && fill.side === (query.side ?? fill.side)))
-      throw new AdapterError("unknown", "the Flex statement has a fill without an order reference, which may be this order's");
+      throw new AdapterError("unknown", "IBKR lists a fill without an order reference, which may be this order's");
     // The host compares the position before it trusts this.
     if (own.length === 0 && !query.order_id) return null;
     if (Date.now() - Date.parse(since) < listLagMsMax || !(await this.hasClosedSince(query)))

@@ -14,6 +14,7 @@ export class Pacer {
   private readonly slots = new Set<Promise<unknown>>();
   private exclusiveTail: Promise<unknown> = Promise.resolve();
   private exclusiveCount = 0;
+  private historyTail: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: Options) {}
 
@@ -33,6 +34,13 @@ export class Pacer {
     return response;
   }
 
+  /** IBKR allows only five open requests for history, from all processes together. */
+  forHistory<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.historyTail.then(work);
+    this.historyTail = result.catch(() => {});
+    return result;
+  }
+
   /** No other request starts while `work` runs, and waiting queries go after it. */
   exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
     this.exclusiveCount++;
@@ -43,7 +51,7 @@ export class Pacer {
 }
 
 /**
- * An endpoint that allows one request in five seconds. Callers share a request, but never one that was sent before their call.
+ * An endpoint that allows one request in `limitMs`. Callers share a request, but never one that was sent before their call.
  * A file in the working directory tells the account's other adapter processes when the last request was made.
  */
 export class SlowEndpoint<Result> {
@@ -57,9 +65,10 @@ export class SlowEndpoint<Result> {
     name: string,
     { purpose, pauseFactor }: Options,
     private readonly send: () => Promise<Result>,
+    limitMs = 5000,
   ) {
     // The gaps differ, so that two waiting processes do not wake together.
-    this.gapMs = (purpose === "trade" ? 5400 : 5100) * pauseFactor;
+    this.gapMs = (limitMs + (purpose === "trade" ? 400 : 100)) * pauseFactor;
     this.file = `.ibkr-${name}-requested`;
     // After a failover, another machine may have made the last request.
     this.usedAt = purpose === "trade" ? Date.now() : 0;

@@ -41,10 +41,12 @@ export class Session {
   private checkedAt?: number;
   private checking?: Promise<void>;
   private readonly portfolioAccounts: SlowEndpoint<{ accountId: string; currency: string }[]>;
+  private readonly tickles: SlowEndpoint<Tickle>;
 
   constructor(readonly client: Client) {
     this.account = client.options.account ?? "";
     this.portfolioAccounts = new SlowEndpoint("accounts", client.options, () => client.send("/portfolio/accounts"));
+    this.tickles = new SlowEndpoint("tickle", client.options, () => client.send("/tickle", { method: "POST" }), 1000);
   }
 
   async ensure(): Promise<void> {
@@ -101,7 +103,7 @@ export class Session {
   }
 
   private async tickle(): Promise<Tickle> {
-    const send = () => this.client.send<Tickle>("/tickle", { method: "POST" });
+    const send = () => this.tickles.request();
     try {
       const isNewToken = await this.client.renewToken();
       return await send().catch(async (error) =>

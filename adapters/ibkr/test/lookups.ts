@@ -103,13 +103,35 @@ test("A fill is the same in the Web API and in the statement, and is listed once
   }
 });
 
-test("A fill waits two minutes for its commission", async (context) => {
-  const { adapter, trade, clock, broker } = await createRig(context);
+test("A fill waits briefly for its commission, and a later one follows once as a fee", async (context) => {
+  const { adapter, trade, clock, broker, events } = await createRig(context);
   await trade("10");
   broker.desk.tradeFields.commission = false;
-  assert.equal((await adapter.fills(sinceStart)).rows.length, 0);
-  clock.now += 3 * minuteMs;
-  assert.equal((await adapter.fills(sinceStart)).rows.length, 1);
+  const listed = async () => (await adapter.fills(sinceStart)).rows;
+  assert.equal((await listed()).length, 0);
+  clock.now += 11_000;
+  const first = await listed();
+  broker.desk.tradeFields.commission = true;
+  assert.deepEqual([await listed(), await listed(), first.length], [first, first, 1]);
+  assert.equal(events.length, 1);
+  assert.match(JSON.stringify(events), new RegExp(`"kind":"fee".*"amount":"-[\\d.]+","fill_id":"${first[0]?.id}"`));
+});
+
+test("An order is not rebuilt as expired if a recent fill lacks its reference", async (context) => {
+  const { trade, restart, clock, broker } = await createRig(context);
+  const query = await trade("10");
+  clock.now += dayMs;
+  const row = { execution_id: "a.b.01.01", conid: 105, side: "B", size: 10, price: "100", trade_time_r: start };
+  broker.intercept = ({ path }) => (path.endsWith("trades") ? ok([row]) : undefined);
+  await fails(restart().order(query), "unknown", /without an order reference/);
+});
+
+test("An expired Flex token withholds no recent fill", async (context) => {
+  const { trade, restart, clock, controls } = await createRig(context);
+  clock.now += 7 * dayMs;
+  await trade("10");
+  controls.flex_error({ code: "1012" });
+  assert.equal((await restart().fills(sinceStart)).rows.length, 1);
 });
 
 test("A corrected execution keeps its id, and other accounts' and products' fills are left out", async (context) => {

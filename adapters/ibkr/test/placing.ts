@@ -75,6 +75,29 @@ test("A later order does not release one whose question was lost", async (contex
   assert.equal(broker.account.orders.length, orders + 1);
 });
 
+test("No question is confirmed while an earlier order may wait at one", async (context) => {
+  const { adapter, newOrder, broker, controls } = await createRig(context);
+  controls.questions({ ids: [], ignore_suppression: true });
+  controls.fault({ kind: "lose_response" });
+  await fails(adapter.place(newOrder()), "unknown", /no response/);
+  await fails(adapter.place(newOrder()), "unavailable", /order in doubt/);
+  assert.equal(broker.account.orders.length, 0);
+});
+
+test("A missing permission holds no sale, and a listing in pounds must state its unit", async (context) => {
+  const { adapter, restart, newOrder, broker, controls } = await createRig(context);
+  controls.hold({ symbol, quantity: "10", entry: "90" });
+  broker.intercept = ({ path }) => (path.endsWith("rules") ? ok({ increment: 0.01, canTradeAcctIds: [] }) : undefined);
+  await fails(adapter.place(newOrder()), "rejected", /permission/);
+  await adapter.place(newOrder({ side: "sell" }));
+  const responses = {
+    rules: ok({ increment: 0.01 }),
+    secdef: ok({ secdef: [{ conid: 105, assetClass: "STK", currency: "GBP" }] }),
+  };
+  broker.intercept = ({ path }) => Object.entries(responses).find(([end]) => path.endsWith(end))?.[1];
+  await fails(restart({}, { currency: "GBP" }).place(newOrder()), "rejected", /pence/);
+});
+
 test("An order is in doubt if its question cannot be answered", async (context) => {
   const { adapter, newOrder, broker, controls } = await createRig(context);
   for (const response of [unavailable(), { status: 401 }, { status: 429 }, refused("reply id not found: '1'")])
@@ -95,6 +118,7 @@ test("Only a certain refusal is reported as one, and no order is posted twice", 
     [{ status: 429 }, "rate_limited"],
     [{ status: 401 }, "unavailable"],
     [refused("java.lang.Exception: timeout"), "unknown"],
+    [refused("Duplicate order"), "unknown"],
     [failure(500, "Order rejected"), "unknown"],
     [{ status: 404, text: "<html>" }, "unknown"],
     [{ text: "" }, "unknown"],

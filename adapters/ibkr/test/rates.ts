@@ -29,6 +29,13 @@ test("Many quotes at once stay within ten requests a second", async (context) =>
   assert.deepEqual(broker.limits.excesses, []);
 });
 
+test("Repeated connections after the login has ended stay within the limits", async (context) => {
+  const { adapter, broker } = await createRig(context, { pauseFactor: "0.2" });
+  broker.intercept = () => ({ status: 401 });
+  for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(adapter.connect({}), { code: "unavailable" });
+  assert.deepEqual(broker.limits.excesses, []);
+});
+
 test("A list is never older than its request", async (context) => {
   const { adapter, broker } = await createRig(context, { pauseFactor });
   await adapter.openOrders();
@@ -58,5 +65,5 @@ test("The mock blocks the address after an excess, and the adapter then pauses f
   const { restart, broker } = await createRig(context, { pauseFactor: "1" });
   await assert.rejects(restart({ mockPauseFactor: "0" }).openOrders(), { code: "rate_limited", retryAfterMs: 60_000 });
   await assert.rejects(restart().connect({}), { code: "rate_limited" });
-  assert.deepEqual(broker.limits.excesses, ["/iserver/account/orders"]);
+  assert.deepEqual(broker.limits.excesses, ["/tickle"]);
 });

@@ -33,9 +33,13 @@ export async function createRig(context: TestContext, { pauseFactor = "0", curre
     settings: {},
   };
 
+  const events: unknown[][] = [];
+
   /** A new adapter process. */
   function restart(settings: Record<string, string> = {}, changes: Partial<Setup> = {}): Adapter {
-    return createAdapter({ ...setup, settings: { ...started.settings, ...settings }, ...changes }, () => {});
+    return createAdapter({ ...setup, settings: { ...started.settings, ...settings }, ...changes }, (...event) =>
+      events.push(event),
+    );
   }
 
   function newOrder(changes: Partial<NewOrder> = {}): NewOrder {
@@ -55,7 +59,7 @@ export async function createRig(context: TestContext, { pauseFactor = "0", curre
 
   const adapter = restart();
   const sent = (path: RegExp) => broker.requests.filter((request) => path.test(`${request.method} ${request.path}`));
-  return { adapter, broker, controls, clock, setup, restart, newOrder, trade, sent };
+  return { adapter, broker, controls, clock, setup, restart, newOrder, trade, sent, events };
 }
 
 export const fails = (promise: Promise<unknown>, code: string, message: RegExp): Promise<void> =>

@@ -130,3 +130,19 @@ test("An unsuitable statement is an error, and not an empty list", async (contex
   }
   await fails(restart({}, { credentials: {} }).facts(sinceStart), "unsupported", /flexToken/);
 });
+
+test("A new token books the payments that the expired one has missed, and lists them for a day", async (context) => {
+  const { restart, controls, clock } = await createRig(context);
+  controls.post(dividend);
+  controls.flex_error({ code: "1012" });
+  await fails(restart().facts(sinceStart), "rejected", /1012/);
+  controls.flex_error({ code: "" });
+  for (const [days, count] of [
+    [20, 1],
+    [0.5, 1],
+    [1, 0],
+  ] as const) {
+    clock.now += days * dayMs;
+    assert.equal((await restart().facts({ since: isoTime(clock.now - 3 * dayMs) })).rows.length, count);
+  }
+});

@@ -68,7 +68,7 @@ class IbkrTest(ProgramTest):
 
 class Adapter(IbkrTest):
     def test_the_adapter_keeps_the_rules_of_ibkr(self) -> None:
-        self.assertRegex(run_node_tests(self, compiled("ibkr") / "test/main.js"), r"(?m)^ok 51 ")
+        self.assertRegex(run_node_tests(self, compiled("ibkr") / "test/main.js"), r"(?m)^ok 57 ")
 
     def test_conformance(self) -> None:
         self.write("broker.yaml", (ROOT / "cfg/brokers/ibkr.yaml").read_text().replace("WindowMs: 15000", "WindowMs: 4000"))
