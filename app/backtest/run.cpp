@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/inputs/withheld_prices.hpp"
 #include "app/backtest/config/broker_model.hpp"
 #include "app/backtest/config/config_limits.hpp"
 #include "app/backtest/results/run_warnings.hpp"
@@ -331,7 +332,8 @@ EngineHooks Run::hooks() {
   hooks.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
   if (config_.has_groups() && !config_.has_held_parts() && config_.bars.size() > fully_recorded_products_max)
     hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
-  hooks.risk_needs_prices = config_.bars.size() <= fully_recorded_products_max || !only_holds_without_limits(config_);
+  if (config_.bars.size() > fully_recorded_products_max && only_holds_without_limits(config_))
+    hooks.withheld = withheld_daily_prices();
   hooks.show = [this](const BarObserved& bar) { show(bar); };
   if (config_.broker || config_.broker_terms)
     hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };

@@ -6,7 +6,6 @@
 #include "actors/host/backtest/time_step.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/programs.hpp"
-#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/simulated_exchange/liquidation.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "messages/order_obstacle.hpp"
@@ -21,16 +20,6 @@ AccountPair::AccountPair(Symbol account, Symbol venue, Hooks hooks)
   const auto newest = [this](ProductId product) { return newest_mark(product); };
   account_.watch_prices(newest);
   if (hooks_.liquidation) solvency_.emplace(*hooks_.liquidation, newest);
-}
-
-// The host still needs the stock splits from the risk authority's watch.
-void AccountPair::ignore_risk_bounds() {
-  account_.replace_watches(RiskAuthority::kind, [seen = std::uint64_t{}](const AnyCell& cell, PriceWatch& out) mutable {
-    const RiskState& risk = cell.state_of<RiskAuthority>();
-    if (std::exchange(seen, risk.conversions) == risk.conversions) return false;
-    out.splits = risk.splits;
-    return true;
-  });
 }
 
 MarkCaptured AccountPair::mark_of(const BarObserved& bar) const {

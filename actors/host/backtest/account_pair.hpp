@@ -57,8 +57,8 @@ class AccountPair {
   void skip_idle_products(bool skips) { active_ = skips ? std::optional(ActiveProducts()) : std::nullopt; }
   ActiveProducts* active_products() { return active_ ? &*active_ : nullptr; }  // null: none is skipped
   bool is_idle(ProductId product) const { return active_ && !active_->contains(product); }
-  // Call it before the first input. The risk authority is then not notified of prices, so it misses the equity peaks in between.
-  void ignore_risk_bounds();
+  // Call it before the first input.
+  void replace_risk_watch(DeterministicHost::Watch watch) { account_.replace_watches(EntityKind::risk_authority, std::move(watch)); }
 
   // One input of the account and everything it leads to.
   void submit(Message message, Time now, const char* producer);

@@ -3,13 +3,9 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "actors/risk_authority/deadlines.hpp"
 #include "actors/rules/entry_obstacles.hpp"
-#include "actors/rules/epoch.hpp"
 #include "actors/host/backtest/fast_path/waiting_intents.hpp"
 #include "actors/host/backtest/time_step.hpp"
-#include "actors/treasury/facts/fact_booking.hpp"
-#include "market/calendar/civil_day.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
 #include "strategy/engine/prefetch.hpp"
@@ -29,11 +25,6 @@ bool has_intents_behind_order(AccountPair& pair, std::span<const ProductId> prod
     return pair.needs_bars(product) && pair.fills_at_open(product) &&
            has_waiting_intents(pair.account(), product);
   });
-}
-
-const DeadlineReached* deadline_of(const Message& input, EntityKind kind, std::string_view name) {
-  const auto* deadline = std::get_if<DeadlineReached>(&input);
-  return deadline && deadline->target.kind == kind && deadline->name == name ? deadline : nullptr;
 }
 
 constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none beyond the page that it reads
@@ -69,7 +60,7 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
   for (std::uint32_t series = 0; series < products_.size(); ++series)
     if (auto& known = series_of_[products_[series].symbol()]; known == 0) known = series + 1;
   pair_.skip_idle_products(static_cast<bool>(hooks_.capture_only));
-  if (!hooks_.risk_needs_prices) pair_.ignore_risk_bounds();
+  if (hooks_.withheld) pair_.replace_risk_watch(hooks_.withheld->risk_watch);
   entry_.producer = "bars";
   entry_.events.emplace_back();
 }
@@ -112,7 +103,7 @@ void Engine::open_for_command(const MarketChunk& chunk) {
 
 void Engine::finish() {
   if (to_sample_) sample_at(now_);
-  if (!hooks_.risk_needs_prices) record_last_prices();
+  if (hooks_.withheld) record_last_prices();
   // The entities do not replay the fast path's last inputs for this, because that would cost all the time that it has saved.
   pair_.for_each_entity([](const AnyCell& cell) {
     if (std::string broken = cell.check_invariants(); !broken.empty())
@@ -124,7 +115,7 @@ void Engine::finish() {
 void Engine::record_last_prices() {
   std::vector<Message> marks;
   for (std::size_t series = 0; series < shown_.size(); ++series) show_newest(series);
-  hooks_.capture(DeadlineReached{{EntityKind::risk_authority, {}}, deadlines::day_begin, now_}, marks);
+  hooks_.capture(DeadlineReached{{EntityKind::risk_authority, {}}, hooks_.withheld->last_timer, now_}, marks);
   if (!marks.empty()) pair_.submit_prices(std::move(marks), now_);
 }
 
@@ -348,18 +339,9 @@ QuoteCaptured Engine::quote_of(ProductId product) const {
   return {product, {QuoteStatus::queueing, {}, terms.fee_rate, now_ + entry_wait_ms_max * ns_per_ms}};
 }
 
-// Only if the risk authority needs no prices. The treasury's day end needs none that its last one has had, as on a weekend.
-bool Engine::needs_no_prices(const Message& input) {
-  if (const auto* day = deadline_of(input, EntityKind::risk_authority, deadlines::day_begin))
-    return civil_day(utc_day_number(day->at) + 1).day != 1;
-  const bool ends_day = deadline_of(input, EntityKind::treasury, treasury_deadline::day_end) && !opened_;
-  const std::optional<std::uint64_t> bars_then = std::exchange(bars_at_day_end_, ends_day ? std::optional(bars_) : std::nullopt);
-  return ends_day && bars_then == bars_;
-}
-
 // A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.
 void Engine::capture(const Message& input, std::vector<Message>& captured) {
-  if (!hooks_.risk_needs_prices && needs_no_prices(input)) return;
+  if (hooks_.withheld && hooks_.withheld->needs_none(input, opened_ ? std::nullopt : std::optional(bars_))) return;
   if (hooks_.broker_terms) {
     if (const auto product = product_to_quote(input)) captured.emplace_back(quote_of(*product));
     if (std::holds_alternative<EnterLate>(input))

@@ -56,6 +56,14 @@ struct BrokerTerms {
   Price half_spread{};        // by which the ask exceeds the bar's price
 };
 
+// For a run in which no risk limit depends on prices, and every input that may trade carries all prices.
+struct WithheldPrices {
+  DeterministicHost::Watch risk_watch;  // replaces the risk authority's
+  // Whether an input gets no prices. `bars` counts those that have closed, and is empty while the next ones are open.
+  std::function<bool(const Message& input, std::optional<std::uint64_t> bars)> needs_none;
+  std::string last_timer;  // the run ends by recording the prices that this timer of the risk authority would get
+};
+
 struct EngineHooks {
   AccountPair::Capture capture;                  // the prices beside an input, of what was shown last
   std::function<void(const BarObserved&)> show;  // what prices are from here on
@@ -79,9 +87,7 @@ struct EngineHooks {
   // Like `sample` at each close of these bars of the only product, during which the account does not change. May be empty.
   // If it returns false, it has taken no sample.
   std::function<bool(std::span<const BarObserved>)> sample_closes{};
-  // If it is false, no risk limit depends on prices, and every input that may trade carries all prices. The risk authority then
-  // gets no prices of its own, except on the last day of each month and at the end. Statements of the journal need those.
-  bool risk_needs_prices = true;
+  std::optional<WithheldPrices> withheld{};
 };
 
 class Engine {
@@ -142,7 +148,6 @@ class Engine {
   void record_last_prices();
   void end_sampling_interval(const MarketChunk& chunk);
   void act_on(StrategyIntent& intent);
-  bool needs_no_prices(const Message& input);
   void capture(const Message& input, std::vector<Message>& captured);
   QuoteCaptured quote_of(ProductId product) const;
   bool opens_for_entries(const MarketChunk& chunk, const Timed& next) const;
@@ -171,7 +176,6 @@ class Engine {
   StrategySet strategies_;
   std::size_t at_ = 0;  // bars of the chunk that are past
   std::uint64_t bars_ = 0;
-  std::optional<std::uint64_t> bars_at_day_end_;  // bars_ then, if no other input has needed prices since
   Time now_;
   bool opened_ = false;  // the next bars are open
   std::map<ProductId, Price> opens_;  // of these bars, if there are broker terms
