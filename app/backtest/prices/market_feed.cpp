@@ -293,7 +293,7 @@ std::size_t estimated_bars_of(const Config& config) {
       count += bars.made ? bars.made->size() : bars.held ? bars.held->size() : bars.count;
       continue;
     }
-    TextLines lines(open_table_bytes(bars.file, bars.words));
+    TextLines lines(open_table_bytes(bars.file, bars.table_options()));
     for (std::string_view line; lines.next(line);) ++count;
     --count;  // the header
   }

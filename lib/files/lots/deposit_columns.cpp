@@ -15,16 +15,17 @@ constexpr KnownColumn deposit_columns[] = {
      "investorid investorname name fullname member client customer payer sender owner membername mitglied anleger payername "
      "sendername paidby from einzahler zahler absender zahlungspflichtige* auftraggeber auftraggeberempf* auftraggeberbeg* "
      "beguenstigter* begnstigter* empfngerzahlungspflichtiger empfngerauftraggeber namezahlungsbeteiligter counterparty "
-     "counterpartyname partnername payee description transactiondescription narrative"},
+     "counterpartyname partnername payee description transactiondescription narrative memo buchungstext"},
     {"amount",
-     "amount* deposit depositamount credit payment paid sum value betrag* umsatz transactionamount paymentamount paidamount "
+     "amount* deposit depositamount credit payment paid sum value betrag* umsatz umsatzin* transactionamount paymentamount "
+     "paidamount "
      "creditamount* credits creditusd creditgbp crediteur deposits contribution moneyin* paidin* inflow in haben* eingang* "
      "einnahme* einzahlung gutschrift beitrag gezahlt bezahlt ist gross net netamount brutto netto received",
      true},
     {"date",
      "valuedate bookingdate paymentdate depositdate transactiondate received day datepaid paidon paiddate datereceived "
      "completeddate postingdate posteddate postdate valutadatum wertstellung* buchungstag buchungsdatum buchung zahlungsdatum "
-     "datum paid"},
+     "datum paid eingangam"},
     {"reference",
      "ref paymentreference bankreference transactionid note notes memo description comment purpose verwendungszweck referenz "
      "notiz bemerkung"},
@@ -114,6 +115,13 @@ class DepositSurvey {
              return cell.empty() || cell == "0" || cell == "1";
            });
   }
+  // Some banks give this column no heading.
+  bool has_only_direction_letters(std::size_t column) const {
+    return std::ranges::any_of(std::array{"s h", "c d", "d w", "cr dr"}, [&](const char* pair) {
+      return std::ranges::all_of(cells_[column],
+                                 [&](const std::string& cell) { return cell.empty() || is_in_name_list(pair, name_key(cell)); });
+    });
+  }
   bool credit_the_same(std::size_t a, std::size_t b) const {
     const auto credit = [&](const std::string& cell) { return std::max(number(cell), Money{}); };
     return std::ranges::equal(cells_[a], cells_[b], {}, credit, credit);
@@ -176,6 +184,8 @@ class DepositSurvey {
       if ((is_used(i) && table_.header()[i] != "reference") || std::ranges::all_of(cells_[i], &std::string::empty)) continue;
       LabelColumn column{i, label_role(table_.written()[i], mapping_)};
       if (column.role == LabelRole::none && label_role(table_.written()[i], ColumnMapping("")) != LabelRole::none) continue;
+      if (column.role == LabelRole::none && !is_used(i) && has_only_direction_letters(i) && !mapping_.of("type"))
+        column.role = LabelRole::direction;
       if (column.role != LabelRole::type && has_amounts(i) && !has_words(i) && !has_only_flags(i)) continue;
       const auto has = [&](RowLabel label) { return std::ranges::count(cells_[i], label, label_of) > 0; };
       column.has_directions = column.role == LabelRole::direction || has(RowLabel::incoming) || has(RowLabel::outgoing);

@@ -24,7 +24,10 @@ std::string single_line_text(std::string text, std::size_t bytes_max) {
 }
 
 // Some banks have only a description, such as "Zelle payment from ANN LEE 20417733".
-std::string payer_in_description(const std::string& text) {
+std::string payer_in_description(std::string text) {
+  for (const char* const rest : {"\t", " for \"", " Conf#", " Buchungstext:"})
+    text = boost::trim_copy(text.substr(0, text.find(rest)));
+  if (constexpr std::string_view label = "Auftraggeber: "; text.starts_with(label)) return text.substr(label.size());
   const std::size_t from = boost::to_lower_copy(text).find(" from ");
   if (from == std::string::npos || label_of(text.substr(0, from)) > RowLabel::incoming) return text;
   const std::string payer = boost::trim_copy(text.substr(from + 6));
@@ -118,10 +121,13 @@ class DepositReader : InvestorTable {
     const bool has_date = text("date").find_first_of("0123456789") != std::string::npos;
     const std::size_t amount_column = table_.required_column("amount");
     const auto is_summary = [](const std::string& cell) {
-      return is_total_label(cell) ||
-             is_in_name_list("balance* openingbalance closingbalance kontostand* saldo* endsaldo", name_key(cell));
+      return is_total_label(cell) || is_in_name_list(
+                                         "balance* openingbalance* closingbalance* beginningbalance* endingbalance* kontostand* "
+                                         "alterkontostand neuerkontostand saldo* endsaldo",
+                                         name_key(cell));
     };
-    if (!has_date && std::ranges::any_of(table_.cells(), is_summary) && !find_payer_(text("investor")).investor)
+    if ((!has_date || table_.blank(amount_column)) && std::ranges::any_of(table_.cells(), is_summary) &&
+        !find_payer_(text("investor")).investor)
       return "a total or a balance";
     const Money amount = signed_amount(amount_column),
                 paid_out = columns_.money_out ? signed_amount(*columns_.money_out) : Money{};
@@ -223,7 +229,7 @@ class DepositReader : InvestorTable {
     if (label == RowLabel::cancelled) return is_one_word ? std::optional(false) : std::nullopt;
     if (is_incoming) return true;
     if (is_in_name_list("withdraw* payout* redemption* refund* auszahlung* entnahme*", key))
-      return is_one_word ? std::optional(false) : std::nullopt;
+      return is_one_word && column.index != table_.column("reference") ? std::optional(false) : std::nullopt;
     const bool is_method = name_key(table_.written()[column.index]).ends_with("method");
     return is_one_word && !is_method && (label == RowLabel::outgoing || key == "sell") ? std::nullopt : std::optional(true);
   }

@@ -11,7 +11,9 @@ namespace tally {
 namespace {
 
 // CASH and SUM are tickers.
-bool is_cash_row(const PlanTableRow& row) { return row.product != "CASH" && name_key(row.product) == "cash"; }
+bool is_cash_row(const PlanTableRow& row) {
+  return row.product != "CASH" && is_in_name_list("cash kasse bargeld", name_key(row.product));
+}
 bool is_weight_total(const PlanTableRow& row) {
   return row.product.empty() || (row.product != "SUM" && is_total_label(row.product));
 }

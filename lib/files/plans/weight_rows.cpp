@@ -20,7 +20,8 @@ namespace {
 constexpr std::size_t weight_file_bytes_max = std::size_t{1} << 20;
 // In the form of name_key(), and in order of preference.
 constexpr std::string_view product_headings =
-    "product products ticker* symbol* produkt produit producto instrument asset assets security fund etf stock wertpapier name";
+    "product products ticker* symbol* krzel kuerzel produkt produit producto instrument asset assets security fund etf stock "
+    "wertpapier name";
 
 struct WeightLine {
   std::size_t number = 0;
@@ -196,9 +197,10 @@ std::vector<PlanTableRow> weights_without_header(WeightLines lines, const std::s
   for (const WeightLine& line : lines) {
     std::vector<std::string> cells = cells_with_text(line);
     if (rows.empty() && cells.size() > 2 && !has_weight_cell(line) && headed_column(line, product_headings))
-      throw InputError(
-          InputProblem::missing_column, file, line.number,
-          "column 'weight' is missing. The file has " + quoted_names(cells) + ". Name it with --columns weight=HEADING");
+      throw UnclearTable(
+          file, line.number,
+          "column 'weight' is missing. The file has " + quoted_names(cells) + ". Name it with --columns weight=HEADING",
+          {{"Which column has the weight?", "weight", cells}});
     if (cells.size() > 2 || (rows.empty() && cells.size() == 2 && !has_weight_cell(line)))
       throw InputError(InputProblem::missing_column, file, line.number,
                        "expected a product and its weight, such as SPY,0.6, or a header with the columns product and weight");

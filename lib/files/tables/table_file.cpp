@@ -11,6 +11,7 @@
 #include "files/tables/number_text.hpp"
 #include "files/tables/product_name.hpp"
 #include "files/tables/row_order.hpp"
+#include "files/tables/table_reading.hpp"
 #include "files/tables/total_label.hpp"
 #include "files/time_text.hpp"
 
@@ -83,7 +84,11 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
 
 std::size_t TableFile::required_column(std::string_view name) const {
   if (const auto found = column(name)) return *found;
-  throw InputError(InputProblem::missing_column, name_, layout_.header_line, missing_column_text(name, layout_.written));
+  const std::string text = missing_column_text(name, layout_.written), role(name);
+  if (kind_.free_headings && std::ranges::count(kind_.columns, name, &KnownColumn::name) > 0)
+    throw UnclearTable(name_, layout_.header_line, text + ". Name it with --columns " + role + "=HEADING",
+                       {{"Which column has the " + role + '?', role, layout_.written}});
+  throw InputError(InputProblem::missing_column, name_, layout_.header_line, text);
 }
 
 void TableFile::require_time(const char* column) const {

@@ -79,12 +79,18 @@ class WorkbookReader {
   }
 
   std::string csv(const std::vector<std::string>& wanted) const {
+    std::map<std::string, const WorkbookSheet*> found;
     for (const std::string& name : wanted)
       for (const WorkbookSheet& sheet : sheets_)
-        if (boost::iequals(sheet.name, name)) {
-          const std::string xml = part_(sheet.part);
-          return csv_of(xml, extent_of(xml));
-        }
+        if (boost::iequals(sheet.name, name)) found[sheet.name] = &sheet;
+    if (found.size() > 1)
+      throw InputError(InputProblem::contradiction, file_.string(), 0,
+                       "--sheet names both '" + found.begin()->first + "' and '" + found.rbegin()->first +
+                           "' of this workbook. Name each sheet of prices like its product, or save one as a file of its own");
+    if (!found.empty()) {
+      const std::string xml = part_(found.begin()->second->part);
+      return csv_of(xml, extent_of(xml));
+    }
     std::vector<std::string> tables;
     std::string chosen;
     SheetExtent chosen_extent;

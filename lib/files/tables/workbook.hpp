@@ -21,7 +21,7 @@ inline std::string workbook_too_large_text() {
 
 using WorkbookParts = std::function<std::string(const std::string& name)>;  // empty for a missing part
 
-// Converts the first of the `wanted` sheets that exists. If none is wanted, converts the only visible sheet with data. Throws
+// Converts the only one of the `wanted` sheets that exists. If none is wanted, converts the only visible sheet with data. Throws
 // UnclearTable if the user must choose the sheet, and otherwise TextFileError.
 std::string sheet_as_csv(const std::filesystem::path& file, const std::vector<std::string>& wanted, const WorkbookParts& part);
 

@@ -96,7 +96,8 @@ std::string WorkbookNumbers::text(std::string_view stored, std::size_t style) co
   if (format.percent) return spreadsheet_digits(value * 100) + '%';
   const bool is_whole = stored.find_first_not_of("-0123456789") == std::string_view::npos;  // an id keeps all its digits
   std::string digits = is_whole ? std::string(stored) : spreadsheet_digits(value);
-  if (digits.size() > 4 && digits[digits.size() - 4] == '.') digits += '0';  // so that the point cannot separate thousands
+  if (std::abs(value) >= 1 && digits.size() > 4 && digits[digits.size() - 4] == '.')
+    digits += '0';  // so that the point cannot separate thousands
   return format.currency_sign + digits + format.currency_code;
 }
 

@@ -89,6 +89,12 @@ TEST_CASE("A row whose type or status is not a deposit that has arrived is skipp
       {"Beguenstigter/Zahlungspflichtiger,Betrag\nAnn,200\nBob,-50", "ann 200; skips 3"},
       {"Member,Deposit,Withdrawal\nAnn,200,\nBob,,800", "ann 200; skips 3"},
       {"Name,Amount\nAnn,200\nStranger,9\nShop,-5\nBob,-7", "ann 200; skips 3; skips 4; skips 5"},
+      {"Name,Umsatz, \nAnn,200,H\nBob,800,S", "ann 200; skips 3"},
+      {"Name,Betrag\nAnn,\"50,-\"\nBob,\"100,--\"\nBob,\"1,50\"", "ann 50; bob 100; bob 1.5"},
+      {"Description,Amount,Balance\nBeginning balance as of today,,5\nZelle payment from ANN Conf# a1,200,205",
+       "ann 200; skips 2"},
+      {"Buchungstext,Umsatz in USD\nAuftraggeber: Bob Buchungstext: for Ann,200", "bob 200"},
+      {"Amount,Memo\n200,BOB   \tGIFT FOR ANN", "bob 200"},
       {"Name,Amount,Dr/Cr Indicator\nAnn,200,C\nBob,800,D", "ann 200; skips 3"},
       {"Name,Amount,Member type,Membership status\nAnn,200,Founder,Full", "ann 200"},
       {"Member,Amount,Type\nAnn,200,Deposit\nBob,50,Standing order", "ann 200; bob 50"},
@@ -110,6 +116,7 @@ TEST_CASE("An unclear type or status is a question, and its answer decides") {
       {"Name,Amount,Action\nAnn,200,Buy\nBob,50,Sell", "asks Sell=read|skip"},
       {"Name,Amount,Note\nAnn,200,Cheque bounced", "asks Cheque bounced=read|skip"},
       {"Name,Amount,Date paid\nAnn,200,2026-03-02\nBob,50,", "asks (empty Date paid)=read|skip"},
+      {"Name,Amount,Reference\nAnn,5,Refund", "asks Refund=read|skip"},
       {"Payee,Amount\nAnn,200", "asks investor=Payee"},
       {"Name,Amount\nZoe,200\nZoe,100\nMax,5", "asks Zoe= Max="},
   });
@@ -140,8 +147,8 @@ TEST_CASE("A mistake in a table of deposits is reported with its cause") {
   std::string long_table = "Member,Amount";
   for (std::size_t row = 0; row <= deposit_rows_max; ++row) long_table += "\nAnn,1";
   for (const auto& [table, error] : DepositCases{
-           {"Member,Note\nAnn,200", "column 'amount' is missing"},
-           {"Who,Amount\nAnn,200", "column 'investor' is missing"},
+           {"Member,Note\nAnn,200", "asks amount=Date|Member|Note"},
+           {"Who,Amount\nAnn,200", "asks investor=Date|Who|Amount"},
            {"Member,Amount\nAnn,200\nBob,-5", "a deposit needs an amount above zero"},
            {"Member,Amount\nAnn,200\nBob,", "a deposit needs an amount above zero"},
            {"Name,Amount,Balance\nAnn,200,200\nBob,,250", "a deposit needs an amount above zero"},
@@ -160,5 +167,5 @@ TEST_CASE("A mistake in a table of deposits is reported with its cause") {
 
   const TemporaryDirectory directory;
   write_text(directory.path() / "table", "Our club\nName;Amount\nAnn;200\n");
-  CHECK(deposits_in_file(directory.path() / "table", "", "USD").starts_with("column 'date' is missing"));
+  CHECK(deposits_in_file(directory.path() / "table", "", "USD") == "asks date=Name|Amount");
 }

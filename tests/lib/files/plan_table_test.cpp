@@ -42,6 +42,7 @@ TEST_CASE("A table of weights gives the same plan in every layout") {
            "Wertpapier;Ist-Anteil;Soll-Anteil\nSPY;80;60\nAGG;20;40",
            "Ticker,Weight,Weight %,Weighted return,Type\nSPY,0.6,60,0.05,Closed-end fund\nAGG,0.4,40,0.01,ETF",
            "Ticker,Weight,Target band,New money,Bond type,Type\nSPY,0.6,0.05,0.9,,Distribution\nAGG,0.4,0.05,0.1,Short,",
+           "Wertpapier;Kürzel;Anteil\nAktien;SPY;60 %\nAnleihen;AGG;40 %\nKasse;Kasse;0 %",
            "Ticker,Current weight,Plan\nSPY,0.8,0.6\nAGG,0.2,0.4",
            "Ticker,Weight,New weight\nSPY,0.8,0.6\nAGG,0.2,0.4",
            "Ticker,Weight,Current weight,Target price\nSPY,0.6,0.8,70\nAGG,0.4,0.2,30",

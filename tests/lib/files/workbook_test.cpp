@@ -57,6 +57,14 @@ TEST_CASE("A sheet gives its stored values, with each row on its own line") {
   }
 }
 
+TEST_CASE("Of several named sheets in one workbook, only that of the product is read") {
+  TableOptions options = sheet_option("March,sheet=Bars");
+  const auto text = [&] { return TextLines(open_table_bytes(sample_workbook("xlsxwriter"), options)).read_all(); };
+  CHECK_THROWS_WITH(text(), Catch::Contains("names both 'Bars' and 'March'"));
+  options.product = "BARS";
+  CHECK(text().find("2024-01-02 14:30:00") != std::string::npos);
+}
+
 TEST_CASE("A stored number keeps its currency code, and its point cannot separate thousands") {
   CHECK(csv_of_rows(R"(<row><c s="4"><v>200</v></c><c><v>123.456</v></c></row>)") == "200 CHF,123.4560\n");
 }
