@@ -2,6 +2,7 @@
 #include "node/operations/answers/deposit_table.hpp"
 
 #include "actors/transfers/duplicates.hpp"
+#include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "files/tables/column_names.hpp"
 #include "node/core/failure.hpp"
@@ -15,13 +16,24 @@ IdempotencyKey deposit_row_key(InvestorId investor, const Payment& row, std::map
   return IdempotencyKey("row-" + std::to_string(fingerprint_of(content)) + '-' + std::to_string(++counts[content]));
 }
 
+// The investor who has a deposit now, if `tally undo --to` has moved it.
+std::optional<InvestorId> receiver_of_moved(const BookingRegister& bookings, const IdempotencyKey& key) {
+  const Booking* latest = nullptr;
+  for (const auto& [serial, booking] : bookings.kept)
+    if (latest ? latest->reversed_by == rebooking_key(booking.key) : booking.key == key) latest = &booking;
+  return latest && latest->key != key && !latest->reversed_by ? std::optional(latest->rows.begin()->first.first) : std::nullopt;
+}
+
 // The investor to whom an earlier answer about the payer has credited the row, unless that deposit was undone.
-std::optional<InvestorId> credited_elsewhere(const TransfersState& transfers, const PayerDirectory& directory,
-                                             const DepositRow& row, std::map<std::string, int>& counts) {
+std::optional<InvestorId> credited_elsewhere(const TransfersState& transfers, const BookingRegister& bookings,
+                                             const PayerDirectory& directory, const DepositRow& row,
+                                             std::map<std::string, int>& counts) {
   for (const InvestorId investor : directory.ever_credited(row.payer)) {
     const auto deposits = transfers.payments.deposits.find(investor);
     if (investor == row.payment.investor || deposits == transfers.payments.deposits.end()) continue;
-    const auto booked = std::ranges::find(deposits->second, deposit_row_key(investor, row.payment, counts), &BookedDeposit::key);
+    const IdempotencyKey key = deposit_row_key(investor, row.payment, counts);
+    if (const auto receiver = receiver_of_moved(bookings, key)) return receiver;
+    const auto booked = std::ranges::find(deposits->second, key, &BookedDeposit::key);
     if (booked != deposits->second.end() && booked->at <= directory.answered_at(row.payer)) return investor;
   }
   return std::nullopt;
@@ -51,6 +63,7 @@ DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::
   table.reading = std::move(read.reading);
 
   const TransfersState& transfers = trial.reading().state<Transfers>(trial.account());
+  const BookingRegister& bookings = trial.reading().state<Treasury>(trial.account()).bookings;
   std::map<std::string, int> counts;
   command.rows.clear();
   for (DepositRow& named : read.rows) {
@@ -62,7 +75,7 @@ DepositTable preview_deposit_table(AccountDryRun& trial, const std::filesystem::
     }
     row.another = flags.another;
     row.keep_cash = flags.keep_cash;
-    const auto other = credited_elsewhere(transfers, directory, named, counts);
+    const auto other = credited_elsewhere(transfers, bookings, directory, named, counts);
     const bool is_repeated = other || is_booked_payment(transfers, row);
     table.rows.push_back({other.value_or(row.investor), row.amount, row.date, row.reference, is_repeated, named.payer});
     if (!is_repeated) table.total += row.amount;

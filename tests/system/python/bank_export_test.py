@@ -83,6 +83,16 @@ class BankExport(AccountTest):
             self.do(BOOK)
         self.assertEqual(self.equity()["ann-lee"], 1010)
 
+    def test_a_moved_deposit_stays_booked_after_its_payers_answer_changes(self) -> None:
+        self.export("FAMILY")
+        self.do("investor payer FAMILY ann-lee")
+        self.do(BOOK)
+        self.do("undo deposit 4 --to bob-ray --reason mistaken --yes")
+        for investor in "bob-ray", "jorg-o-weis":
+            self.do(f"investor payer FAMILY {investor}")
+            self.assertFalse(self.read(BOOK)["booked"])
+        self.assertEqual([self.equity()[name] for name in ("ann-lee", "bob-ray", "jorg-o-weis")], [1000, 1010, 1000])
+
     def test_a_payer_who_joins_later_is_asked_about_again(self) -> None:
         self.settled("investor", "payer", "POE, DAN", "--not-a-member")
         self.assertEqual(self.matched("POE, DAN"), [])
