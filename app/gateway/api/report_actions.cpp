@@ -157,7 +157,7 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
 }
 
 HttpAnswer preview_closing_response(RequestContext& context) {
-  ClosingPreview preview{{"The period's statements are sealed, and you get their root hash."}};
+  ClosingPreview preview{{"If the period has ended, its statements are sealed, and you get their root hash."}};
   const std::string warning = closing_warning(RunningReport(context).source(), parse_body<PeriodToClose>(context).period);
   if (!warning.empty()) preview.questions.push_back("Warning: " + warning + '.');
   return json_response(preview);
