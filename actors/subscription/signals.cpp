@@ -204,6 +204,8 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released) - entered, Quantity{});
   if (caps_repeated_entries(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
     intent.open = intent.open > Quantity{} ? entry_max : -entry_max;
+  // After a split or a stop's fill, the exit's rest is no entry either, if the whole entry was released before.
+  if (drops_entries_behind_exits(moment.rules) && abs(state.intent->released) >= abs(state.intent->open)) intent.open = {};
   // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
   if (exits_beyond_dust(moment.rules) && sign(state.intent->close) == -sign(state.position) && unwanted(state) &&
       closable(state, held(state)))

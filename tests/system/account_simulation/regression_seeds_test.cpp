@@ -323,3 +323,7 @@ TEST_CASE("A withdrawal ends an entry that waits for its reversal's exit, althou
 }
 
 TEST_CASE("A drift that shrinks without a price holds back the value of its change") { check_seeds(close_outs_kind, {1420732}); }
+
+TEST_CASE("A reversal's exit does not become an entry after a stop has closed the position") {
+  check_seeds(distant_stops_kind, {1430022});
+}
