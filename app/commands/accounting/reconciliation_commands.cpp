@@ -153,6 +153,8 @@ std::string divide_lost_fill(const DriftAsked& asked, NodeAccess& node, ResolveD
                                           ". Check `tally plan list`, or name the owners with --share.");
     command.shares = planned.shares;
   }
+  if (precedes_split(*fill, context))
+    std::cerr << "warning: a split followed this fill. Its tax lots are not converted, so check its owners' realized gains.\n";
   const std::optional<InvestorId> owner = command.investor;
   if (owner && !command.subscription && command.shares.empty() && !asked.short_sale) {
     command.shares = investor_shares(*fill, *owner, context);

@@ -4,6 +4,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
+#include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/stop_order_id.hpp"
 #include "node/account/admission/position_history.hpp"
@@ -28,12 +29,12 @@ bool is_source_short(const TreasuryState& treasury, SignalSourceId source, Produ
 
 using Quantities = std::map<SubscriptionId, Quantity>;
 
-// The lost purchases of the other investors.
+// The other investors' parts of the lost purchases that were divided, and so may be estimates.
 Quantities others_purchases(const TreasuryState& treasury, const LostFill& fill, InvestorId investor) {
   Quantities bought;
   for (const auto& [serial, booking] : treasury.bookings.kept)
     if (serial > treasury.restore.bookings_before && assigns_lost_fill(booking) && !booking.reversed_by &&
-        booking.drift->product == fill.product)
+        booking.drift->product == fill.product && booking.rows.size() > 1)
       for (const auto& [owner, row] : booking.rows)
         if (owner.first != investor) bought[owner.second] += std::max(row.quantity, Quantity{});
   return bought;
@@ -94,6 +95,14 @@ std::vector<DriftShare> pro_rata_shares(const LostFill& fill, SignalSourceId sou
   const Quantity lot = treasury.markets.contains(fill.product) ? treasury.markets.at(fill.product).terms.lot : Quantity{};
   if (lot == Quantity{}) return {};
   return pro_rata({DriftKind::position, fill.product, fill.quantity, fill.at}, std::move(holders), lot);
+}
+
+bool precedes_split(const LostFill& fill, AdmissionContext& context) {
+  return std::ranges::any_of(context.reading().state<Treasury>(context.account).facts.records, [&](const auto& numbered) {
+    const AccountFact& fact = numbered.second.fact;
+    return is_booked(numbered.second) && fact.kind == FactKind::split && fact.product == fill.product &&
+           fill.at < fact.effective_at;
+  });
 }
 
 std::string oversold_share_error(const LostFill& fill, const ResolveDrift& command, AdmissionContext& context) {

@@ -244,7 +244,8 @@ RuleOrder rule_order(const LostOrder& order, const PlanHolders& planned, bool ad
   const auto distance = [&](const RuleOrder& rule) {
     return std::pair(sum_of_lots(rule.weights) == 0, order.distance_from(sum_of_lots(rule.lots)));
   };
-  const RuleOrder payments = decision.for_payments(), rebalance = decision.for_rebalance();
+  RuleOrder payments = decision.for_payments();
+  const RuleOrder rebalance = decision.for_rebalance();
   if (decision.deposits_cover_order() && distance(rebalance).second * 50 > order.size) return payments;
   return std::ranges::min({payments, decision.for_fees(), rebalance, decision.for_later_deposits()}, {}, distance);
 }

@@ -212,6 +212,8 @@ TEST_CASE_METHOD(LostFacts, "A split is allocated again with the lost fills befo
       REQUIRE(run(assignment(fill, "dee")) == "");
       REQUIRE(run(ReverseBooking{key(), ada, BookingKind::drift, rig.last<LostFillAssigned>().drift, "typo"}) == "");
     }
+    AdmissionContext context{&rig.journal(), rig.shard()};
+    CHECK(precedes_split(fill, context) == (fill.product == product));
     const BatchId batch = rig.venue.orders().at(fill.order).command.batch;
     const SplitRow& row = std::ranges::find(splits, batch, &FillSplit::batch)->rows.front();
     assign(fill, {{row.intent.subscription, fill.quantity, {}}});
