@@ -17,10 +17,11 @@ IdempotencyKey deposit_row_key(InvestorId investor, const Payment& row, std::map
 }
 
 // The investor who has a deposit now, if `tally undo --to` has moved it.
-std::optional<InvestorId> receiver_of_moved(const BookingRegister& bookings, const IdempotencyKey& key) {
+std::optional<InvestorId> receiver_of_moved(const BookingRegister& bookings, const IdempotencyKey& key, Time booked_by) {
   const Booking* latest = nullptr;
   for (const auto& [serial, booking] : bookings.kept)
-    if (latest ? latest->reversed_by == rebooking_key(booking.key) : booking.key == key) latest = &booking;
+    if (latest ? latest->reversed_by == rebooking_key(booking.key) : booking.key == key && booking.at <= booked_by)
+      latest = &booking;
   return latest && latest->key != key && !latest->reversed_by ? std::optional(latest->rows.begin()->first.first) : std::nullopt;
 }
 
@@ -31,10 +32,15 @@ std::optional<InvestorId> credited_elsewhere(const TransfersState& transfers, co
   for (const InvestorId investor : directory.ever_credited(row.payer)) {
     const auto deposits = transfers.payments.deposits.find(investor);
     if (investor == row.payment.investor || deposits == transfers.payments.deposits.end()) continue;
-    const IdempotencyKey key = deposit_row_key(investor, row.payment, counts);
-    if (const auto receiver = receiver_of_moved(bookings, key)) return receiver;
+    std::map<std::string, int> counted = counts;  // only a match uses up one of that investor's keys
+    const IdempotencyKey key = deposit_row_key(investor, row.payment, counted);
+    const Time answered_at = directory.answered_at(row.payer);
     const auto booked = std::ranges::find(deposits->second, key, &BookedDeposit::key);
-    if (booked != deposits->second.end() && booked->at <= directory.answered_at(row.payer)) return investor;
+    const bool is_kept = booked != deposits->second.end() && booked->at <= answered_at;
+    if (const auto holder = is_kept ? investor : receiver_of_moved(bookings, key, answered_at)) {
+      counts = std::move(counted);
+      return holder;
+    }
   }
   return std::nullopt;
 }
