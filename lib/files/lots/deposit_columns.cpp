@@ -19,7 +19,8 @@ constexpr KnownColumn deposit_columns[] = {
     {"amount",
      "amount* deposit depositamount credit payment paid sum value betrag* umsatz umsatzin* transactionamount paymentamount "
      "paidamount "
-     "creditamount* credits creditusd creditgbp crediteur deposits contribution moneyin* paidin* inflow in haben* eingang* "
+     "creditamount* credits creditusd creditgbp crediteur deposits contribution moneyin* paidin* inflow in haben* eingang "
+     "eingnge eingange* eingangu* "
      "einnahme* einzahlung gutschrift beitrag gezahlt bezahlt ist gross net netamount brutto netto received",
      true},
     {"date",
@@ -34,7 +35,7 @@ constexpr KnownColumn deposit_columns[] = {
 constexpr std::string_view deposit_required_columns[] = {"investor amount date"};
 
 constexpr std::string_view member_headings = "investor* member* client customer mitglied anleger";
-constexpr std::string_view balance_headings = "balance* runningbal* saldo* kontostand*";
+constexpr std::string_view balance_headings = "balance balanceusd balanceeur balancegbp runningbal* saldo* kontostand*";
 constexpr std::string_view statement_headings =
     "counterparty* partnername payee balance* runningbal* saldo* kontostand* postingdate buchungstag buchungstext "
     "beguenstigter* begnstigter* auftraggeber* zahlungspflichtige*";
@@ -42,7 +43,8 @@ constexpr std::string_view paid_headings =
     "paid paidusd paideur paidgbp paidamount amountpaid* received amountreceived* gezahlt bezahlt betragbezahlt betraggezahlt "
     "ist";
 constexpr std::string_view money_in_headings =
-    "deposit deposits depositamount credit* amountin amountcredit* moneyin* paidin* inflow in haben* eingang* einnahme* "
+    "deposit deposits depositamount credit* amountin amountcredit* moneyin* paidin* inflow in haben* eingang eingnge eingange* "
+    "eingangu* einnahme* "
     "einzahlung gutschrift";
 constexpr std::string_view money_out_headings =
     "withdrawal withdrawals withdrawalamount withdrawn debit debits debitamount* debitusd debitgbp debiteur amountout "
@@ -65,6 +67,7 @@ class DepositSurvey {
     found.lists_members = is_headed(table_.required_column("investor"), member_headings);
     table_.required_column("amount");
     table_.required_column("date");
+    require_plain_payer();
     for (std::size_t i = 0; i < keys_.size(); ++i) {
       if (is_headed(i, money_out_headings) && !has_words(i) && table_.header()[i] != "amount") found.money_out = i;
       found.is_statement = found.is_statement || is_headed(i, statement_headings);
@@ -161,11 +164,24 @@ class DepositSurvey {
     ask_for_column(table_.file_name(), table_.line(), "amount", headings);
   }
 
+  // A memo names the payer only if no unknown column of words does.
+  void require_plain_payer() const {
+    const std::size_t payer = table_.required_column("investor");
+    if (!is_headed(payer, "memo buchungstext") || mapping_.of("investor")) return;
+    std::vector<std::string> headings{table_.written()[payer]};
+    for (std::size_t i = 0; i < keys_.size(); ++i)
+      if (!is_used(i) && !is_headed(i, "account subcategory wertstellung* valuta*") && has_words(i) &&
+          label_role(table_.written()[i], mapping_) == LabelRole::none)
+        headings.push_back(table_.written()[i]);
+    if (headings.size() > 1) ask_for_column(table_.file_name(), table_.line(), "investor", headings);
+  }
+
   // Nothing in a row shows its direction. A balance can, whether the oldest or the newest row comes first.
   void require_incoming_rows(std::size_t amount) const {
     const std::size_t payer = table_.required_column("investor");
     if (keys_[payer] == "payee" && !mapping_.of("investor"))
       ask_for_column(table_.file_name(), table_.line(), "investor", {table_.written()[payer]});
+    if (mapping_.of("amount")) return;
     for (std::size_t column = 0; column < keys_.size(); ++column)
       for (std::size_t row = 1; is_headed(column, balance_headings) && row < cells_[column].size(); ++row) {
         const Money change = number(cells_[column][row]) - number(cells_[column][row - 1]);
@@ -175,7 +191,8 @@ class DepositSurvey {
         });
         if (own != above && own > Money{} && above > Money{} && (change == -own || change == above) && !has_direction)
           table_.fail(InputProblem::contradiction, "the balance falls by " + (change == -own ? own : above).text() +
-                                                       ", but that amount has no minus sign. Give outgoing rows one");
+                                                       ", but that amount has no minus sign. Give outgoing rows one. If all rows "
+                                                       "are deposits, pass --columns amount=HEADING");
       }
   }
 
@@ -184,8 +201,7 @@ class DepositSurvey {
       if ((is_used(i) && table_.header()[i] != "reference") || std::ranges::all_of(cells_[i], &std::string::empty)) continue;
       LabelColumn column{i, label_role(table_.written()[i], mapping_)};
       if (column.role == LabelRole::none && label_role(table_.written()[i], ColumnMapping("")) != LabelRole::none) continue;
-      if (column.role == LabelRole::none && !is_used(i) && has_only_direction_letters(i) && !mapping_.of("type"))
-        column.role = LabelRole::direction;
+      if (keys_[i].empty() && has_only_direction_letters(i) && !mapping_.of("type")) column.role = LabelRole::direction;
       if (column.role != LabelRole::type && has_amounts(i) && !has_words(i) && !has_only_flags(i)) continue;
       const auto has = [&](RowLabel label) { return std::ranges::count(cells_[i], label, label_of) > 0; };
       column.has_directions = column.role == LabelRole::direction || has(RowLabel::incoming) || has(RowLabel::outgoing);

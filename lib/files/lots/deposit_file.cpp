@@ -30,7 +30,7 @@ std::string payer_in_description(std::string text) {
   if (constexpr std::string_view label = "Auftraggeber: "; text.starts_with(label)) return text.substr(label.size());
   const std::size_t from = boost::to_lower_copy(text).find(" from ");
   if (from == std::string::npos || label_of(text.substr(0, from)) > RowLabel::incoming) return text;
-  const std::string payer = boost::trim_copy(text.substr(from + 6));
+  std::string payer = boost::trim_copy(text.substr(from + 6));
   const std::size_t last = payer.rfind(' ');
   if (last == std::string::npos || payer.size() - last <= 6) return payer;
   const bool ends_with_id = boost::icontains(text.substr(0, from), "zelle")
@@ -113,7 +113,14 @@ class DepositReader : InvestorTable {
     if (table_.blank(column)) return {};
     const NumberText written = table_.amount(column);
     const Money amount = Written<Money>::parse(written.text).value;
+    if (has_dash_for_cents(column)) return -amount;
     return is_in_name_list("dr s", name_key(written.unit)) ? -abs(amount) : amount;
+  }
+
+  // As in "50,-", where the dash is no minus sign.
+  bool has_dash_for_cents(std::size_t column) const {
+    const std::string_view cell = table_.cell(column);
+    return cell.ends_with(",-") || cell.ends_with(".-");
   }
 
   // Returns why the row is skipped, or an empty string.
@@ -148,7 +155,8 @@ class DepositReader : InvestorTable {
               " Correct the name, or add the investor first. To remember a bank's name for a payer, run `tally investor payer`");
     const NumberText written = table_.amount(amount_column);
     check_thousands("amount", written.text, true);
-    check_currency("amount", is_in_name_list("cr h", name_key(written.unit)) ? "" : written.unit, account_.currency);
+    check_currency("amount", is_in_name_list("cr h", name_key(written.unit)) || written.unit == "--" ? "" : written.unit,
+                   account_.currency);
     if (const std::string currency = text("currency"); !currency.empty()) check_currency("amount", currency, account_.currency);
     if (text("date").empty()) table_.fail(InputProblem::no_time, "a deposit needs the date of its arrival, such as 2026-03-01");
     const std::string date = date_text(table_.day_of(table_.required_column("date")));

@@ -9,9 +9,6 @@
 #include <atomic>
 #include <cerrno>
 
-#include <algorithm>
-#include <boost/algorithm/string/predicate.hpp>
-
 #include "files/tables/column_mapping.hpp"
 #include "files/text_lines.hpp"
 
@@ -73,10 +70,8 @@ std::size_t FileBytes::read(std::uint64_t offset, std::span<char> out) {
 std::shared_ptr<FileBytes> open_table_bytes(const std::filesystem::path& file, const TableOptions& options,
                                             std::shared_ptr<FileBytes> bytes) {
   if (!bytes) bytes = std::make_shared<FileBytes>(file);
-  std::vector<std::string> sheets = ColumnMapping(options.columns).all_of("sheet");
-  const auto is_of_product = [&](const std::string& sheet) { return boost::iequals(sheet, options.product); };
-  if (std::ranges::any_of(sheets, is_of_product)) sheets = {options.product};
-  if (!sheets.empty()) bytes->sheets = std::move(sheets);
+  if (auto sheets = ColumnMapping(options.columns).all_of("sheet"); !sheets.empty()) bytes->sheets = std::move(sheets);
+  if (!options.product.empty()) bytes->product = options.product;
   return bytes;
 }
 

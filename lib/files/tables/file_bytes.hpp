@@ -31,7 +31,9 @@ class FileBytes {
   // Fills `out` unless the file ends, and returns the number of bytes. A pipe ignores `offset`. Throws TextFileError.
   virtual std::size_t read(std::uint64_t offset, std::span<char> out);
 
-  std::vector<std::string> sheets;  // if the file is a workbook, it must have exactly one of these sheets
+  // If the file is a workbook, these two choose its sheet (workbook.hpp).
+  std::vector<std::string> sheets;
+  std::string product;
 
  private:
   std::filesystem::path path_;

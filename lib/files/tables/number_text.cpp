@@ -126,9 +126,6 @@ std::optional<NumberText> number_text(std::string_view cell, char decimal) {
   }
   Digits digits;
   if (!read_digits(text, decimal, digits)) return std::nullopt;
-  const char last_read = cell[text.data() - cell.data() - 1];
-  if (last_read == ',' || last_read == '.')  // as in "50,-", which has no cents
-    text.remove_prefix(std::min(text.find_first_not_of('-'), text.size()));
   read_exponent(text, digits);
   text = trimmed(text);
   if (text == "-") {

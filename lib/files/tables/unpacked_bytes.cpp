@@ -256,10 +256,11 @@ class Zip final : public Unpacker {
 class Workbook final : public Unpacker {
  public:
   Workbook(Unpacker&& opened, const std::vector<ZipEntry>& entries) : Unpacker(std::move(opened)) {
-    csv_ = sheet_as_csv(file_->path(), file_->sheets, [&](const std::string& name) {
+    const WorkbookParts part = [&](const std::string& name) {
       const auto entry = std::ranges::find(entries, name, &ZipEntry::name);
       return entry == entries.end() ? std::string() : unpack(*entry);
-    });
+    };
+    csv_ = sheet_as_csv(file_->path(), file_->sheets, part, file_->product);
     unread_ = csv_;
   }
 

@@ -78,11 +78,18 @@ class WorkbookReader {
     });
   }
 
-  std::string csv(const std::vector<std::string>& wanted) const {
+  std::string csv(const std::vector<std::string>& wanted, const std::string& product) const {
     std::map<std::string, const WorkbookSheet*> found;
     for (const std::string& name : wanted)
       for (const WorkbookSheet& sheet : sheets_)
         if (boost::iequals(sheet.name, name)) found[sheet.name] = &sheet;
+    for (const WorkbookSheet& sheet : sheets_) {
+      if (!boost::iequals(sheet.name, product)) continue;
+      if (!found.empty() && !found.contains(sheet.name))
+        throw InputError(InputProblem::contradiction, file_.string(), 0,
+                         "--sheet names '" + found.begin()->first + "', but " + product + " has its own sheet. Omit --sheet");
+      found = {{sheet.name, &sheet}};
+    }
     if (found.size() > 1)
       throw InputError(InputProblem::contradiction, file_.string(), 0,
                        "--sheet names both '" + found.begin()->first + "' and '" + found.rbegin()->first +
@@ -210,9 +217,9 @@ class WorkbookReader {
 
 }  // namespace
 
-std::string sheet_as_csv(const std::filesystem::path& file, const std::vector<std::string>& wanted,
-                         const WorkbookParts& part) try {
-  return WorkbookReader(file, part).csv(wanted);
+std::string sheet_as_csv(const std::filesystem::path& file, const std::vector<std::string>& wanted, const WorkbookParts& part,
+                         const std::string& product) try {
+  return WorkbookReader(file, part).csv(wanted, product);
 } catch (const WorkbookDamage& damage) {
   throw TextFileError(file.filename().string() + " is a damaged workbook (" + damage.what() +
                       "). Save it again, or export the sheet as CSV");

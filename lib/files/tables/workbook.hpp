@@ -21,8 +21,9 @@ inline std::string workbook_too_large_text() {
 
 using WorkbookParts = std::function<std::string(const std::string& name)>;  // empty for a missing part
 
-// Converts the only one of the `wanted` sheets that exists. If none is wanted, converts the only visible sheet with data. Throws
-// UnclearTable if the user must choose the sheet, and otherwise TextFileError.
-std::string sheet_as_csv(const std::filesystem::path& file, const std::vector<std::string>& wanted, const WorkbookParts& part);
+// Converts the sheet that is named like `product`, or else the only one of the `wanted` sheets that exists. If none is wanted,
+// converts the only visible sheet with data. Throws UnclearTable if the user must choose the sheet, and otherwise TextFileError.
+std::string sheet_as_csv(const std::filesystem::path& file, const std::vector<std::string>& wanted, const WorkbookParts& part,
+                         const std::string& product = "");
 
 }  // namespace tally

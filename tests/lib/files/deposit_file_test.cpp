@@ -95,6 +95,8 @@ TEST_CASE("A row whose type or status is not a deposit that has arrived is skipp
        "ann 200; skips 2"},
       {"Buchungstext,Umsatz in USD\nAuftraggeber: Bob Buchungstext: for Ann,200", "bob 200"},
       {"Amount,Memo\n200,BOB   \tGIFT FOR ANN", "bob 200"},
+      {"Member,Amount,Tier,Note\nAnn,200,S,\nBob,800,H,Withdrawal", "asks Withdrawal=read|skip"},
+      {"Name,Amount,Balance due\nAnn,200,300\nAnn,100,200", "ann 200; ann 100"},
       {"Name,Amount,Dr/Cr Indicator\nAnn,200,C\nBob,800,D", "ann 200; skips 3"},
       {"Name,Amount,Member type,Membership status\nAnn,200,Founder,Full", "ann 200"},
       {"Member,Amount,Type\nAnn,200,Deposit\nBob,50,Standing order", "ann 200; bob 50"},
@@ -117,6 +119,7 @@ TEST_CASE("An unclear type or status is a question, and its answer decides") {
       {"Name,Amount,Note\nAnn,200,Cheque bounced", "asks Cheque bounced=read|skip"},
       {"Name,Amount,Date paid\nAnn,200,2026-03-02\nBob,50,", "asks (empty Date paid)=read|skip"},
       {"Name,Amount,Reference\nAnn,5,Refund", "asks Refund=read|skip"},
+      {"Partner,Amount,Memo\nAnn,200,March", "asks investor=Memo|Partner"},
       {"Payee,Amount\nAnn,200", "asks investor=Payee"},
       {"Name,Amount\nZoe,200\nZoe,100\nMax,5", "asks Zoe= Max="},
   });

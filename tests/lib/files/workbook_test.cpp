@@ -63,6 +63,10 @@ TEST_CASE("Of several named sheets in one workbook, only that of the product is 
   CHECK_THROWS_WITH(text(), Catch::Contains("names both 'Bars' and 'March'"));
   options.product = "BARS";
   CHECK(text().find("2024-01-02 14:30:00") != std::string::npos);
+  options.columns = "sheet=March";
+  CHECK_THROWS_WITH(text(), Catch::Contains("BARS has its own sheet"));
+  options.columns.clear();
+  CHECK(text().find("2024-01-02 14:30:00") != std::string::npos);
 }
 
 TEST_CASE("A stored number keeps its currency code, and its point cannot separate thousands") {
