@@ -34,7 +34,9 @@ export class FlexService {
   async statement(): Promise<FlexStatement> {
     const isYounger = (event: { at: number } | undefined, ms: number) => !!event && Math.abs(Date.now() - event.at) < ms;
     if (!isYounger(this.current, refreshMs) && !isYounger(this.failure, retryMs)) this.download ??= this.refresh();
-    if (this.download && !isYounger(this.current, usableMs))
+    // A rehearsal's clock would run on during a download in the background.
+    const hasPauses = this.session.client.options.pauseFactor > 0;
+    if (this.download && !(hasPauses && isYounger(this.current, usableMs)))
       await Promise.race([this.download, sleep(callerWaitMs, undefined, { ref: false })]);
     if (this.current && isYounger(this.current, usableMs)) return this.current.statement;
     if (this.download) throw new AdapterError("unavailable", "IBKR is still preparing the Flex statement");
