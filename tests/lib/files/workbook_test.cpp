@@ -57,7 +57,7 @@ TEST_CASE("A sheet gives its stored values, with each row on its own line") {
   }
 }
 
-TEST_CASE("Of several named sheets in one workbook, only that of the product is read") {
+TEST_CASE("A product reads its own sheet, and any other choice among several is refused") {
   TableOptions options = sheet_option("March,sheet=Bars");
   const auto text = [&] { return TextLines(open_table_bytes(sample_workbook("xlsxwriter"), options)).read_all(); };
   CHECK_THROWS_WITH(text(), Catch::Contains("names both 'Bars' and 'March'"));
