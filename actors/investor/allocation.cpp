@@ -264,6 +264,7 @@ class LotAllocator {
       const std::int64_t before = part.lots;
       buy(part, lots_covering(shortfall(i), part.lot_capital), pool);
       if (part.lots > before) give(part, round_up(part.needed() - part.capital));
+      if (part.lots == part.held && part.saves_for_order) break;
     }
     for (const std::size_t i : order) {  // the price may have risen by the time that the market opens
       AllocationPart& part = parts_[i];

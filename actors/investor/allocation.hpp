@@ -46,7 +46,8 @@ struct AllocationPart {
   Money sale_cost{};
   std::int64_t held = 0;  // in lots, unsigned
   std::int64_t lots_min = 1;
-  Money order_cost{};  // of a purchase or a sale of any size
+  Money order_cost{};            // of a purchase or a sale of any size
+  bool saves_for_order = false;  // `lots_min` only limits the commission's share, so less underweight parts wait for it
 
   Money income{};             // the paid income in `equity` that is to be reinvested
   bool keeps_income = false;  // it cannot release that, so it buys with it itself

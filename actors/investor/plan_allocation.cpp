@@ -217,6 +217,7 @@ class AllocationBuilder {
     share.held = held;
     set_order_terms(share, lot, fixed);
     share.lots_min = std::max(share.lots_min, lots_min);
+    share.saves_for_order = fixed.purchase_min > Money{};
   }
 
   const Investor::State& state_;

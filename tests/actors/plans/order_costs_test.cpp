@@ -84,6 +84,20 @@ TEST_CASE("A deposit waits until a purchase is worth the minimum commission, but
   CHECK(account.paid() == "300");
 }
 
+TEST_CASE("A small deposit does not buy a less underweight fund only because its smallest purchase is smaller") {
+  ChargedAccount account(CostSource::broker_report);
+  account.add("bob", 30'000);
+  for (const auto& [product, purchase_min] : {std::pair("F", 420), std::pair("G", 300), std::pair("H", 300)})
+    account.submit(
+        CommissionsReported{{{ProductId(product), Ratio{}, account.commission, Money::whole(purchase_min)}}, account.rig.now});
+  account.deposit(350);
+  CHECK(account.orders() == 3);
+  const Quantity before = account.part_in("F").position;
+  account.deposit(150);
+  CHECK(account.orders() == 4);
+  CHECK(account.part_in("F").position > before);
+}
+
 TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
   ChargedAccount account(GENERATE(from_range(cost_sources)));
   account.add("bob", 3'000);
