@@ -345,7 +345,9 @@ class PlanDryRun {
     if (is_resizing(after))
       note("Waits for an open order or a price, so the trades that depend on it are not shown", name);
     else if (refusal == Code::BELOW_MIN_LOT)
-      note("Too small for one lot, so the money stays cash in the subscription", name);
+      note(std::string("Too small for ") + (after.costs.purchase_min > Money{} ? "the minimum commission" : "one lot") +
+               ", so the money stays cash in the subscription",
+           name);
     else if (!refusal.empty())
       note("Does not trade, because " + cause_of_rule(refusal), name);
     else if (after.position != Quantity{} || !after.terms.active)

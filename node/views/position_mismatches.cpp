@@ -20,8 +20,20 @@
 namespace tally {
 namespace {
 
+// Describes the cause of an exit that no signal triggered. It uses the exit's idempotency key, which is kept until the next
+// signal. State::missed is not reliable here, because a halt may overwrite it.
+std::string cause_of_forced_exit(const Subscription::State& state) {
+  const IdempotencyKey& key = state.heard->key;
+  if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";
+  if (is_loss_limit_withdrawal(key)) return "its loss limit was reached";
+  if (key.text().starts_with(close_out_key_prefix)) return "equity fell below the close-out level";
+  if (state.missed && state.missed->rule == Code::INVESTOR_CLOSED) return state.missed->reason;
+  return "a manual exit was requested";
+}
+
 std::string reason_for_missed_entry(const Subscription::State& state, SubscriptionId subscription) {
   const auto& [rule, reason, intent] = *state.missed;
+  if (rule == Code::OPENINGS_STOPPED && state.heard && state.heard->by_operator) return cause_of_forced_exit(state);
   if (!reason.empty()) return reason;
   const bool denied_by_risk = std::ranges::count(opening_rules(), rule.text(), &OpeningRule::id) > 0;
   return std::string(denied_by_risk            ? "a risk check denied the entry"
@@ -59,6 +71,8 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   if (state.ended) return set(missed, Code::PRODUCT_ENDED, "the product has expired or was delisted");
   if (awaits_purchase(state))
     return set(pending, resize_obstacle(state), "its new money waits, because " + cause_of_rule(resize_obstacle(state)));
+  if (is_purchase_too_small(state) && state.costs.purchase_min > Money{})
+    return set(pending, resize_refusal(state), "its new money waits until a purchase is worth the minimum commission");
   if (has_refused_purchase(state))
     return set(missed, resize_refusal(state), "its new money was not invested, because " + cause_of_rule(resize_refusal(state)));
   // A fee in kind ends every filled purchase, so it explains no missing position.
@@ -93,17 +107,6 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
     row.reason.insert(0, "it holds " + abs(state.position).text() + " of " + state.entry_size.text() + ", and ");
   }
   return row;
-}
-
-// Describes the cause of an exit that no signal triggered. It uses the exit's idempotency key, which is kept until the next
-// signal. State::missed is not reliable here, because a halt may overwrite it.
-std::string cause_of_forced_exit(const Subscription::State& state) {
-  const IdempotencyKey& key = state.heard->key;
-  if (wishes::is_stopped_out(state)) return "its protective stop at " + state.stop->stopped->level.text() + " was triggered";
-  if (is_loss_limit_withdrawal(key)) return "its loss limit was reached";
-  if (key.text().starts_with(close_out_key_prefix)) return "equity fell below the close-out level";
-  if (state.missed && state.missed->rule == Code::INVESTOR_CLOSED) return state.missed->reason;
-  return "a manual exit was requested";
 }
 
 }  // namespace
