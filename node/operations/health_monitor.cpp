@@ -150,6 +150,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
   if (users_) check_tokens(observed, health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, observed.now, health);
+  add_reduced_withdrawal_tasks(facts.reduced_withdrawals, observed.now, health);
   add_alert_tasks(projection_.open_alerts(), health);
   keep_alert_causes(projection_.open_alerts(), health_, health);
   return health;

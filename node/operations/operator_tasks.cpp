@@ -203,6 +203,15 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
   tasks.append_to(health.tasks);
 }
 
+void add_reduced_withdrawal_tasks(const std::map<InvestorId, AlertTriggered>& alerts, Time now, HostedHealth& health) {
+  constexpr std::int64_t listed_ns = 7 * ns_per_day;
+  TaskList tasks;
+  for (const auto& [investor, alert] : alerts)
+    if (now - alert.at < listed_ns)
+      tasks.add(Code::WITHDRAWAL_INCOMPLETE, investor.text(), alert.text, "Ask the investor whether they still want the rest.");
+  tasks.append_to(health.tasks);
+}
+
 void keep_alert_causes(const AlertGroups& open, const HostedHealth& before, HostedHealth& health) {
   if (health.catch_up.step.empty() || before.checked_at == 0) return;  // after a start, a lasting problem raises its alert again
   for (const auto& [key, group] : open.groups()) {

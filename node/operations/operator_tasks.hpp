@@ -17,6 +17,8 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
 // The unacknowledged critical alerts whose cause `health` does not list.
 void add_alert_tasks(const AlertGroups& open, HostedHealth& health);
 
+void add_reduced_withdrawal_tasks(const std::map<InvestorId, AlertTriggered>& alerts, Time now, HostedHealth& health);
+
 // Several checks pause during a catch-up. This keeps the cause of each open alert that had not ended `before`, so that no alert
 // ends or returns meanwhile.
 void keep_alert_causes(const AlertGroups& open, const HostedHealth& before, HostedHealth& health);

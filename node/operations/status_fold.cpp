@@ -23,7 +23,7 @@ void StatusProjection::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/7", restore, apply_entry, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/8", restore, apply_entry, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -41,10 +41,17 @@ void StatusProjection::fold(const Entry& entry) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
       if (alert->rule == Code::VENUE_UNREACHABLE) facts_.venue_unreachable = true;
       if (alert->rule == Code::FEES_DEFERRED) facts_.fees_deferred = true;
+      if (alert->rule == Code::WITHDRAWAL_REDUCED && alert->severity != Severity::info)
+        facts_.reduced_withdrawals.insert_or_assign(InvestorId(alert->subject), *alert);
       if (alert->rule == rules::stop_loss_crossed) {
         facts_.stop_crossings.erase(SubscriptionId(alert->subject));
         if (alert->severity == Severity::info) facts_.stop_crossings.emplace(SubscriptionId(alert->subject), alert->at);
       }
+    }
+    if (const auto* settled = std::get_if<WithdrawalSettled>(&event.body)) {  // it follows its own alert
+      const auto alert = facts_.reduced_withdrawals.find(settled->investor);
+      if (alert != facts_.reduced_withdrawals.end() && (settled->paid == settled->asked || alert->second.at != settled->at))
+        facts_.reduced_withdrawals.erase(alert);
     }
     if (std::holds_alternative<ReconciliationCompleted>(event.body)) facts_.venue_unreachable = false;
     if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)

@@ -26,10 +26,11 @@ struct StatusFacts {
   StopCrossings stop_crossings{};
   IdleDeposits idle_deposits{};
   SessionLog sessions{};
+  std::map<InvestorId, AlertTriggered> reduced_withdrawals{};  // if an investor's last withdrawal left equity unpaid
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits, sessions))
+                       venue_unreachable, fees_deferred, attempts, stop_crossings, idle_deposits, sessions, reduced_withdrawals))
 
 class StatusProjection {
  public:

@@ -73,6 +73,7 @@ export const problem_rows: Record<string, ProblemRow> = {
   CASH_UNASSIGNED: { label: "Reconciliation break", screen: "reconciliation", obstacle: "", critical_obstacle: "" },
   CASH_MISSING: { label: "Cash missing", screen: "reconciliation", obstacle: "", critical_obstacle: "" },
   WITHDRAWAL_WAITING: { label: "Withdrawal held", screen: "investors", obstacle: "", critical_obstacle: "" },
+  WITHDRAWAL_INCOMPLETE: { label: "Withdrawal incomplete", screen: "investors", obstacle: "", critical_obstacle: "" },
   MONEY_TO_SEND: { label: "Money to send", screen: "transfers", obstacle: "", critical_obstacle: "" },
   TRANSFER_OPEN: { label: "Money in transit", screen: "transfers", obstacle: "", critical_obstacle: "" },
   RESERVE_HELD: { label: "Reserve held", screen: "investors", obstacle: "", critical_obstacle: "" },

@@ -152,6 +152,21 @@ class PlanStatus(lifecycle_test.Fund):
         self.act("fact charge 300 --investor ann")
         self.assertNotIn("deposit", self.follow("warning CASH_OVERDRAWN ann", 0))
 
+    def test_a_withdrawal_that_paid_less_is_listed_for_a_week(self) -> None:
+        self.act("fact dividend SPY 5 --pay-date 2026-04-01")
+        self.run_line("investor withdraw ann 9900 --immediate")
+        self.bar(SPY=96)
+        others = ["info MONEY_TO_SEND 1000001", "info POSITIONS_DIFFER ann-1"]
+        self.assertRegex(self.tasks(*others, "info WITHDRAWAL_INCOMPLETE ann")[-1]["text"], "paid 9,?600")
+        self.bar("2026-03-10")
+        self.tasks(*others)
+
+    def test_a_flattened_position_is_not_called_a_cancelled_entry(self) -> None:
+        self.run_tally("flatten", "--subscription", "ann-1", "--yes", "--data", "data")  # the sale needs the next bar
+        self.bar()
+        self.assertNotIn("cancelled the entry", self.run_line("status"))
+        self.assertRegex(self.run_line("status"), "ann-1.*(manual exit|flattened)")
+
     def test_a_plan_warns_if_another_investor_already_uses_its_subscription_name(self) -> None:
         self.set_plan("create", 1)
         self.act("investor deposit cy 1000",
