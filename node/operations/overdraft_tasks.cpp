@@ -1,4 +1,4 @@
-// Operator tasks for investors whose free cash is overdrawn, so that they trade with other investors' cash.
+// Operator tasks for investors whose cash is overdrawn, so that they trade with other investors' cash.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -128,6 +128,42 @@ void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, T
     }
 }
 
+// The cash that the investor lacks for their unleveraged long positions at a broker, where the cash cap should prevent a loan.
+// Announced income counts as cash, and accrued fees do not count yet.
+Money unfunded_purchases(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
+  Money cash;
+  bool has_capped_debt = false;
+  for (const SubscriptionId id : account.subscriptions) {
+    const SubscriptionBook& book = treasury.book_of(id);
+    const Stake stake = stake_of(treasury, book);
+    const bool may_borrow = book.leverage_max > Ratio::whole(1) || stake.margin || (stake.foreign && !book.auto_convert);
+    if (may_borrow || stake.position < Quantity{}) continue;
+    const Money own = equity(stake, Price{}) + stake.payable;
+    cash += own;
+    has_capped_debt = has_capped_debt || (own < Money{} && stake.position > Quantity{} &&
+                                          reading.state<Subscription>(id.symbol()).quote.has_value());
+  }
+  return has_capped_debt ? -(cash + unallotted_cash(treasury, account) + account.payable) : Money{};
+}
+
+// A fill far above its quote overdraws the subscription itself. A large overdraft of the free cash has its own task.
+void add_unfunded_purchase_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
+    const InvestorAccount& books = treasury.accounts[index];
+    const Money overdraft = unfunded_purchases(reading, treasury, books);
+    if (overdraft < small_balance_limit(treasury.minimum_unit) || !is_large_overdraft(treasury, index, overdraft) ||
+        is_large_overdraft(treasury, index, -(unallotted_cash(treasury, books) + books.payable)))
+      continue;
+    Phrase remedy;
+    if (!plan_of(treasury, books.investor))
+      remedy = phrase("Their next exit repays it. To repay it now, {}.", suggest(FLATTEN_INVESTOR, books.investor));
+    else if (!tasks.is_full(Code::CASH_OVERDRAWN))  // a preview is slow
+      remedy = plan_overdraft_remedy(reading, account, books.investor, now);
+    tasks.add(Code::CASH_OVERDRAWN, books.investor.text(), overdraft_text(treasury, books.investor, overdraft), remedy);
+  }
+}
+
 }  // namespace
 
 std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol account, InvestorId investor, Time now) {
@@ -146,6 +182,7 @@ std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol a
 
 void add_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
+  add_unfunded_purchase_tasks(reading, account, now, tasks);
   if (treasury.plans.steps == 0 && treasury.plans.followers.empty())
     add_overdraft_tasks_without_plans(treasury, reading.state<Transfers>(account), tasks);
   else

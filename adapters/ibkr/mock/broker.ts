@@ -33,6 +33,7 @@ export class MockIbkr implements MockBroker {
   /** Replaces the response to a request, if it returns one. */
   intercept?: (request: MockRequest) => MockResponse | undefined;
   private selected?: string;
+  fillPrice = price;
   private readonly pauseFactor: string;
 
   constructor({ symbols, currency, settings }: MockStart) {
@@ -53,7 +54,7 @@ export class MockIbkr implements MockBroker {
   }
 
   execution() {
-    return { price, lot: "1", slippage: "0" };
+    return { price: this.fillPrice, lot: "1", slippage: "0" };
   }
 
   describe(mockUrl: string) {

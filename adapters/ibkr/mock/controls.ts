@@ -71,6 +71,11 @@ export function createMock() {
       server.broker.market.availability = availability;
     },
 
+    /** The market moves, and the quotes do not show it yet. */
+    fills_at({ price }: { price: string }) {
+      server.broker.fillPrice = price;
+    },
+
     questions({ ids, ignore_suppression = false }: { ids: string[]; ignore_suppression?: boolean }) {
       Object.assign(server.broker.desk, { extraQuestions: ids, ignoresSuppression: ignore_suppression });
     },
