@@ -86,7 +86,7 @@ function readCommission(settings: Settings, currency: string): Options["commissi
 
 function requireSelftest(settings: Settings): void {
   const code = settings.text("selftest");
-  if (code && isSelftestCode(code)) return;
+  if (code && isSelftestCode(code, !!settings.text("mockUrl"))) return;
   settings.refuse(
     "selftest",
     `${code ? "is not a valid code" : "is missing"}, and real money needs it. Run \`tally broker selftest\` at your paper ` +

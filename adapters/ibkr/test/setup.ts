@@ -3,10 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Adapter } from "../../kit/protocol.js";
 import { readOptions } from "../src/options.js";
+import { isSelftestCode } from "../src/selftest_code.js";
 import { createRig, fails, symbol } from "./rig.js";
 
 const findings = async (adapter: Adapter): Promise<string> =>
   (await adapter.check()).flatMap(({ name, result, text }) => (result === "good" ? [] : `${result} ${name}: ${text}`)).join("\n");
+
+const mockCode = "20260309-20260310-5008346c";
 
 test("Bad settings and keys are refused with their remedy", async (context) => {
   const { restart, setup } = await createRig(context);
@@ -19,6 +22,7 @@ test("Bad settings and keys are refused with their remedy", async (context) => {
     [{ mockUrl: "https://example.invalid" }, /mock on this machine/],
   ] as const)
     assert.throws(() => restart(settings), message);
+  assert.deepEqual([isSelftestCode(mockCode, true), isSelftestCode(mockCode, false)], [true, false]);
   assert.throws(() => restart({ paper: "false" }, { simulated: true }), /simulated: true/);
   assert.throws(() => restart({}, { credentials: { flexToken: "1" } }), /both `flexToken` and `flexQuery`/);
   assert.throws(() => restart({}, { credentials: { password: "1" } }), /unknown entry/);

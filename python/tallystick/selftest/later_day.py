@@ -72,7 +72,8 @@ class LaterDaySteps(Steps):
         if not {"ended_order", "restart", "fees", "cash"} <= held:
             return {"next_step": "This run does not count for real money, because it could not test every trade."}
         if {"earlier_orders", "earlier_fills"} <= held:
-            code = selftest_code(self.broker.capabilities["name"], self.first["started"], time.time())
+            place = " mock" if self.broker.setup["settings"].get("mockUrl") else ""
+            code = selftest_code(self.broker.capabilities["name"] + place, self.first["started"], time.time())
             return {"code": code, "next_step": f"Both runs have passed. For real money, pass `--setting selftest={code}` to "
                                                "`tally init`."}
         if not self.first:
