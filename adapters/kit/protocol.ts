@@ -52,6 +52,8 @@ export interface Capabilities {
   late_orders?: "deadline" | "unique_id";
   standby_check?: "always" | "own_key" | "never";
   grace_ms?: string;
+  nightly_pause_ms?: string;
+  fact_delay_ms?: string;
   clock?: boolean;
   quotes?: boolean;
   adjusted_history?: boolean;

@@ -87,15 +87,17 @@ std::vector<AlertTriggered> StatusWatch::due_rows() const {
     const CodeRow& code = row_of_code(key.first);
     const std::int64_t seconds =
         row.alert.severity == Severity::info ? code.sent_after_seconds.value_or(0) : seconds_until_due(code);
-    if (row.since && has_lasted(*row.since, is_settled ? seconds : std::max(seconds, unsettled_seconds_max)))
+    if (row.since &&
+        has_lasted(*row.since, is_settled ? seconds : std::max({seconds, unsettled_seconds_max, brief_outage_seconds()})))
       due.push_back(row.alert);
   }
   return due;
 }
 
 bool StatusWatch::is_interruption_serious() const {
+  const bool keeps_returning = downtime_ns_ >= std::max(flapping_downtime_ns, brief_outage_seconds() * ns_per_s);
   return interrupted_since_ &&
-         (hosted_.exit_is_due || downtime_ns_ >= flapping_downtime_ns || has_lasted(*interrupted_since_, brief_outage_seconds));
+         (hosted_.exit_is_due || keeps_returning || has_lasted(*interrupted_since_, brief_outage_seconds()));
 }
 
 bool StatusWatch::is_present(const SentAlert& alert) const {

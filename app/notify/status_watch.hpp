@@ -17,8 +17,6 @@ struct WatchTime {
 
 class StatusWatch {
  public:
-  static constexpr std::int64_t brief_outage_seconds = 60;
-
   void update(const NodeHealth& health, const std::string& account, Time steady);
 
   WatchTime now() const { return now_; }
@@ -30,7 +28,9 @@ class StatusWatch {
   bool is_complete() const { return is_complete_; }
   // Whether the broker is disconnected, or the account is catching up.
   bool is_interrupted() const { return interrupted_since_.has_value(); }
-  // Whether the interruption delays an exit, has lasted a minute, or keeps returning.
+  // A minute, or the broker's nightly pause.
+  std::int64_t brief_outage_seconds() const { return std::max<std::int64_t>(60, hosted_.broker_pause_ms / 1'000); }
+  // Whether the interruption delays an exit, is no longer brief, or keeps returning.
   bool is_interruption_serious() const;
   bool is_present(const SentAlert& alert) const;
   bool has_ended(const SentAlert& alert) const;  // false if the status cannot tell yet

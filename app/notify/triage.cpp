@@ -95,7 +95,7 @@ bool Triage::advance(Case& one, Offset read) {
     if (one.waiting && may_be_own_failure(one.alert.rule))
       one.waiting->since = status_.now();
     else if (one.waiting &&
-             (status_.is_interruption_serious() || status_.has_lasted(one.waiting->since, StatusWatch::brief_outage_seconds)))
+             (status_.is_interruption_serious() || status_.has_lasted(one.waiting->since, status_.brief_outage_seconds())))
       send(one.waiting->alert, one.waiting->offset, false);
     return true;
   }

@@ -66,6 +66,8 @@ struct AdapterTerms {
   Money balance_rounding{};                                       // the unit in which the broker shows balances, or 0 if exact
   Money cash_rounding{};                                          // the unit to which the broker rounds a fill's notional
   std::vector<ProductId> cash_products{};                         // products whose fills change cash by their full notional
+  std::int64_t nightly_pause_ms = 0;  // how long the broker may be unreachable while its markets are closed
+  std::int64_t fact_delay_ms = 0;     // how long after a payment has changed the cash the broker may report it
 };
 
 struct CatchUpStep {

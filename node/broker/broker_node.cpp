@@ -425,6 +425,7 @@ bool BrokerNode::is_report(const Event& event) const { return from_venue(event.b
 
 // Returns the current status.
 BrokerStatus BrokerNode::standing_now() const {
+  const AdapterTerms terms = adapter_.terms();
   std::lock_guard lock(mutex_);
   BrokerStatus status;
   status.venue = options_.venue.text();
@@ -443,6 +444,8 @@ BrokerStatus BrokerNode::standing_now() const {
   status.low_margin = low_margin_;
   status.key_expires = key_expires_;
   status.failing_ms = adapter_.failing_ms();
+  status.nightly_pause_ms = terms.nightly_pause_ms;
+  status.fact_delay_ms = terms.fact_delay_ms;
   return status;
 }
 

@@ -35,13 +35,15 @@ struct BrokerStatus {
   std::vector<AlertTriggered> notes;      // the most recent alerts, oldest first
   std::optional<CatchUpStep> catch_up{};  // this field and the next two are absent if an older release reports
   std::optional<std::vector<StuckProduct>> stuck{};
-  std::optional<std::string> low_margin{};   // the text of the alert MARGIN_LOW while it applies, or else empty
-  std::optional<std::string> key_expires{};  // an ISO time; empty if the API key does not expire
-  std::optional<std::int64_t> failing_ms{};  // how long all queries have been failing
+  std::optional<std::string> low_margin{};         // the text of the alert MARGIN_LOW while it applies, or else empty
+  std::optional<std::string> key_expires{};        // an ISO time; empty if the API key does not expire
+  std::optional<std::int64_t> failing_ms{};        // how long all queries have been failing
+  std::optional<std::int64_t> nightly_pause_ms{};  // these two as in AdapterTerms
+  std::optional<std::int64_t> fact_delay_ms{};
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
-                       stuck, low_margin, key_expires, failing_ms))
+                       stuck, low_margin, key_expires, failing_ms, nightly_pause_ms, fact_delay_ms))
 using BrokerStanding = BrokerStatus;  // the name in earlier releases, kept for compatibility
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);

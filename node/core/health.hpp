@@ -143,11 +143,12 @@ struct HostedHealth {
   std::vector<StopHealth> stops{};          // only if a source has a stop instruction; the least protected first
   std::uint32_t more_stops = 0;             // the number of stops that are not listed
   bool exit_is_due = false;                 // an exit waits in an open market, or a strategy with a position waits for a bar
+  std::int64_t broker_pause_ms = 0;         // how long an outage is normal for this broker. It is 0 if a market is open
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
                        strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through, alert_causes,
-                       instructions, stops, more_stops, exit_is_due))
+                       instructions, stops, more_stops, exit_is_due, broker_pause_ms))
 
 struct ReplicaHealth {
   std::string node;

@@ -21,6 +21,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "messages/shape.hpp"
 #include "node/core/risk_text.hpp"
+#include "node/operations/cash_tasks.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
@@ -168,6 +169,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches, now);
   std::ranges::move(plan_tasks(reading, account, fold.facts().idle_deposits, strategies), std::back_inserter(condition.tasks));
+  condition.balance_differs_since = start_of_balance_difference(reading.state<Treasury>(account));
   condition.resizes = open_resizes(reading);
   for (OpenResize& resize : condition.resizes)
     resize.since = fold.facts().sessions.waiting_since(resize.subscription, resize.since);

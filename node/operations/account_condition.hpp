@@ -42,6 +42,7 @@ struct AccountCondition {
   std::vector<CrossedPosition> crossed{};
   std::vector<OpenResize> resizes{};
   std::vector<TradeWithoutNode> missed_trades{};
+  std::optional<Time> balance_differs_since{};  // set if all drifts are differences that only the broker's balance shows
 };
 
 // Replays the journal from its last snapshot. It also updates `fold`, the state that is accumulated between calls.

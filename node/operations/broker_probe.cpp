@@ -33,6 +33,12 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
   if (!is_current) condition.key_expires = previous.key_expires;
   if (const auto* expiry = status.if_contains("key_expires"); expiry && expiry->is_string() && !expiry->as_string().empty())
     condition.key_expires = time_of_iso(std::string(expiry->as_string()));
+  const auto duration = [&](const char* key) {
+    const auto* value = status.if_contains(key);
+    return value && value->is_number() ? value->to_number<std::int64_t>() : 0;
+  };
+  condition.nightly_pause_ms = duration("nightly_pause_ms");
+  condition.fact_delay_ms = duration("fact_delay_ms");
   if (const auto* notes = status.if_contains("notes"))
     for (const boost::json::value& note : notes->as_array())
       if (text(note, "severity") == "critical" && (condition.lacks_margin_status || text(note, "rule") != Code::MARGIN_LOW))
@@ -46,34 +52,43 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
 // If the request fails, the previous status is kept. A process that is down is detected through `has_session` instead.
 const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token& stop) {
   if (!has_session) {
+    // The process starts no session until it has reached the broker, so its own cause comes first.
+    const auto status = request_status(probe_connect_seconds, stop);
+    const bool has_cause = status && status->contains("connected") && !status->at("connected").as_bool();
     socket_.reset();
     is_broker_ = true;
+    if (has_cause) return condition_ = broker_condition_in(*status, condition_);
     return condition_ = {.connection = "disconnected",
                          .detail = "the node has no session with the broker or venue process at " + address_,
                          .low_margin = condition_.low_margin,
                          .key_expires = condition_.key_expires};
   }
-  const std::optional<std::string> line = is_broker_ ? request_status(stop) : std::nullopt;
-  if (!line) {
+  const auto status = is_broker_ ? request_status(venue_protocol::silence_seconds, stop) : std::nullopt;
+  if (!status) {
     socket_.reset();
     return condition_;
   }
-  const venue_protocol::FromVenue response = venue_protocol::read_from_venue(*line);
-  const auto* audited = std::get_if<venue_protocol::Audited>(&response);
-  const boost::json::object status = audited ? boost::json::parse(audited->json).as_object() : boost::json::object();
-  is_broker_ = status.contains("connected");
-  return condition_ = is_broker_ ? broker_condition_in(status, condition_)
+  is_broker_ = status->contains("connected");
+  return condition_ = is_broker_ ? broker_condition_in(*status, condition_)
                                  : BrokerCondition{.connection = "connected", .fills_on_bars = true};
 }
 
-std::optional<std::string> BrokerProbe::request_status(const std::stop_token& stop) {
+// The status is empty if the venue is no broker process.
+std::optional<boost::json::object> BrokerProbe::request_status(int timeout_seconds, const std::stop_token& stop) {
   try {
     if (!socket_) socket_ = LineSocket::connect_tcp(address_, probe_connect_seconds);
     if (!socket_) return std::nullopt;
     const std::stop_callback interrupt(stop, [this] { socket_->shut_down(); });
-    socket_->give_up_after(venue_protocol::silence_seconds);
+    socket_->give_up_after(timeout_seconds);
     socket_->write_line(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::AskStanding{})));
-    return socket_->read_line(LineSocket::line_max);
+    const std::optional<std::string> line = socket_->read_line(LineSocket::line_max);
+    if (!line) return std::nullopt;
+    const venue_protocol::FromVenue response = venue_protocol::read_from_venue(*line);
+    const auto* audited = std::get_if<venue_protocol::Audited>(&response);
+    return audited ? boost::json::parse(audited->json).as_object() : boost::json::object();
+  } catch (const venue_protocol::BadLine& error) {
+    spdlog::debug("cannot read the broker process's status: {}", error.what());  // the venue link raises an alert
+    return std::nullopt;
   } catch (const SocketError& error) {
     spdlog::debug("cannot query the broker process: {}", error.what());
     return std::nullopt;

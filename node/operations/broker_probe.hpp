@@ -1,6 +1,7 @@
 // Polls the status of an account's broker process, over a connection of its own.
 #pragma once
 
+#include <boost/json/object.hpp>
 #include <stop_token>
 
 #include "messages/message.hpp"
@@ -21,6 +22,8 @@ struct BrokerCondition {
   bool lacks_margin_status = false;      // the process is an older release, which reports low margin only as an alert
   bool fills_on_bars = false;            // a simulated exchange, which fills an order when the next bar arrives
   std::optional<Time> key_expires{};     // none: never, or unknown
+  std::int64_t nightly_pause_ms = 0;     // these two as in AdapterTerms
+  std::int64_t fact_delay_ms = 0;
 };
 
 class BrokerProbe {
@@ -31,7 +34,7 @@ class BrokerProbe {
   const BrokerCondition& poll(bool has_session, const std::stop_token& stop);
 
  private:
-  std::optional<std::string> request_status(const std::stop_token& stop);
+  std::optional<boost::json::object> request_status(int timeout_seconds, const std::stop_token& stop);
 
   const std::string address_;
   std::optional<LineSocket> socket_;

@@ -430,6 +430,25 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
 
 }  // namespace
 
+std::optional<Time> start_of_balance_difference(const TreasuryState& treasury) {
+  std::optional<Time> oldest;
+  for (const auto& [number, drift] : treasury.drifts) {
+    if (drift.kind == DriftKind::position || drift.origin.unexplained != drift.amount) return std::nullopt;
+    oldest = std::min(oldest.value_or(drift.origin.first_at), drift.origin.first_at);
+  }
+  return oldest;
+}
+
+void await_late_payments(std::vector<HealthProblem>& tasks) {
+  for (HealthProblem& task : tasks) {
+    if (task.is_critical() || (task.code != Code::CASH_UNASSIGNED && task.code != Code::CASH_MISSING)) continue;
+    task.severity = "info";
+    task.set_remedy(
+        "If it is a dividend, interest or a fee, book nothing, because the broker reports these late. If it is a transfer, "
+        "record or confirm it.");
+  }
+}
+
 void add_cash_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   static const CashRange empty_range;
   const TreasuryState& treasury = reading.state<Treasury>(account);

@@ -4,6 +4,7 @@
 #include "files/time_text.hpp"
 #include "market/bars/timeframe.hpp"
 #include "messages/codes.hpp"
+#include "node/operations/cash_tasks.hpp"
 #include "node/operations/protection_health.hpp"
 #include "node/operations/restore_steps.hpp"
 
@@ -293,6 +294,9 @@ HostedHealth assess_health(const HealthObservations& observed) {
   health.venue = observed.venue;
   if (observed.simulated) health.mode = observed.broker.dry_run ? "dry_run" : *observed.simulated ? "paper" : "real";
   health.tasks = observed.account.tasks;
+  if (const auto since = observed.account.balance_differs_since;
+      since && observed.broker.fact_delay_ms > 0 && (observed.now - *since) / ns_per_ms < observed.broker.fact_delay_ms)
+    await_late_payments(health.tasks);
   health.alert_causes = observed.account.alert_causes;
   if (observed.broker.lacks_margin_status) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
   health.catch_up = catch_up_of(observed);
@@ -316,6 +320,8 @@ HostedHealth assess_health(const HealthObservations& observed) {
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));
   add_stuck_products(observed, health);
   add_price_rows(observed, health);
+  if (std::ranges::all_of(health.prices, [](const PriceHealth& row) { return row.state == "closed"; }))
+    health.broker_pause_ms = observed.broker.nightly_pause_ms;
   if (!health.stale_products.empty()) health.problems.push_back(problem_of(Code::PRICES_STALE, stale_prices_text(health)));
   if (!observed.live_clock || health.catch_up.step.empty()) add_rate_problems(observed, health);
   if (!observed.live_clock && replay_omits_followed_products(observed))

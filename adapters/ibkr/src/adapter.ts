@@ -5,6 +5,7 @@ import { account, describeAccount } from "./account.js";
 import { check } from "./checks.js";
 import { Client } from "./client.js";
 import { Contracts, requiredConid } from "./contracts.js";
+import { dayMs, minuteMs } from "./durations.js";
 import { Fills } from "./fills.js";
 import { FlexBacklog } from "./flex_backlog.js";
 import { flexFacts } from "./flex_facts.js";
@@ -55,6 +56,9 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       time_in_force: ["gtc", "day"],
       standby_check: "never",
       grace_ms: options.graceMs,
+      // With the gateway, an outage at night is usually the daily end of the login, which must be reported at once.
+      nightly_pause_ms: options.gateway ? undefined : String(20 * minuteMs),
+      fact_delay_ms: flex && String(2 * dayMs),
       http_tap: true,
       needs_selftest: true,
       quotes: true,

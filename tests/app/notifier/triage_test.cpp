@@ -125,6 +125,22 @@ TEST_CASE("A disconnection is sent after a minute or once it delays an exit, and
   CHECK(phone.pass(30).empty());  // the old alert does not come back
 }
 
+TEST_CASE("A broker's nightly pause is reported only if it lasts too long, or into the market's hours") {
+  WatchedPhone phone;
+  phone.hosted.broker_pause_ms = 1'200'000;
+  phone.lose_broker();
+  CHECK(phone.pass(900).empty());
+  SECTION("It ends") {
+    phone.recover();
+    CHECK(phone.pass(900).empty());
+  }
+  SECTION("It lasts") { CHECK(phone.pass(330) == "BROKER_DISCONNECTED"); }
+  SECTION("The market opens") {
+    phone.hosted.broker_pause_ms = 0;
+    CHECK(phone.pass(5) == "BROKER_DISCONNECTED");
+  }
+}
+
 TEST_CASE("A connection that keeps dropping is reported, although each outage is brief") {
   WatchedPhone phone;
   std::string received;

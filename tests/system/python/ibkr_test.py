@@ -128,12 +128,60 @@ class Node(IbkrTest):
         self.read("investor", "add", "bob", "200")
         self.await_clean_books()
         self.eventually(lambda: not self.read("transfer", "list"))
-        self.tally("status")
+        self.assertRegex(self.tally("status"), "bob-hold-VWCE.*pending, its new money waits until .* minimum commission")
         self.assertEqual(len(self.orders()), 2)
         self.mock("credit", currency="EUR", amount="200")
         self.tally("investor", "deposit", "bob", "200")
         self.await_clean_books()
         self.eventually(lambda: self.orders()[2:] == [("VWCE@101", "3", "filled")])
+
+    def tasks(self) -> list[tuple[str, str]]:
+        [account] = json.loads(self.run_tally("status", "--json").stdout)["accounts"]
+        return [(task["code"], task["severity"]) for task in account["hosted"]["tasks"] if task["code"].startswith("CASH_")]
+
+    def test_a_fill_far_above_a_delayed_quote_is_an_overdraft_that_a_rebalance_repays(self) -> None:
+        self.mock("quotes", availability="DpB")
+        self.mock("fills_at", price="110")
+        self.init()
+        self.start_node("data")
+        self.eventually(lambda: self.tasks() == [("CASH_OVERDRAWN", "warning")])
+        self.assertIn("tally investor rebalance me", self.run_tally("status").stdout)
+        self.mock("fills_at", price="100")
+        self.tally("investor", "rebalance", "me", "--yes")
+        self.eventually(lambda: len(self.orders()) > 2 and not self.tasks())
+
+    def test_a_payment_that_the_statement_lacks_so_far_is_no_warning(self) -> None:
+        self.init()
+        self.start_node("data")
+        self.eventually(lambda: [order[2] for order in self.orders()] == ["filled"] * 2)
+        self.await_clean_books()
+        for amount, code in ("17", "CASH_UNASSIGNED"), ("-21.5", "CASH_MISSING"):
+            self.mock("credit", currency="EUR", amount=amount)
+            self.eventually(lambda: self.run_tally("reconcile") and self.tasks() == [(code, "info")])
+            self.assertIn("book nothing", self.tally("status"))
+        self.mock("credit", currency="EUR", amount="-30000")
+        self.eventually(lambda: self.run_tally("reconcile") and self.tasks() == [("CASH_MISSING", "critical")])
+
+    def test_a_node_that_starts_without_a_login_names_the_address(self) -> None:
+        self.init()
+        self.mock("log_out")
+        self.start("tallyd", "--data", "data")
+        self.eventually(lambda: "Log in at https://localhost:5000" in self.run_tally("status").stdout)
+        self.mock("log_in")
+        self.await_clean_books()
+
+    def test_oauth_announces_the_nightly_pause_while_the_market_is_closed(self) -> None:
+        self.write("keys.yaml", json.dumps(self.mock("oauth")))
+        self.mock("close_market")
+        self.init()
+        self.start_node("data")
+        self.await_clean_books()
+        self.mock("pause", paused=True)
+
+        def broker_state() -> tuple[str, int]:
+            hosted = json.loads(self.run_tally("status", "--json").stdout)["accounts"][0]["hosted"]
+            return hosted["broker"], hosted["broker_pause_ms"]
+        self.eventually(lambda: broker_state() == ("disconnected", 1_200_000))
 
     def test_payments_arrive_once_and_an_expired_token_raises_an_alert(self) -> None:
         self.mock("hold", symbol="VWCE@101", quantity="10", entry="100")
@@ -241,6 +289,8 @@ class Rehearsal(ProgramTest):
         self.assertEqual({problem.split()[0] for call in report.calls for problem in call.problems}, {"ENTRY_MISSED"})
         client_ids = [order.client_id for order in facade.broker.orders]
         self.assertEqual(len(client_ids), len(set(client_ids)))
+        executed = [(order.product, order.time // DAY, order.quantity) for order in facade.broker.orders if order.status == "filled"]
+        self.assertEqual(len(executed), len(set(executed)))  # nor under a new id
 
 
 if __name__ == "__main__":
