@@ -130,11 +130,11 @@ TEST_CASE("A problem from a node of an earlier release gets the catalogue's acti
 TEST_CASE("The summary of an overdue exit warns against selling twice") {
   const Notice notice =
       writer_for(Role::operator_).task("EXIT_OVERDUE", "An exit is overdue.", remedy_for("EXIT_OVERDUE", "SPY"));
-  CHECK_THAT(notice.summary, Catch::Contains("never while an order is open"));
+  CHECK_THAT(notice.summary, ContainsSubstring("never while an order is open"));
 }
 
 TEST_CASE("The refusal of a name quotes it unchanged, and says what is allowed") {
   PlanClub club;
   const HttpReply reply = club.command(club.ada, R"({"message":"DepositFunds","investor":"mary fay","amount":"1"})");
-  CHECK_THAT(notice_in(reply).summary, Catch::Contains("'mary fay'") && Catch::Contains("without spaces"));
+  CHECK_THAT(notice_in(reply).summary, ContainsSubstring("'mary fay'") && ContainsSubstring("without spaces"));
 }

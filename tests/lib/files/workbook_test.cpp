@@ -60,11 +60,11 @@ TEST_CASE("A sheet gives its stored values, with each row on its own line") {
 TEST_CASE("A product reads its own sheet, and any other choice among several is refused") {
   TableOptions options = sheet_option("March,sheet=Bars");
   const auto text = [&] { return TextLines(open_table_bytes(sample_workbook("xlsxwriter"), options)).read_all(); };
-  CHECK_THROWS_WITH(text(), Catch::Contains("names both 'Bars' and 'March'"));
+  CHECK_THROWS_WITH(text(), ContainsSubstring("names both 'Bars' and 'March'"));
   options.product = "BARS";
   CHECK(text().find("2024-01-02 14:30:00") != std::string::npos);
   options.columns = "sheet=March";
-  CHECK_THROWS_WITH(text(), Catch::Contains("BARS has its own sheet"));
+  CHECK_THROWS_WITH(text(), ContainsSubstring("BARS has its own sheet"));
   options.columns.clear();
   CHECK(text().find("2024-01-02 14:30:00") != std::string::npos);
 }
@@ -82,7 +82,7 @@ TEST_CASE("With several sheets of data the reader asks which, and offers no hidd
   }
   CHECK(TableFile(sample_workbook("xlsxwriter"), bar_table, sheet_option("April")).written().at(2) == "Gross");
   CHECK_THROWS_WITH(TableFile(sample_workbook("xlsxwriter"), plain_table, sheet_option("May")),
-                    Catch::Contains("no sheet 'May'"));
+                    ContainsSubstring("no sheet 'May'"));
 }
 
 TEST_CASE("A cell's format marks a date or a currency, and a formula without a result is no number") {
