@@ -90,6 +90,8 @@ void RiskAuthority::evolve(State& state, const AccountConfigured& account) {
 
 // The peak is not raised here: on an ex-date, the mark still includes the dividend.
 void RiskAuthority::evolve(State& state, const CashAttributed& attributed) {
+  if (attributed.kind == FactKind::dividend && state.prices.live && counts_dividends_on_ex_dates(state.rules))
+    open_day(state, std::min(attributed.effective_at, attributed.at));
   Money sum;
   for (const CashRow& row : attributed.rows) {
     sum += row.amount();

@@ -38,12 +38,6 @@ void raise_peak_if_flat(RiskState& state) {
   if (!defers_equity_peak(state.rules) || state.totals.open == 0) raise_peak(state);
 }
 
-// The day's first known moment: losses of the day count from what the account was worth before it.
-void open_day(RiskState& state, Time at) {
-  const std::int64_t day = utc_day_number(at);
-  if (day > state.day && !state.prices.clock.checking) start_trading_day(state, day);
-}
-
 // Prices that are at most so much younger are those of the day's beginning.
 constexpr std::int64_t day_begin_within_ns = 60 * ns_per_s;
 

@@ -37,6 +37,11 @@ void start_trading_day(RiskState& state, std::int64_t day) {
   state.withdrawn_loss = {};
 }
 
+void open_day(RiskState& state, Time at) {
+  const std::int64_t day = utc_day_number(at);
+  if (day > state.day && !state.prices.clock.checking) start_trading_day(state, day);
+}
+
 // The clock was set back to `day`. The losses of the days that ended too early count towards it again.
 void reopen_trading_day(RiskState& state, std::int64_t day) {
   if (state.day <= day) return;

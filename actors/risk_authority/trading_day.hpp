@@ -11,6 +11,8 @@ namespace tally {
 
 // Starts `day`, with the current equity as its opening equity.
 void start_trading_day(RiskState& state, std::int64_t day);
+// Starts the day of `at`, unless it has started. Call this before the equity changes at that time.
+void open_day(RiskState& state, Time at);
 
 // Call this when the clock is set back to `day`. The losses of the days that ended too early count towards `day` again.
 void reopen_trading_day(RiskState& state, std::int64_t day);

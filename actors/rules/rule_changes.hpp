@@ -410,5 +410,7 @@ constexpr bool seals_sixth_layout(std::uint16_t rules) { return rules >= 11; }
 // After a restore, a payout that was made may overdraw its investor, a split follows the lost fills before it, and the fees that
 // the hold has delayed are charged at its end.
 constexpr bool completes_lost_bookings(std::uint16_t rules) { return rules >= 11; }
+// After an outage, a dividend is not part of its ex-date's opening equity, so the price's fall by it is no daily loss.
+constexpr bool counts_dividends_on_ex_dates(std::uint16_t rules) { return rules >= 11; }
 
 }  // namespace tally
