@@ -217,7 +217,7 @@ class AllocationBuilder {
     share.held = held;
     set_order_terms(share, lot, fixed);
     share.lots_min = std::max(share.lots_min, lots_min);
-    share.saves_for_order = fixed.purchase_min > Money{};
+    share.saves_for_order = lots_min > lot.lots_min;
   }
 
   const Investor::State& state_;

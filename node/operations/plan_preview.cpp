@@ -345,7 +345,7 @@ class PlanDryRun {
     if (is_resizing(after))
       note("Waits for an open order or a price, so the trades that depend on it are not shown", name);
     else if (refusal == Code::BELOW_MIN_LOT)
-      note(std::string("Too small for ") + (after.costs.purchase_min > Money{} ? "the minimum commission" : "one lot") +
+      note(std::string("Too small for one lot") + (after.costs.purchase_min > Money{} ? " or for the minimum commission" : "") +
                ", so the money stays cash in the subscription",
            name);
     else if (!refusal.empty())

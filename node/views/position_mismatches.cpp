@@ -72,7 +72,7 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   if (awaits_purchase(state))
     return set(pending, resize_obstacle(state), "its new money waits, because " + cause_of_rule(resize_obstacle(state)));
   if (is_purchase_too_small(state) && state.costs.purchase_min > Money{})
-    return set(pending, resize_refusal(state), "its new money waits until a purchase is worth the minimum commission");
+    return set(pending, resize_refusal(state), "its new money waits until it buys a lot and justifies the minimum commission");
   if (has_refused_purchase(state))
     return set(missed, resize_refusal(state), "its new money was not invested, because " + cause_of_rule(resize_refusal(state)));
   // A fee in kind ends every filled purchase, so it explains no missing position.

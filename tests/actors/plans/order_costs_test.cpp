@@ -98,6 +98,17 @@ TEST_CASE("A small deposit does not buy a less underweight fund only because its
   CHECK(account.part_in("F").position > before);
 }
 
+TEST_CASE("An expensive share does not hold back a deposit that justifies the minimum commission") {
+  ChargedAccount account(CostSource::broker_report);
+  account.submit(HeldAccount::share("DEAR"));
+  account.price("DEAR", "3000");
+  for (const char* product : {"F", "DEAR"})
+    account.submit(CommissionsReported{{{ProductId(product), Ratio{}, account.commission, Money::whole(300)}}, account.rig.now});
+  account.change({HeldAccount::holding("F", "0.4"), HeldAccount::holding("DEAR", "0.6")});
+  account.add("bob", 600);
+  CHECK(account.part_in("F").position > Quantity{});
+}
+
 TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
   ChargedAccount account(GENERATE(from_range(cost_sources)));
   account.add("bob", 3'000);
