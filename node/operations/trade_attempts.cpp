@@ -58,6 +58,9 @@ void TradeAttempts::fold(const Message& event, Time at) {
     subscriptions[paid->subscription].exit_continues = false;
   } else if (const auto* resized = std::get_if<ResizeEnded>(&event); resized && of(resized->subscription).reduces_only) {
     subscriptions[resized->subscription].exit_continues = false;
+  } else if (const auto* drift = std::get_if<DriftResolved>(&event);
+             drift && drift->subscription && drift->quantity != Quantity{}) {
+    subscriptions[*drift->subscription].exit_continues = false;
   } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
     limit_halt_stands = limit_halt_stands || halted_by_limit;

@@ -93,6 +93,11 @@ TEST_CASE("A retry keeps the time of the first attempt, and a new trade does not
   CHECK(attempt_at(5, -10, 0).exit_since.ns == 4);
   CHECK(attempt_at(6, 0, 10).entry_since.ns == 6);
   CHECK(attempt_at(7, -10, 0).exit_since.ns == 7);
+  DriftResolved sold_by_hand;
+  sold_by_hand.subscription.emplace();
+  sold_by_hand.quantity = Quantity::whole(-10);
+  attempts.fold(sold_by_hand, {});
+  CHECK(attempt_at(8, -10, 0).exit_since.ns == 8);
 }
 
 TEST_CASE("The retried exit of a reversal does not hide that a limit's halt has ended its entry") {
