@@ -68,6 +68,7 @@ class MockAdapter:
         with suppress(OSError):
             while True:
                 connection = Connection(listener.accept()[0], broker, self.features, log)
+                broker.accepts_adapters.wait()
                 threading.Thread(target=connection.read_requests, daemon=True).start()
 
 

@@ -79,6 +79,8 @@ class MockBroker:
         self.loses_next_cancel = ""  # the next cancel is "accepted" or stays "unanswered", and has no effect
         self.refuses_market_orders = False
         self.stop_remainder = ""  # the next stop fills in part, and is then "canceled" or stays "open"
+        self.accepts_adapters = threading.Event()  # while it is clear, a new adapter process gets no response
+        self.accepts_adapters.set()
         self._held_message_is_lost = False
         self._held_order_delay = self._held_order_lag = 0
 

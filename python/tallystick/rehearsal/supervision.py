@@ -107,6 +107,8 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
         return not arguments_of(pid)
 
     stack.while_settling = has_ended  # a slow restart outlasts the five seconds for which the status shows the problem
+    if name == "adapter":  # the status shows only the disconnection, which a restart can end between two updates
+        stack.broker.accepts_adapters.clear()
     switch(True)
     yield until - now()
     if now() >= until:  # otherwise the run's final fault-free period has cut the fault short
@@ -116,6 +118,9 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
             name != "broker" or stack.logins() > logins))
         # A worker updates the status, and on a slow machine the restart is faster.
         stack.wait(f"the status to show that the {name} did not respond", lambda: has_ended() and stack.last_alarm_at >= began)
-        stack.wait(f"the status to show that the {name} is back", lambda: "PROCESS_DOWN" not in problem_codes(stack))
+        stack.broker.accepts_adapters.set()
+        stack.wait(f"the status to show that the {name} is back",
+                   lambda: not problem_codes(stack) & {"PROCESS_DOWN", "BROKER_DISCONNECTED"})
+    stack.broker.accepts_adapters.set()
     stack.while_settling = None
     switch(False)
