@@ -431,6 +431,7 @@ void add_difference_tasks(const CashView& cash, TaskList& tasks) {
 }  // namespace
 
 std::optional<Time> start_of_balance_difference(const TreasuryState& treasury) {
+  if (treasury.proof.doubt && !treasury.proof.doubt->range.suspects.empty()) return std::nullopt;  // a returned transfer
   std::optional<Time> oldest;
   for (const auto& [number, drift] : treasury.drifts) {
     if (drift.kind == DriftKind::position || drift.origin.unexplained != drift.amount) return std::nullopt;
@@ -443,9 +444,9 @@ void await_late_payments(std::vector<HealthProblem>& tasks) {
   for (HealthProblem& task : tasks) {
     if (task.is_critical() || (task.code != Code::CASH_UNASSIGNED && task.code != Code::CASH_MISSING)) continue;
     task.severity = "info";
-    task.set_remedy(
-        "If it is a dividend, interest or a fee, book nothing, because the broker reports these late. If it is a transfer, "
-        "record or confirm it.");
+    task.set_remedy(phrase(
+        "If it is a dividend, interest or a fee, book nothing, because the broker reports these late. For anything else: {}",
+        task.remedy_phrase()));
   }
 }
 

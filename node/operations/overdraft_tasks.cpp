@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "actors/investor/investor.hpp"
 #include "actors/rules/capital.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
@@ -146,17 +147,24 @@ Money unfunded_purchases(ShardReading& reading, const TreasuryState& treasury, c
   return has_capped_debt ? -(cash + unallotted_cash(treasury, account) + account.payable) : Money{};
 }
 
-// A fill far above its quote overdraws the subscription itself. A large overdraft of the free cash has its own task.
+// A rebalance does not see such a debt.
+bool has_debt_outside_plan(ShardReading& reading, const TreasuryState& treasury, InvestorId investor) {
+  return std::ranges::any_of(reading.state<Investor>(investor.symbol()).holdings, [&](const auto& row) {
+    return !row.second.plan && row.second.stake.position > Quantity{} && treasury.book_of(row.first).cash < Money{};
+  });
+}
+
+// A fill far above its quote overdraws the subscription itself.
 void add_unfunded_purchase_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
   for (InvestorIndex index = 0; index < treasury.accounts.size(); ++index) {
     const InvestorAccount& books = treasury.accounts[index];
     const Money overdraft = unfunded_purchases(reading, treasury, books);
     if (overdraft < small_balance_limit(treasury.minimum_unit) || !is_large_overdraft(treasury, index, overdraft) ||
-        is_large_overdraft(treasury, index, -(unallotted_cash(treasury, books) + books.payable)))
+        tasks.has_warning(Code::CASH_OVERDRAWN, books.investor.text()))
       continue;
     Phrase remedy;
-    if (!plan_of(treasury, books.investor))
+    if (!plan_of(treasury, books.investor) || has_debt_outside_plan(reading, treasury, books.investor))
       remedy = phrase("Their next exit repays it. To repay it now, {}.", suggest(FLATTEN_INVESTOR, books.investor));
     else if (!tasks.is_full(Code::CASH_OVERDRAWN))  // a preview is slow
       remedy = plan_overdraft_remedy(reading, account, books.investor, now);
@@ -182,11 +190,11 @@ std::optional<HealthProblem> plan_overdraft_task(ShardReading& reading, Symbol a
 
 void add_overdraft_tasks(ShardReading& reading, Symbol account, Time now, TaskList& tasks) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  add_unfunded_purchase_tasks(reading, account, now, tasks);
   if (treasury.plans.steps == 0 && treasury.plans.followers.empty())
     add_overdraft_tasks_without_plans(treasury, reading.state<Transfers>(account), tasks);
   else
     add_plan_overdraft_tasks(reading, account, now, tasks);
+  add_unfunded_purchase_tasks(reading, account, now, tasks);
 }
 
 }  // namespace tally

@@ -1,6 +1,7 @@
 // The tasks of one status report, with a bounded number of rows for each code.
 #pragma once
 
+#include <algorithm>
 #include <map>
 
 #include "node/core/alert_causes.hpp"
@@ -23,6 +24,12 @@ class TaskList {
   bool is_full(Code code) const {
     const auto found = codes_.find(std::string(text_of(code)));
     return found != codes_.end() && found->second.first >= rows_per_code_max;
+  }
+
+  bool has_warning(Code code, std::string_view subject) const {
+    return std::ranges::any_of(tasks_, [&](const HealthProblem& task) {
+      return task.code == code && task.subject == subject && task.severity != "info";
+    });
   }
 
   void append_to(std::vector<HealthProblem>& tasks) const {

@@ -150,6 +150,21 @@ class Node(IbkrTest):
         self.tally("investor", "rebalance", "me", "--yes")
         self.eventually(lambda: len(self.orders()) > 2 and not self.tasks())
 
+    def test_a_rebalance_is_no_remedy_for_an_overdraft_outside_the_plan(self) -> None:
+        self.mock("quotes", availability="DpB")
+        self.init()
+        self.start_node("data")
+        self.eventually(lambda: [order[2] for order in self.orders()] == ["filled"] * 2)
+        self.mock("credit", currency="EUR", amount="50000")
+        self.tally("investor", "deposit", "me", "50000", "--keep-cash")
+        self.await_clean_books()
+        self.eventually(lambda: not self.read("transfer", "list"))
+        self.tally(*"subscription add own --investor me --source desk --product VWCE --capital 50000 --risk 1 --leverage 1".split())
+        self.mock("fills_at", price="130")
+        self.tally(*"signal send --source desk --product VWCE --direction long --stop 1".split())
+        self.eventually(lambda: self.tasks() == [("CASH_OVERDRAWN", "warning")])
+        self.assertIn("Their next exit repays it", self.run_tally("status").stdout)
+
     def test_a_payment_that_the_statement_lacks_so_far_is_no_warning(self) -> None:
         self.init()
         self.start_node("data")
@@ -161,6 +176,18 @@ class Node(IbkrTest):
             self.assertIn("book nothing", self.tally("status"))
         self.mock("credit", currency="EUR", amount="-30000")
         self.eventually(lambda: self.run_tally("reconcile") and self.tasks() == [("CASH_MISSING", "critical")])
+
+    def test_a_returned_deposit_is_not_taken_for_a_late_fee(self) -> None:
+        self.init()
+        self.start_node("data")
+        self.eventually(lambda: [order[2] for order in self.orders()] == ["filled"] * 2)
+        self.mock("credit", currency="EUR", amount="50")
+        self.tally("investor", "deposit", "me", "50")
+        self.await_clean_books()
+        self.eventually(lambda: not self.read("transfer", "list"))
+        self.mock("credit", currency="EUR", amount="-50")
+        self.eventually(lambda: self.run_tally("reconcile") and self.tasks() == [("CASH_MISSING", "warning")])
+        self.assertIn("the bank has returned it", self.run_tally("status").stdout)
 
     def test_a_node_that_starts_without_a_login_names_the_address(self) -> None:
         self.init()
