@@ -6,6 +6,7 @@
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "actors/treasury/valuation.hpp"
 
 namespace tally {
 namespace {
