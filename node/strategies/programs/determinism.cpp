@@ -1,6 +1,7 @@
 // Checks that a strategy program is deterministic, by running it several times in ways that must not change its signals.
 #include "node/strategies/programs/determinism.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <random>
 
