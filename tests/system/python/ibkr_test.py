@@ -159,7 +159,8 @@ class Node(IbkrTest):
         self.tally("investor", "deposit", "me", "50000", "--keep-cash")
         self.await_clean_books()
         self.eventually(lambda: not self.read("transfer", "list"))
-        self.tally(*"subscription add own --investor me --source desk --product VWCE --capital 50000 --risk 1 --leverage 1".split())
+        self.tally(*"subscription add own --investor me --source desk --product VWCE".split(),
+                   "--capital=50000", "--risk=1", "--leverage=1")
         self.mock("fills_at", price="130")
         self.tally(*"signal send --source desk --product VWCE --direction long --stop 1".split())
         self.eventually(lambda: self.tasks() == [("CASH_OVERDRAWN", "warning")])
@@ -316,7 +317,8 @@ class Rehearsal(ProgramTest):
         self.assertEqual({problem.split()[0] for call in report.calls for problem in call.problems}, {"ENTRY_MISSED"})
         client_ids = [order.client_id for order in facade.broker.orders]
         self.assertEqual(len(client_ids), len(set(client_ids)))
-        executed = [(order.product, order.time // DAY, order.quantity) for order in facade.broker.orders if order.status == "filled"]
+        executed = [(order.product, order.time // DAY, order.quantity)
+                    for order in facade.broker.orders if order.status == "filled"]
         self.assertEqual(len(executed), len(set(executed)))  # nor under a new id
 
 
