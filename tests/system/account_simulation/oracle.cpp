@@ -253,7 +253,7 @@ void Oracle::on_fractions(const PositionsConverted& converted, Time at) {
 
 void Oracle::on_correction(const FillCorrected& corrected, Time at) {
   constexpr std::string_view invariant = "a correction applies to the fill's own rows";
-  if (corrected.rows.empty()) return;  // the fill was never allocated, and becomes a drift
+  if (corrected.rows.empty()) return void(unallocated_fills_.erase(corrected.execution));  // it becomes a drift
   const auto found = fills_.find(corrected.execution);
   const auto command = corrections_.find(corrected.key);
   if (found == fills_.end() || command == corrections_.end() || found->second.allocations.size() != corrected.rows.size())

@@ -327,3 +327,9 @@ TEST_CASE("A drift that shrinks without a price holds back the value of its chan
 TEST_CASE("A reversal's exit does not become an entry after a stop has closed the position") {
   check_seeds(distant_stops_kind, {1430022});
 }
+
+TEST_CASE("Missing cash stays held back in full if an average price moves it by less than a cent") {
+  check_seeds(faults_kind, {1440026});
+}
+
+TEST_CASE("A fill that has become a drift does not count for the drawdown") { check_seeds(distant_stops_kind, {1440317}); }

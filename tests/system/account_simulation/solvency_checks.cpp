@@ -151,7 +151,8 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
     if (drift.kind == DriftKind::cash && drift.currency.empty()) gap += drift.amount - drift.origin->unexplained;
     if (drift.kind == DriftKind::position) gap += drift.origin->cash.value_or(Money{});
   }
-  suspense_max_ = std::max(gap, completed->cash ? Money{} : suspense_max_);
+  const bool is_new_difference = completed->cash && suspense_max_ - gap >= one_cent;  // a smaller change opens no new break
+  suspense_max_ = std::max(gap, is_new_difference ? Money{} : suspense_max_);
 }
 
 Money SolvencyChecks::cost_max(const DriftDetected& drift) const {
