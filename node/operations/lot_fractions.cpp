@@ -19,6 +19,7 @@ struct LotFractions {
   Money value;
   bool has_other_holders = true;  // in each of the products
   bool has_whole_lots = false;
+  bool has_shorts = false;
 };
 
 // Dust is left out, such as the rest of a coin after its fee.
@@ -37,6 +38,7 @@ LotFractions lot_fractions_of(const TreasuryState& treasury, InvestorIndex inves
     if (value < dust) continue;
     fractions.names.push_back(phrase("{} {}", fraction, book.product));
     fractions.value += value;
+    fractions.has_shorts = fractions.has_shorts || fraction < Quantity{};
     fractions.has_other_holders = fractions.has_other_holders && market.open > 1;
   }
   return fractions;
@@ -49,6 +51,11 @@ std::string lot_fraction_notice(const TreasuryState& treasury, InvestorId invest
   if (index == treasury.account_index.end() || !settles_fractions(treasury.rules)) return "";
   const LotFractions fractions = lot_fractions_of(treasury, index->second);
   if (fractions.names.empty() || (amount && *amount <= equity_of(treasury, index->second) - fractions.value)) return "";
+  if (fractions.has_shorts)
+    return fmt::format(
+        "The broker cannot trade {0} of {1}. A closing settles these fractions with the other holders at the current price, "
+        "without a cost. This may sell some of their own fractions",
+        first_names(fractions.names).terminal, investor.text());
   return fmt::format(
       "The broker cannot sell {0} of {1}. The other holders buy these fractions at the current price, without a cost. If they "
       "lack the cash, their own fractions are sold with them, and {1} bears the cost",
@@ -62,15 +69,16 @@ void add_incomplete_payouts(const TreasuryState& treasury, std::vector<HealthPro
     const LotFractions fractions = lot_fractions_of(treasury, treasury.account_index.at(investor));
     if (fractions.names.empty() || fractions.has_whole_lots) continue;  // a cancelled closing has its own task
     const Phrase assignment = "assign that trade" + in_terminal(" as `tally status` then describes");
+    const std::string_view trade = fractions.has_shorts ? "close" : "sell";
     problems.push_back(problem_of(
         Code::PAYOUT_INCOMPLETE,
         phrase("{} is closed, but still holds {}, worth {}.", investor, first_names(fractions.names),
                task_amount(treasury, fractions.value)),
         std::string(investor.text()),
-        fractions.has_other_holders
-            ? phrase("While the market is open, {}. If a fraction remains, sell it at the broker, and {}.",
-                     suggest(ActionKind::CLOSE_INVESTOR, investor), assignment)
-            : phrase("Sell the fraction at the broker. Then {}, and {}.", suggest(ActionKind::RECONCILE), assignment)));
+        fractions.has_other_holders ? phrase("While the market is open, {}. If a fraction remains, {} it at the broker, and {}.",
+                                             suggest(ActionKind::CLOSE_INVESTOR, investor), trade, assignment)
+                                    : phrase("First {} the fraction at the broker. Then {}, and {}.", trade,
+                                             suggest(ActionKind::RECONCILE), assignment)));
   }
 }
 

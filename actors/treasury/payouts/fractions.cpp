@@ -29,14 +29,15 @@ class FractionSale {
   FractionSale(const TreasuryState& state, const FactHolder& seller)
       : state_(state), seller_(seller), market_(state.markets.at(state.book_of(seller.subscription).product)) {
     for (const FactHolder& holder : present_holders(state, market_.terms.product))
-      if (holder.subscription != seller.subscription && sign(holder.position) == sign(seller.position)) others_.push_back(holder);
+      if (holder.subscription != seller.subscription)
+        (sign(holder.position) == sign(seller.position) ? others_ : opposite_).push_back(holder);
   }
 
   // Empty if the fraction cannot be settled.
   FractionChanges changes(bool may_sell_others) const {
-    FractionChanges found = complete_lot([&](const FactHolder& other) { return is_seller(other); });
+    FractionChanges found = take_fractions([&](const FactHolder& other) { return is_seller(other); });
     if (found.empty()) found = cross();
-    if (found.empty() && may_sell_others) found = complete_lot([&](const FactHolder& other) { return !is_buying(other); });
+    if (found.empty() && may_sell_others) found = take_fractions([&](const FactHolder& other) { return !is_buying(other); });
     return found;
   }
 
@@ -76,14 +77,20 @@ class FractionSale {
     return book.cash - book.payable + (may_use_free ? std::max(free, Money{}) : Money{});
   }
 
-  FractionChanges complete_lot(const auto& may_give) const {
+  // Fractions on the opposite side cancel the seller's without an order. Those on the same side complete a lot.
+  FractionChanges take_fractions(const auto& may_give) const {
+    FractionChanges netted = collect(abs(seller_.position), opposite_, may_give);
+    if (!netted.empty()) return netted;
     if (current_lot_terms(state_, market_.terms.product).lots_min > 1) return {};  // one lot could not be sold either
+    return collect(market_.terms.lot - abs(seller_.position), others_, may_give);
+  }
+
+  FractionChanges collect(Quantity missing, const std::vector<FactHolder>& holders, const auto& may_give) const {
     FractionChanges changes;
-    Quantity missing = market_.terms.lot - abs(seller_.position);
-    for (const FactHolder& other : others_) {
+    for (const FactHolder& other : holders) {
       const Quantity taken = std::min(beyond_whole_lots(market_, other.position), missing);
       if (taken <= Quantity{} || !may_give(other)) continue;
-      changes.push_back({other, seller_.position > Quantity{} ? -taken : taken});
+      changes.push_back({other, other.position > Quantity{} ? -taken : taken});
       missing -= taken;
     }
     return missing == Quantity{} ? changes : FractionChanges{};
@@ -115,6 +122,7 @@ class FractionSale {
   const HeldMarket& market_;
   const InvestorAmounts reserved_ = reserved_deposits(state_.plans);
   std::vector<FactHolder> others_;  // on the seller's side
+  std::vector<FactHolder> opposite_;
 };
 
 // Returns the market value that has become cash or a whole lot.
@@ -181,7 +189,8 @@ void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& p
   for (const SubscriptionId subscription : account.subscriptions) {
     const SubscriptionBook& book = state.book_of(subscription);
     if (!closes && can_be_sold(state, book)) return;
-    if (holds_unsellable_position(state, book)) sellers.push_back(subscription);
+    const bool raises_cash = stake_of(state, book).position > Quantity{};
+    if (holds_unsellable_position(state, book) && (closes || raises_cash)) sellers.push_back(subscription);
   }
   const bool is_operators = !is_supplementary_payout(request.key) && (closes || request.key != account.own_withdrawal);
   Money missing = request.amount - payable_to_leaver(state, state.account_index.at(request.investor), {}), settled;

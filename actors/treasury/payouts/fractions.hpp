@@ -5,6 +5,8 @@
 // 2. The other holders buy it, if they have the cash.
 // 3. The seller takes the other holders' fractions, and sells the whole lot. This needs an operator's command.
 //
+// A strategy's reversal can make a fraction short, so steps 1 and 3 first try to net fractions on opposite sides.
+//
 // Invariants
 // - Fractions move at the mark and without a cost, so nobody's equity changes. The seller bears the cost of the order.
 // - The account's position and cash at the broker do not change.

@@ -131,3 +131,16 @@ TEST_CASE_METHOD(ClubAccount, "A leaver's late dividend sells nobody's fraction"
   CHECK(paid() == "1.8");
   CHECK(shares("dee") == "11.3");
 }
+
+TEST_CASE_METHOD(ClubAccount, "A leaver's short fraction is netted against long fractions, without an order") {
+  import_club({{"dee", "C", "11.1"}, {"eve", "C", "5.2"}, {"cy", "C", "-0.3", 100}});
+  const std::size_t orders_before = orders();
+  REQUIRE(run(CloseInvestor{key(), ada, cy}) == "");
+  CHECK(paid() == "70");
+  CHECK(shares("cy") == "0");
+  CHECK(shares("dee") == "11");
+  CHECK(shares("eve") == "5");
+  CHECK(equity("dee") == Money::whole(1'110));
+  CHECK(equity("eve") == Money::whole(520));
+  CHECK(orders() == orders_before);
+}

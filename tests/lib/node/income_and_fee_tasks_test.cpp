@@ -94,6 +94,16 @@ TEST_CASE("A trace names income and fees as the causes of their trades") {
   CHECK(cause() == "caused by reinvested income");
 }
 
+TEST_CASE("A closed investor with a short fraction is not told to sell it") {
+  WatchedSavings account;
+  const InvestorId cy("cy");
+  account.import_club({{"cy", "C", "-0.5", 100}});
+  CHECK(lot_fraction_notice(account.treasury(), cy).starts_with("The broker cannot trade -0.5 C of cy"));
+  account.run(CloseInvestor{account.key(), account.ada, cy});
+  REQUIRE(account.status() == "PAYOUT_INCOMPLETE cy;");
+  CHECK(account.rows().front().remedy.starts_with("First close the fraction at the broker."));
+}
+
 TEST_CASE("A closed investor's fraction that nobody can take is a problem") {
   WatchedSavings account;
   const InvestorId cy("cy");
