@@ -233,7 +233,8 @@ BOOST_DESCRIBE_STRUCT(OpeningLot, (), (quantity, cost, opened_at))
 // Positions change without a trade. In a split, every remembered price of the product becomes price x old / new, and the event
 // has a row for each of the product's subscriptions, flat ones included.
 struct PositionsConverted {
-  static constexpr About about{235, 3, Layer::ledger, "pnl.fact", "sequence", 16, Speaker::shard, 8, {{{6, 16}, {7, 18}}}};
+  static constexpr About about{
+      235, 4, Layer::ledger, "pnl.fact", "sequence", 16, Speaker::shard, 11, {{{6, 16}, {7, 18}, {8, 19}}}};
   std::uint64_t sequence = 0;
   std::uint64_t fact = 0;
   FactKind kind = FactKind::split;
@@ -256,10 +257,11 @@ struct PositionsConverted {
   std::vector<OpeningLot> lots{};  // only for an opening balance, whose single row pays their market value. `fact` is then 0
   // An imported lot whose cost is corrected. The row changes nothing, and `lots` has the negated old lot and the new one.
   Boxed<ExecutionId> corrected_lot{};
+  bool ends_dust = false;  // a fraction of a lot that this split has made a whole lot can be sold again
 };
 BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
                       (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
-                       effective_at, broker_cash, rows, at, mark, reversal, lots, corrected_lot))
+                       effective_at, broker_cash, rows, at, mark, reversal, lots, corrected_lot, ends_dust))
 
 struct SettledRow {
   InvestorId investor;

@@ -69,6 +69,19 @@ ExecutionId delivery_booking(const LotDelivery& delivery) {
   return ExecutionId(std::string(delivery_prefix) + std::to_string(delivery.sequence));
 }
 
+bool completes_lot(const State& state, const PositionsConverted& event, const ConvertedRow& row) {
+  return event.ends_dust && row.before != Quantity{} && !closable(state, row.before) && closable(state, row.after);
+}
+
+// Dust stays dust, unless it has become a whole lot. A waiting entry would mistake that lot for its own, and its fill ends the
+// dust.
+void convert_position(State& state, const PositionsConverted& event, const ConvertedRow& row) {
+  const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none;
+  if (state.dust == state.position && state.dust != Quantity{})
+    state.dust = completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
+  state.position = row.after;
+}
+
 // Undoes a corporate action. A restored position in the direction of the latest signal gets that signal's stop ratio again.
 void reverse_conversion(State& state, const PositionsConverted& event, const ConvertedRow& own_row) {
   const int side = sign(held(state));
@@ -79,8 +92,7 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
   if (fill.quantity != Quantity{} && !kept.empty() && kept.back().booking.text().starts_with(delivery_prefix))
     fill.execution = kept.back().booking;
   pnl_total_for(state, event) += restore_lots(state, state.lots, fill);
-  if (state.dust == state.position && state.dust != Quantity{}) state.dust = own_row.after;
-  state.position = own_row.after;
+  convert_position(state, event, own_row);
   const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
   note_position(state, side, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
   state.buffer += add_cash(state, event.currency, own_row.cash, own_row.residual);
@@ -89,9 +101,15 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
 
 // Closes a position that remains after its exit. This happens if the exit traded in pre-split shares before the split was booked,
 // or if a reversed booking restores the position.
-void close_leftover_position(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
+void close_leftover_position(const PositionsConverted& event, const State& state, const Moment& moment, Outlet& out) {
   if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
     return;
+  // Nothing has failed if the exit left only a fraction. Its sale waits, so that a reconciliation can detect a mistyped split
+  // first.
+  const auto own_row = std::ranges::find(event.rows, SubscriptionId(moment.self), &ConvertedRow::subscription);
+  if (own_row != event.rows.end() && completes_lot(state, event, *own_row))
+    return defer_exit(state, Code::PRODUCT_CONVERTED, moment.now + Subscription::flat_retry_max_ns, moment, out);
+  const std::string cause = event.reversal ? "a reversal" : "a stock split";
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
                      moment.now});
@@ -149,11 +167,10 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   const LotConversion conversion = convert_lots(state.lots, event, own_row, state.multiplier);
   const Money proceeds = own_row.receiver.empty() ? own_row.cash + own_row.residual + own_row.fee - conversion.realized : Money{};
   keep_lots(state, fact_execution(event.fact), std::move(before), state.lots, proceeds, state.multiplier);
-  if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : own_row.after;
+  wishes::convert_position(state, event, own_row);
   if (event.kind == FactKind::cash_in_lieu && wishes::closable(state, own_row.after)) state.dust = {};  // pooled fractions
-  state.position = own_row.after;
   // A completed lot that follows the signal needs that signal's stop.
-  const bool follows_signal = event.kind == FactKind::cash_in_lieu && state.terms.active && state.heard &&
+  const bool follows_signal = (event.kind == FactKind::cash_in_lieu || event.ends_dust) && state.terms.active && state.heard &&
                               sign(state.position) == state.heard->direction.value;
   wishes::note_position(state, side, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
   if (!own_row.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, own_row, conversion));
@@ -209,8 +226,7 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
 
 void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
   const bool may_leave_position = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
-  if (may_leave_position && event.product == state.product)
-    wishes::close_leftover_position(event.reversal ? "a reversal" : "a stock split", state, moment, out);
+  if (may_leave_position && event.product == state.product) wishes::close_leftover_position(event, state, moment, out);
   if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::resume_loss_limit_payout(state, moment, out);

@@ -91,6 +91,7 @@ void emit_position_reversal(const TreasuryState& state, std::uint64_t number, Tr
     event.mark = (has_newer_price ? market.price : mark.price).value_or(Price{});
     event.price = is_settlement(fact.kind) ? fact.price.value_or(Price{}) : event.mark;
     event.reversal = true;
+    event.ends_dust = fact.kind == FactKind::split && settles_fractions(state.rules);
     for (const auto& [holder_key, row] : booking.rows) {
       if (row.product != product || (state.book_of(holder_key.second).product != product && row.amount == Money{})) continue;
       const Quantity position = market.holders.at(holder_key.second).position;

@@ -9,6 +9,48 @@ namespace {
 
 const Price hundred = Price::whole(100);
 
+template <class Event>
+bool has_event(const std::vector<Message>& messages) {
+  return std::ranges::any_of(messages, [](const Message& message) { return std::holds_alternative<Event>(message); });
+}
+
+// The venue has refused the exit of Ada's whole position as too small.
+struct RefusedExit {
+  World world;
+  std::vector<Message> after_refusal;
+
+  RefusedExit() {
+    world.deposit("ada", Money::whole(1'000), "d1");
+    world.add("ada-1", "ada", Money::whole(1'000));
+    const IntentCreated entry_intent = one<IntentCreated>(enter("k1"));
+    FillSplit fill;
+    fill.batch = {product, BatchKind::shared, 1};
+    fill.execution = ExecutionId("x1");
+    fill.price = hundred;
+    fill.quantity = entry_intent.open;
+    fill.rows = {world.row_of(entry_intent, entry_intent.open, hundred, {})};
+    world.submit({fill});
+    const IntentCreated exit_intent = one<IntentCreated>(world.signal(0, "k2", hundred));
+    after_refusal = world.submit({IntentsReturned{
+        {product, BatchKind::shared, 2}, RuleId("NOTIONAL_BELOW_MINIMUM"), "", {{exit_intent.intent, exit_intent.close}}, 2}});
+  }
+  const Subscription::State& ada() { return world.subscription("ada-1"); }
+  std::vector<Message> enter(const char* key, std::optional<EntryWindow> window = {}) {
+    const SendSignal signal{IdempotencyKey(key), source, product, Direction{1}, Ratio::parse("0.5"), false, window};
+    return world.submit({MarkCaptured{product, hundred, "sim", world.now, {}}, signal});
+  }
+  std::vector<Message> split(std::int64_t new_shares, std::int64_t old_shares, bool ends_dust = true) {
+    PositionsConverted event;
+    event.product = product;
+    event.new_shares = new_shares;
+    event.old_shares = old_shares;
+    const Quantity after = Quantity::from_units(ada().position.units() * new_shares / old_shares);
+    event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
+    event.ends_dust = ends_dust;
+    return world.submit({event});
+  }
+};
+
 }  // namespace
 
 TEST_CASE("Dust stays with its subscription, and the next signal enters as if flat") {
@@ -55,22 +97,32 @@ TEST_CASE("Dust stays with its subscription, and the next signal enters as if fl
   CHECK(second_entry.open > Quantity{});
 }
 
-TEST_CASE("A remainder below the venue's minimum notional is dust too") {
-  World world;
-  world.deposit("ada", Money::whole(1'000), "d1");
-  world.add("ada-1", "ada", Money::whole(1'000));
-  const IntentCreated entry_intent = one<IntentCreated>(world.signal(1, "k1", hundred, Ratio::parse("0.5")));
-  FillSplit split;
-  split.batch = {product, BatchKind::shared, 1};
-  split.execution = ExecutionId("x1");
-  split.price = hundred;
-  split.quantity = entry_intent.open;
-  split.rows = {world.row_of(entry_intent, entry_intent.open, hundred, {})};
-  world.submit({split});
-  const IntentCreated exit_intent = one<IntentCreated>(world.signal(0, "k2", hundred));
-  const auto after = world.submit({IntentsReturned{
-      {product, BatchKind::shared, 2}, RuleId("NOTIONAL_BELOW_MINIMUM"), "", {{exit_intent.intent, exit_intent.close}}, 2}});
-  CHECK(held(world.subscription("ada-1")) == Quantity{});
-  CHECK(std::ranges::none_of(after, [](const Message& emitted) { return std::holds_alternative<DeadlineSet>(emitted); }));
-  CHECK(one<IntentCreated>(world.signal(1, "k3", hundred, Ratio::parse("0.5"))).close == Quantity{});
+TEST_CASE_METHOD(RefusedExit, "A remainder below the venue's minimum notional is dust too") {
+  CHECK(held(ada()) == Quantity{});
+  CHECK_FALSE(has_event<DeadlineSet>(after_refusal));
+  CHECK(one<IntentCreated>(enter("k3")).close == Quantity{});
+}
+
+TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold a minute later, except under earlier rules") {
+  const bool ends_dust = GENERATE(false, true);
+  CHECK_FALSE(has_event<EntryDeferred>(split(2, 1, ends_dust)));  // its value is still below the minimum
+  CHECK_FALSE(has_event<EntryDeferred>(split(1, 10'000, ends_dust)));
+  REQUIRE(ada().position < ada().lot);
+  const std::vector<Message> emitted = split(10'000, 1, ends_dust);
+  CHECK_FALSE(has_event<AlertTriggered>(emitted));
+  CHECK((held(ada()) != Quantity{}) == ends_dust);
+  REQUIRE(has_event<EntryDeferred>(emitted) == ends_dust);
+  if (ends_dust) CHECK(one<EntryDeferred>(emitted).retry_at >= one<EntryDeferred>(emitted).at + 60 * ns_per_s);
+}
+
+TEST_CASE_METHOD(RefusedExit,
+                 "A lot that a split completes takes the signal's stop ratio, and does not replace a waiting entry") {
+  split(1, 10'000);
+  const IntentCreated entry_intent = one<IntentCreated>(enter("k3", EntryWindow{world.now, world.now + ns_per_day}));
+  const bool waits = GENERATE(false, true);
+  world.give_back(entry_intent.intent, waits ? "MARKET_CLOSED" : "ORDER_REJECTED");
+  REQUIRE(ada().pending.has_value() == waits);
+  split(10'000, 1);
+  CHECK((held(ada()) == Quantity{}) == waits);
+  if (!waits) CHECK(ada().stop_loss_ratio == Ratio::parse("0.5"));
 }

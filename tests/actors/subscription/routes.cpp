@@ -46,6 +46,9 @@ void shares_to_subscriptions(const BufferAdjusted& e, Keys& out) {
 void to_assigned(const DriftResolved& e, Keys& out) {
   if (e.subscription) out(*e.subscription);
 }
+void to_converted(const PositionsConverted& e, Keys& out) {
+  for (std::uint32_t i = 0; i < e.rows.size(); ++i) out(e.rows[i].subscription, i);
+}
 void to_flattened(const FlattenPositions& e, Keys& out) {
   for (std::uint32_t i = 0; i < e.subscriptions.size(); ++i) out(e.subscriptions[i], i);
 }
@@ -79,7 +82,7 @@ using Routes = route_list<
     decides<DeadlineReached, Subscription, to_target>, decides<FlattenPositions, Subscription, to_flattened>,
     decides<PriceReached, Subscription, to_watching_subscription>, decides<PayoutRequested, Treasury, of_account>,
     decides<PayoutCleared, Investor, of_investor>, decides<PayoutHeld, Investor, of_investor>,
-    folds<WithdrawalSettled, Treasury, of_account>>;
+    folds<WithdrawalSettled, Treasury, of_account>, decides<PositionsConverted, Subscription, to_converted>>;
 struct WorldTopology : Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes> {};
 
 // Reuses the account program's cells (type-erased entity wrappers). ProgramOf would instantiate them again.

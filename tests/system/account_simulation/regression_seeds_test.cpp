@@ -333,3 +333,9 @@ TEST_CASE("Missing cash stays held back in full if an average price moves it by 
 }
 
 TEST_CASE("A fill that has become a drift does not count for the drawdown") { check_seeds(distant_stops_kind, {1440317}); }
+
+TEST_CASE("A closing settles a fraction that a reversal has made short") {
+  check_seeds(savings_kind, {1440084, 1440233, 1440289});
+}
+
+TEST_CASE("A fraction that a split makes a whole lot is sold") { check_seeds(savings_kind, {1440286, 1440306}); }
