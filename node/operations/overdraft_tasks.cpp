@@ -129,6 +129,10 @@ void add_plan_overdraft_tasks(ShardReading& reading, Symbol account, Time now, T
     }
 }
 
+bool may_borrow(const SubscriptionBook& book, const Stake& stake) {
+  return book.leverage_max > Ratio::whole(1) || stake.margin || (stake.foreign && !book.auto_convert);
+}
+
 // The cash that the investor lacks for their unleveraged long positions at a broker, where the cash cap should prevent a loan.
 // Announced income counts as cash, and accrued fees do not count yet.
 Money unfunded_purchases(ShardReading& reading, const TreasuryState& treasury, const InvestorAccount& account) {
@@ -137,8 +141,7 @@ Money unfunded_purchases(ShardReading& reading, const TreasuryState& treasury, c
   for (const SubscriptionId id : account.subscriptions) {
     const SubscriptionBook& book = treasury.book_of(id);
     const Stake stake = stake_of(treasury, book);
-    const bool may_borrow = book.leverage_max > Ratio::whole(1) || stake.margin || (stake.foreign && !book.auto_convert);
-    if (may_borrow || stake.position < Quantity{}) continue;
+    if (may_borrow(book, stake) || stake.position < Quantity{}) continue;
     const Money own = equity(stake, Price{}) + stake.payable;
     cash += own;
     has_capped_debt = has_capped_debt || (own < Money{} && stake.position > Quantity{} &&
@@ -150,7 +153,9 @@ Money unfunded_purchases(ShardReading& reading, const TreasuryState& treasury, c
 // A rebalance does not see such a debt.
 bool has_debt_outside_plan(ShardReading& reading, const TreasuryState& treasury, InvestorId investor) {
   return std::ranges::any_of(reading.state<Investor>(investor.symbol()).holdings, [&](const auto& row) {
-    return !row.second.plan && row.second.stake.position > Quantity{} && treasury.book_of(row.first).cash < Money{};
+    const SubscriptionBook& book = treasury.book_of(row.first);
+    return !row.second.plan && row.second.stake.position > Quantity{} && !may_borrow(book, stake_of(treasury, book)) &&
+           -book.cash >= small_balance_limit(treasury.minimum_unit);
   });
 }
 
