@@ -58,7 +58,10 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Facade:
-    """`routes` maps a pattern of the request line to a method's name, and `errors` maps a BrokerError's kind to a response."""
+    """`routes` maps a pattern of the request line to a method's name, and `errors` maps a BrokerError's kind to a response.
+
+    Any other kind is a rejection.
+    """
 
     keys = {"keyId": "mockKeyId", "apiKey": "mockApiKey", "secret": "mockSecret"}
 
@@ -95,7 +98,7 @@ class Facade:
             except BrokerError as error:
                 response = None
                 if error.kind != "lost":
-                    status, code, text = self.errors[error.kind]
+                    status, code, text = self.errors.get(error.kind, self.errors["rejected"])
                     response = status, json.dumps({"code": code, self.error_field: text or str(error)})
             with self.log.open("a") as log:
                 print(to_iso(self.now), request, params, "->", str(response)[:1000], file=log)

@@ -35,7 +35,7 @@ class IbkrFacade(Facade):
     keys = {"flexToken": "mockToken", "flexQuery": "mockQuery"}
     rules = BrokerRules(queues_while_closed=True, late_orders="", allows_short=False, has_grace_time=True, requests_per_minute=0)
     error_field = "error"
-    errors = {"rate_limited": (429, 0, None), "outage": (503, 0, None), "rejected": (200, 0, None), "halted": (200, 0, None),
+    errors = {"rate_limited": (429, 0, None), "outage": (503, 0, None), "rejected": (200, 0, None),
               "not_found": (503, 0, None), "no_session": (400, 0, "Bad Request: no bridge")}
     routes = {"POST .*/tickle": "tickle", "POST .*/ssodh/init": "start_session", "GET .*/iserver/accounts": "accounts",
               "GET .*/portfolio/accounts": "portfolio", "GET .*/ledger": "ledger", "GET .*/positions": "positions",
