@@ -249,13 +249,7 @@ TEST_CASE("Plans invest each deposit once and lose no exit, in random histories 
 
 TEST_CASE("Minimum commissions break no invariant of plans, in random histories at an unreliable broker", "[histories]") {
   SeedRange range = seeds_from_environment(seeds_by_default / 20);
-  range.scenario = [](std::uint64_t seed) {
-    Scenario scenario = plan_scenario_of(seed);
-    const auto report = std::ranges::find(generators(), std::string_view("report a commission"), &Generator::name);
-    for (std::size_t i = 10; i < scenario.steps.size(); i += 10)
-      scenario.steps[i].generator = static_cast<std::size_t>(report - generators().begin());
-    return scenario;
-  };
+  range.scenario = commission_scenario_of;
   run_with_coverage(range, "Minimum commissions*", 1,
                     [](const CheckReached& check_reached, std::uint64_t) { check_reached({"CommissionsReported"}, 1); });
 }

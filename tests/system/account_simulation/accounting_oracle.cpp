@@ -30,8 +30,10 @@ Bounds<Money> dollar_bounds(Bounds<Money> euros, const PriceBounds& prices) {
 
 // ---- values
 
+// Rounded down, so that a debt is never understated.
 Money AccountingOracle::in_dollars(Money euros) const {
-  return fraction_of(euros, marks_.at(euro_pair).first.units(), Price::whole(1).units());
+  const Int128 scaled = euros.units() * marks_.at(euro_pair).first.units(), one = Price::whole(1).units();
+  return Money::from_units(scaled / one - (scaled % one < 0 ? 1 : 0));
 }
 
 Money AccountingOracle::equity(const Holding& holding) const {

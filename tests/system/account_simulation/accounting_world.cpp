@@ -327,11 +327,7 @@ void AccountingWorld::check_event(const Message& event) {
       violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
   }
   if (const auto* add = std::get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
-  if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split)
-    for (const ConvertedRow& row : split->rows)
-      if (abs(row.before) < accounting_universe().definition(split->product).lot) split_dust_.insert(row.subscription);
-  if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->open != Quantity{})
-    split_dust_.erase(intent->intent.subscription);
+  track_dust(event);
   if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && !converted->into.empty())
     prices_outdated_ = true;
   if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
@@ -402,12 +398,27 @@ void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
   violate("a large withdrawal needs a second operator", transfer.investor, "was paid", -transfer.amount);
 }
 
+// Dust that becomes a lot was not entered. If other holders' fractions have completed the lot, its sale must follow at once.
+void AccountingWorld::track_dust(const Message& event) {
+  if (const auto* converted = std::get_if<PositionsConverted>(&event))
+    for (const ConvertedRow& row : converted->rows) {
+      if (abs(row.before) >= accounting_universe().definition(converted->product).lot) continue;
+      if (converted->kind == FactKind::split) grown_dust_.insert(row.subscription);
+      if (converted->kind == FactKind::cash_in_lieu) pooled_dust_.insert(row.subscription);
+    }
+  if (const auto* intent = std::get_if<IntentCreated>(&event)) {
+    const SubscriptionId subscription = intent->intent.subscription;
+    if (pooled_dust_.erase(subscription) > 0 && intent->target == Quantity{}) grown_dust_.insert(subscription);
+    if (intent->open != Quantity{}) grown_dust_.erase(subscription);
+  }
+}
+
 void AccountingWorld::check_slots() const {
   std::map<GroupId, std::int64_t> held;
   for (const auto& [subscription, group] : members_) {
     const AccountingOracle::Holding& member = oracle_.subscriptions().at(subscription);
     const bool takes_slot = abs(member.position) >= accounting_universe().definition(member.product).lot;  // dust takes none
-    if (takes_slot && !split_dust_.contains(subscription) && ++held[group] > peak_slot_limits_.at(group))
+    if (takes_slot && !grown_dust_.contains(subscription) && ++held[group] > peak_slot_limits_.at(group))
       violate("a group holds no more products than it has slots", group, "holds", std::to_string(held[group]));
   }
 }

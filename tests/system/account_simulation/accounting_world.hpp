@@ -82,6 +82,7 @@ class AccountingWorld {
   void check_entry(const IntentCreated& intent) const;
   void check_transfer(const InvestorLedgerUpdated& transfer);
   void on_accrual(const CashAttributed& attributed);
+  void track_dust(const Message& event);
   void check_slots() const;
 
   const Scenario& scenario_;
@@ -119,7 +120,8 @@ class AccountingWorld {
   std::map<std::uint64_t, std::set<OperatorId>> approvers_;
   std::map<GroupId, GroupUpdated> groups_;
   std::map<GroupId, std::int64_t> peak_slot_limits_;
-  std::set<SubscriptionId> split_dust_;  // a split may have made it a lot, although the subscription has entered nothing
+  std::set<SubscriptionId> grown_dust_;   // it may be a lot now, although the subscription has entered nothing
+  std::set<SubscriptionId> pooled_dust_;  // its sale has not begun
   std::map<SubscriptionId, GroupId> members_;
   bool awaits_closing_marks_ = false;
   bool charge_deferred_ = false;

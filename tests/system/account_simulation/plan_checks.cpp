@@ -87,6 +87,8 @@ void PlanChecks::track_membership(const Message& event) {
   };
   if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event); ceiling && ceiling->risk_fraction > Ratio{})
     risk_ceilings_[ceiling->investor] = *ceiling->risk_fraction;
+  if (const auto* reported = std::get_if<CommissionsReported>(&event))
+    for (const Commission& row : reported->rows) smallest_purchases_[row.product] = row.purchase_min;
   if (const auto* set = std::get_if<PlanSet>(&event)) {
     plans_[set->plan.name] = set->plan;
     if (set->action == PlanAction::remove) plans_.erase(set->plan.name);
@@ -216,8 +218,10 @@ Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part
   for (const SourceDirection& open : due.sources) {
     if (open.source != part.source || std::ranges::count(part.products, open.product) == 0) continue;
     const LotTerms& lot = *std::ranges::find(due.lots, open.product, &LotTerms::product);
-    capital +=
-        fraction_of(fraction_of(lot.value, lot.lots_min * 11, 10), std::max(open.stop_ratio_max, risk).units(), risk.units());
+    Money order = fraction_of(lot.value, lot.lots_min, 1);
+    if (const auto purchase = smallest_purchases_.find(open.product); purchase != smallest_purchases_.end())
+      while (lot.value > Money{} && order < purchase->second) order += lot.value;
+    capital += fraction_of(fraction_of(order, 11, 10), std::max(open.stop_ratio_max, risk).units(), risk.units());
   }
   return capital;
 }

@@ -117,6 +117,7 @@ class PlanChecks {
   std::map<SubscriptionId, Holding> holdings_;
   std::map<GroupId, Pool> pools_;
   std::map<InvestorId, Ratio> risk_ceilings_;
+  std::map<ProductId, Money> smallest_purchases_;  // that are worth the broker's minimum commission
   std::map<DepositKey, Deposit> deposits_;
   std::set<DepositKey> kept_as_cash_;
   std::map<IdempotencyKey, DepositAllocation> allocations_;  // by the key of their allotments

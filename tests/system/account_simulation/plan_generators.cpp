@@ -384,6 +384,14 @@ Scenario plan_scenario_of(std::uint64_t seed) {
   return plan_steps::with_plan_steps(scenario_of(seed), generators(), {"crash while investing"});
 }
 
+Scenario commission_scenario_of(std::uint64_t seed) {
+  Scenario scenario = plan_scenario_of(seed);
+  const auto report = std::ranges::find(generators(), std::string_view("report a commission"), &Generator::name);
+  for (std::size_t i = 10; i < scenario.steps.size(); i += 10)
+    scenario.steps[i].generator = static_cast<std::size_t>(report - generators().begin());
+  return scenario;
+}
+
 Scenario accounting_plan_scenario_of(std::uint64_t seed) {
   return plan_steps::with_plan_steps(accounting_scenario_of(seed), accounting_generators(),
                                      {"undisturbed rebalance", "undisturbed rebalance", "invest beside stops", "undo a top-up"});

@@ -16,6 +16,8 @@ Scenario plan_scenario_of(std::uint64_t seed);
 Scenario accounting_plan_scenario_of(std::uint64_t seed);
 // One of the two by turns, with held parts and with changes of source.
 Scenario moving_scenario_of(std::uint64_t seed);
+// The first of the two, in which the broker often changes its minimum commission.
+Scenario commission_scenario_of(std::uint64_t seed);
 
 // An accounting history whose plans reinvest income and collect fees, and whose members import fractions of a lot.
 Scenario saving_scenario_of(std::uint64_t seed);

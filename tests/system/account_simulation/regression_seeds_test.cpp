@@ -24,6 +24,7 @@ constexpr HistoryKind close_outs_kind{"A close-out*", close_out_scenario_of};
 constexpr HistoryKind distant_stops_kind{"A distant stop*", stop_scenario_of};
 constexpr HistoryKind payments_kind{"The remedies*", payment_scenario_of};
 constexpr HistoryKind plans_with_faults_kind{"Plans invest*", plan_scenario_of};
+constexpr HistoryKind commissions_kind{"Minimum commissions*", commission_scenario_of};
 constexpr HistoryKind plans_with_accounting_kind{"Plans keep*", accounting_plan_scenario_of};
 constexpr HistoryKind lot_moves_kind{"Lots move*", moving_scenario_of};
 constexpr HistoryKind savings_kind{"Savings plans*", saving_scenario_of};
@@ -339,3 +340,13 @@ TEST_CASE("A closing settles a fraction that a reversal has made short") {
 }
 
 TEST_CASE("A fraction that a split makes a whole lot is sold") { check_seeds(savings_kind, {1440286, 1440306}); }
+
+TEST_CASE("A debt in a foreign currency is rounded up where it is held back") { check_seeds(accounting_kind, {1460177}); }
+
+TEST_CASE("A part lends out a deposit's share that is not worth the minimum commission") {
+  check_seeds(commissions_kind, {1460324});
+}
+
+TEST_CASE("A lot that a rebalance completes from fractions, in order to sell it, takes no slot") {
+  check_seeds(plans_with_accounting_kind, {1460251});
+}
