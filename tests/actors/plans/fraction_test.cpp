@@ -144,3 +144,12 @@ TEST_CASE_METHOD(ClubAccount, "A leaver's short fraction is netted against long 
   CHECK(equity("eve") == Money::whole(520));
   CHECK(orders() == orders_before);
 }
+
+TEST_CASE_METHOD(ClubAccount, "A withdrawal leaves a short fraction alone, because buying it back raises no cash") {
+  import_club({{"dee", "C", "11.1"}, {"eve", "C", "5.2"}, {"cy", "C", "-0.3", 100}});
+  run(WithdrawFunds{key(), cy, Money::whole(65), true});
+  CHECK(paid() == "40");
+  CHECK(shares("cy") == "-0.3");
+  CHECK(shares("dee") == "11.1");
+  CHECK(shares("eve") == "5.2");
+}

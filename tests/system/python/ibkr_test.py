@@ -150,21 +150,37 @@ class Node(IbkrTest):
         self.tally("investor", "rebalance", "me", "--yes")
         self.eventually(lambda: len(self.orders()) > 2 and not self.tasks())
 
-    def test_a_rebalance_is_no_remedy_for_an_overdraft_outside_the_plan(self) -> None:
+    def deposit(self, amount: str, *options: str) -> None:
+        self.mock("credit", currency="EUR", amount=amount)
+        self.tally("investor", "deposit", "me", amount, *options)
+        self.await_clean_books()
+        self.eventually(lambda: not self.read("transfer", "list"))
+
+    def subscribe_beside_the_plan(self, leverage: int) -> None:
         self.mock("quotes", availability="DpB")
         self.init()
         self.start_node("data")
         self.eventually(lambda: [order[2] for order in self.orders()] == ["filled"] * 2)
-        self.mock("credit", currency="EUR", amount="50000")
-        self.tally("investor", "deposit", "me", "50000", "--keep-cash")
-        self.await_clean_books()
-        self.eventually(lambda: not self.read("transfer", "list"))
+        self.deposit("50000", "--keep-cash")
         self.tally(*"subscription add own --investor me --source desk --product VWCE".split(),
-                   "--capital=50000", "--risk=1", "--leverage=1")
+                   "--capital=50000", "--risk=1", f"--leverage={leverage}")
+
+    def test_a_rebalance_is_no_remedy_for_an_overdraft_outside_the_plan(self) -> None:
+        self.subscribe_beside_the_plan(leverage=1)
         self.mock("fills_at", price="130")
         self.tally(*"signal send --source desk --product VWCE --direction long --stop 1".split())
         self.eventually(lambda: self.tasks() == [("CASH_OVERDRAWN", "warning")])
         self.assertIn("Their next exit repays it", self.run_tally("status").stdout)
+
+    def test_a_loan_of_a_leveraged_subscription_does_not_change_the_remedy(self) -> None:
+        self.subscribe_beside_the_plan(leverage=2)
+        self.mock("fills_at", price="130")
+        self.tally(*"signal send --source desk --product VWCE --direction long --stop 1".split())
+        self.eventually(lambda: [order[2] for order in self.orders()] == ["filled"] * 3)
+        self.assertEqual(self.tasks(), [])
+        self.deposit("100000")
+        self.eventually(lambda: self.tasks() == [("CASH_OVERDRAWN", "warning")])
+        self.assertIn("tally investor rebalance me", self.run_tally("status").stdout)
 
     def test_a_payment_that_the_statement_lacks_so_far_is_no_warning(self) -> None:
         self.init()
