@@ -74,11 +74,16 @@ bool completes_lot(const State& state, const PositionsConverted& event, const Co
 }
 
 // Dust stays dust, unless it has become a whole lot. A waiting entry would mistake that lot for its own, and its fill ends the
-// dust.
+// dust. If the split is undone before the lot is sold, the fraction is dust again, and its sale is over.
 void convert_position(State& state, const PositionsConverted& event, const ConvertedRow& row) {
-  const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none;
-  if (state.dust == state.position && state.dust != Quantity{})
+  const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none || was_entry_cancelled_for_split(state);
+  const bool breaks_lot = event.ends_dust && closable(state, row.before) && !closable(state, row.after);
+  if (state.dust == state.position && state.dust != Quantity{}) {
     state.dust = completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
+  } else if (breaks_lot && !works(state) && (unwanted(state) || state.missed)) {
+    state.dust = row.after;
+    state.flat_retries = 0;
+  }
   state.position = row.after;
 }
 
@@ -105,10 +110,10 @@ void close_leftover_position(const PositionsConverted& event, const State& state
   if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
     return;
   // Nothing has failed if the exit left only a fraction. Its sale waits, so that a reconciliation can detect a mistyped split
-  // first.
+  // first. The product's timer could fire earlier, for another subscription.
   const auto own_row = std::ranges::find(event.rows, SubscriptionId(moment.self), &ConvertedRow::subscription);
   if (own_row != event.rows.end() && completes_lot(state, event, *own_row))
-    return defer_exit(state, Code::PRODUCT_CONVERTED, moment.now + Subscription::flat_retry_max_ns, moment, out);
+    return retry_exit_at(state, moment.now + Subscription::flat_retry_max_ns, moment, out);
   const std::string cause = event.reversal ? "a reversal" : "a stock split";
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",

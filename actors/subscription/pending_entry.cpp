@@ -228,11 +228,16 @@ void convert_waiting_entry(State& state, const PositionsConverted& split) {
   }
 }
 
+bool was_entry_cancelled_for_split(const State& state) {
+  return state.missed && state.missed->rule == Code::ORDER_CANCELED && state.heard->split_size != Quantity{};
+}
+
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out) {
-  if (state.pending || !state.missed || state.missed->rule != Code::ORDER_CANCELED) return;
+  if (state.pending || !was_entry_cancelled_for_split(state)) return;
   const Subscription::Heard& signal = *state.heard;
-  const bool has_entered = sign(state.position + outstanding(state)) == signal.direction.value && !unwanted(state);
-  if (signal.split_size == Quantity{} || has_entered || state.stage != Subscription::Stage::none || !signal.expires_at) return;
+  const Quantity position = settles_fractions(moment.rules) ? held(state) : state.position;  // dust is no entry
+  const bool has_entered = sign(position + outstanding(state)) == signal.direction.value && !unwanted(state);
+  if (has_entered || state.stage != Subscription::Stage::none || !signal.expires_at) return;
   const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
   if (moment.now < *signal.expires_at) {
     defer_entry(state, Code::STOCK_SPLIT, {}, target, moment, out);

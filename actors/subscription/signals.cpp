@@ -94,7 +94,7 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, obstacle->code, at, moment, out);
   if (retries_exits(moment.rules) && was_order_cancelled(why, retries_exits_quietly(moment.rules) ? reason : ""))
     return defer_exit(state, Code::ORDER_CANCELED, at, moment, out);  // nobody goes first
-  out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
+  retry_exit_at(state, at, moment, out);
 }
 
 void retry_reduction_later(const State& state, bool is_routine, const Moment& moment, Outlet& out) {
@@ -295,6 +295,10 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
   intent.close = -state.position;
   intent.report_end = intent.report_end || state.stage != Subscription::Stage::none || (state.stop && state.stop->reopen_until);
   out(std::move(intent));
+}
+
+void retry_exit_at(const State& state, Time at, const Moment& moment, Outlet& out) {
+  out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
 void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& moment, Outlet& out) {

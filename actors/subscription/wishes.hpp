@@ -147,6 +147,7 @@ void roll_pending_entry(State& state);
 void note_released_entry(State& state, const IntentReleased& released);
 void convert_waiting_entry(State& state, const PositionsConverted& split);
 // A broker cancels open orders for a split, and often reports that first. The split then makes such an entry pending.
+bool was_entry_cancelled_for_split(const State& state);
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out);
 
 // ---- conversions (conversion.cpp) ----
@@ -186,6 +187,9 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
 
 // Whether only a closed market has refused the exit so far.
 inline bool exit_awaits_open(const State& state) { return state.failures.contains(rules::forced_flat_unfilled); }
+
+// Sets the subscription's own timer for the exit.
+void retry_exit_at(const State& state, Time at, const Moment& moment, Outlet& out);
 
 // Lets the product's timer repeat the exit, in one batch with the others that wait.
 void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& moment, Outlet& out);

@@ -39,7 +39,10 @@ struct RefusedExit {
     const SendSignal signal{IdempotencyKey(key), source, product, Direction{1}, Ratio::parse("0.5"), false, window};
     return world.submit({MarkCaptured{product, hundred, "sim", world.now, {}}, signal});
   }
-  std::vector<Message> split(std::int64_t new_shares, std::int64_t old_shares, bool ends_dust = true) {
+  std::vector<Message> reach(const DeadlineSet& deadline) {
+    return world.submit({DeadlineReached{deadline.target, deadline.name, deadline.at}});
+  }
+  std::vector<Message> split(std::int64_t new_shares, std::int64_t old_shares, bool ends_dust = true, bool reversal = false) {
     PositionsConverted event;
     event.product = product;
     event.new_shares = new_shares;
@@ -47,6 +50,7 @@ struct RefusedExit {
     const Quantity after = Quantity::from_units(ada().position.units() * new_shares / old_shares);
     event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
     event.ends_dust = ends_dust;
+    event.reversal = reversal;
     return world.submit({event});
   }
 };
@@ -105,14 +109,37 @@ TEST_CASE_METHOD(RefusedExit, "A remainder below the venue's minimum notional is
 
 TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold a minute later, except under earlier rules") {
   const bool ends_dust = GENERATE(false, true);
-  CHECK_FALSE(has_event<EntryDeferred>(split(2, 1, ends_dust)));  // its value is still below the minimum
-  CHECK_FALSE(has_event<EntryDeferred>(split(1, 10'000, ends_dust)));
+  CHECK_FALSE(has_event<DeadlineSet>(split(2, 1, ends_dust)));  // its value is still below the minimum
+  CHECK_FALSE(has_event<DeadlineSet>(split(1, 10'000, ends_dust)));
   REQUIRE(ada().position < ada().lot);
   const std::vector<Message> emitted = split(10'000, 1, ends_dust);
   CHECK_FALSE(has_event<AlertTriggered>(emitted));
   CHECK((held(ada()) != Quantity{}) == ends_dust);
-  REQUIRE(has_event<EntryDeferred>(emitted) == ends_dust);
-  if (ends_dust) CHECK(one<EntryDeferred>(emitted).retry_at >= one<EntryDeferred>(emitted).at + 60 * ns_per_s);
+  CHECK_FALSE(has_event<EntryDeferred>(emitted));  // the product's timer could end the wait early
+  REQUIRE(has_event<DeadlineSet>(emitted) == ends_dust);
+  if (!ends_dust) return;
+  CHECK(one<DeadlineSet>(emitted).at >= world.now + 60 * ns_per_s);
+  CHECK(one<IntentCreated>(reach(one<DeadlineSet>(emitted))).close == -ada().position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "An undone split leaves dust again, and the lot of the corrected split is sold") {
+  split(1, 10'000);
+  const DeadlineSet mistaken_sale = one<DeadlineSet>(split(10'000, 1));
+  split(1, 10'000, true, true);
+  CHECK(held(ada()) == Quantity{});
+  if (GENERATE(false, true)) CHECK_FALSE(has_event<IntentCreated>(reach(mistaken_sale)));
+  const DeadlineSet sale = one<DeadlineSet>(split(5'000, 1));
+  CHECK(one<IntentCreated>(reach(sale)).close == -ada().position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "Dust does not replace an entry that the broker has cancelled for a split") {
+  split(1, 10'000);
+  const IntentCreated entry_intent = one<IntentCreated>(enter("k3", EntryWindow{world.now, world.now + ns_per_day}));
+  world.give_back(entry_intent.intent, "ORDER_CANCELED");
+  const bool completes_lot = GENERATE(false, true);
+  CHECK(one<EntryDeferred>(split(completes_lot ? 10'000 : 2, 1)).obstacle == Code::STOCK_SPLIT);
+  CHECK((ada().position >= ada().lot) == completes_lot);
+  CHECK(held(ada()) == Quantity{});
 }
 
 TEST_CASE_METHOD(RefusedExit,
