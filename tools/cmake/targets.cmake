@@ -89,8 +89,8 @@ function(add_library_unit library name sources options)
   endif()
 endfunction()
 
-# precompiled_header(NAME TARGET...): in a unity build, the units of these targets and of their twins begin with
-# precompiled/NAME.hpp. The library tally_NAME compiles it, and tally_NAME_header does so for the twins.
+# precompiled_header(NAME TARGET...): in a unity build, the units of these targets' twins begin with precompiled/NAME.hpp, which
+# tally_NAME_header compiles. Hot units always begin with messages.hpp, because too few of them would repay a larger header.
 function(precompiled_header name)
   if(NOT TALLY_UNITY)
     return()
@@ -98,13 +98,15 @@ function(precompiled_header name)
   set(header <tools/cmake/precompiled/${name}.hpp>)
   foreach(target ${ARGN})
     if(target STREQUAL "tally_${name}")
-      target_precompile_headers(${target} PRIVATE ${header})
       add_twin(${target} header)
       file(CONFIGURE OUTPUT empty.cpp CONTENT "")
       target_sources(${target}_header PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
       target_precompile_headers(${target}_header PRIVATE ${header})
+    endif()
+    if(target STREQUAL "tally_messages")
+      target_precompile_headers(${target} PRIVATE ${header})
     else()
-      target_precompile_headers(${target} REUSE_FROM tally_${name})
+      target_precompile_headers(${target} REUSE_FROM tally_messages)
       target_compile_options(${target} PRIVATE -fPIC)  # as the header was compiled; a program has -fPIE
     endif()
     twins_of(twins ${target})
