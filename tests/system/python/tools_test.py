@@ -73,7 +73,8 @@ class FakeProjectTest(ScriptTest):
         self.put("build/release/CTestTestfile.cmake", "".join(
             f'add_test("a: {name}" sh -c [[{command}]])\nset_tests_properties("a: {name}" PROPERTIES SKIP_RETURN_CODE 77)\n'
             for name, command in {"passes": "true", **commands}.items())
-            + 'set_tests_properties("a: passes" PROPERTIES LABELS script)')
+            + 'set_tests_properties("a: passes" PROPERTIES LABELS script)\n'
+            + 'set_tests_properties("a: pinned seed" PROPERTIES LABELS "pure;regression")')
         for preset in "clang-asan", "clang-tsan":
             self.put(f"build/{preset}/CTestTestfile.cmake", "".join(
                 f'add_test("{name}: sanitized" sh -c "echo {preset}-{name} >>../ran")\n' for name in ("a", "fees", "live_host")))
@@ -134,6 +135,11 @@ class Selection(FakeProjectTest):
         self.assertIn("built tests test_a\n", self.finished.stdout)
         self.assertRegex(self.finished.stdout.splitlines()[-1], r"^\./test --all adds ")
         self.assertEqual(self.ran(TALLY_TURN="3"), {"short3"})
+
+    def test_only_the_default_leaves_out_the_regression_seeds(self):
+        commands = {"second": "true", "pinned seed": "false"}
+        self.assertIn("\n2 passed, 0 failed", self.run_tests(commands).stdout)
+        self.assertIn("\nfailed: a: pinned seed ", self.run_tests(commands, "--all").stdout)
 
     def test_the_all_option_runs_the_same_tests_and_seeds_on_every_commit(self):
         for _ in range(2):
