@@ -1,4 +1,5 @@
 // Tests of dust: the fraction of a lot that remains after a fee in kind. Dust has an owner, but does not count as a position.
+#include "messages/codes.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
