@@ -77,7 +77,7 @@ bool completes_lot(const State& state, const PositionsConverted& event, const Co
 // dust. If the split is undone before the lot is sold, the fraction is dust again, and its sale is over.
 void convert_position(State& state, const PositionsConverted& event, const ConvertedRow& row) {
   const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none || was_entry_cancelled_for_split(state);
-  const bool breaks_lot = event.ends_dust && closable(state, row.before) && !closable(state, row.after);
+  const bool breaks_lot = event.ends_dust && event.reversal && closable(state, row.before) && !closable(state, row.after);
   if (state.dust == state.position && state.dust != Quantity{}) {
     state.dust = completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
   } else if (breaks_lot && !works(state) && (unwanted(state) || state.missed)) {

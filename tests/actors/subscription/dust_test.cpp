@@ -24,13 +24,7 @@ struct RefusedExit {
     world.deposit("ada", Money::whole(1'000), "d1");
     world.add("ada-1", "ada", Money::whole(1'000));
     const IntentCreated entry_intent = one<IntentCreated>(enter("k1"));
-    FillSplit fill;
-    fill.batch = {product, BatchKind::shared, 1};
-    fill.execution = ExecutionId("x1");
-    fill.price = hundred;
-    fill.quantity = entry_intent.open;
-    fill.rows = {world.row_of(entry_intent, entry_intent.open, hundred, {})};
-    world.submit({fill});
+    fill(entry_intent, entry_intent.open, "x1");
     const IntentCreated exit_intent = one<IntentCreated>(world.signal(0, "k2", hundred));
     after_refusal = world.submit({IntentsReturned{
         {product, BatchKind::shared, 2}, RuleId("NOTIONAL_BELOW_MINIMUM"), "", {{exit_intent.intent, exit_intent.close}}, 2}});
@@ -39,6 +33,15 @@ struct RefusedExit {
   std::vector<Message> enter(const char* key, std::optional<EntryWindow> window = {}) {
     const SendSignal signal{IdempotencyKey(key), source, product, Direction{1}, Ratio::parse("0.5"), false, window};
     return world.submit({MarkCaptured{product, hundred, "sim", world.now, {}}, signal});
+  }
+  void fill(const IntentCreated& intent, Quantity quantity, const char* execution) {
+    FillSplit event;
+    event.batch = {product, BatchKind::shared, intent.intent.number};
+    event.execution = ExecutionId(execution);
+    event.price = hundred;
+    event.quantity = quantity;
+    event.rows = {world.row_of(intent, quantity, hundred, {})};
+    world.submit({event});
   }
   std::vector<Message> reach(const DeadlineSet& deadline) {
     return world.submit({DeadlineReached{deadline.target, deadline.name, deadline.at}});
@@ -131,6 +134,17 @@ TEST_CASE_METHOD(RefusedExit, "An undone split leaves dust again, and the lot of
   if (GENERATE(false, true)) CHECK_FALSE(has_event<IntentCreated>(reach(mistaken_sale)));
   const DeadlineSet sale = one<DeadlineSet>(split(5'000, 1));
   CHECK(one<IntentCreated>(reach(sale)).close == -ada().position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "A split that was booked the wrong way round and undone leaves a partial entry its position") {
+  const IntentCreated entry_intent = one<IntentCreated>(enter("k3", EntryWindow{world.now, world.now + ns_per_day}));
+  fill(entry_intent, Quantity::whole(1), "x2");
+  world.submit({world.return_of(entry_intent.intent, entry_intent.open - Quantity::whole(1), "ORDER_CANCELED")});
+  const Quantity position = held(ada());
+  REQUIRE(position > Quantity{});
+  split(1, 10'000);
+  split(10'000, 1, true, true);
+  CHECK(held(ada()) == position);
 }
 
 TEST_CASE_METHOD(RefusedExit, "Dust does not replace an entry that the broker has cancelled for a split") {
