@@ -13,6 +13,8 @@ void Core::on(const Message& message, const AppendReply& reply) {
     const bool probing = follower.mode == Progress::Mode::probe;
     const bool stale = probing ? reply.previous != follower.next - 1 : reply.previous <= follower.match;
     if (stale || follower.mode == Progress::Mode::install) return;
+    // It lacks entries that it has acknowledged, because its files were restored from an older copy without its noticing.
+    if (reply.previous <= follower.match) follower.match = 0;
     follower.probe_from(std::max(follower.match, std::min(reply.hint, follower.next - 1)) + 1);
     return;
   }

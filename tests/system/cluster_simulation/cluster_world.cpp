@@ -67,7 +67,10 @@ Outcome ClusterWorld::run() {
       now_ = event.at;
       if (!healed_ && now_ - began_ >= plan_.chaos) heal();
       happen(event);
-      if (++outcome_.events > events_max) throw Violation("they talk for ever");
+      if (++outcome_.events > events_max) {
+        describe();
+        throw Violation("they talk for ever: " + unsettled());
+      }
       if (healed_ && event.what == What::operate) {
         const std::string why = unsettled();
         if (why.empty()) break;
