@@ -5,6 +5,7 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/lost_trades.hpp"
+#include "actors/subscription/pooled_lot.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 
@@ -450,7 +451,7 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {
-  if (set.name == wishes::loss_payout_deadline) return;
+  if (set.name == wishes::loss_payout_deadline || set.name == wishes::pooled_lot_deadline) return;
   if (!set.name.starts_with(wishes::open_deadline_prefix)) return void(++state.flat_retries);
   TALLY_ASSERT(wishes::withdrawal_awaits_open(state));
   ++state.withdrawal->waits;

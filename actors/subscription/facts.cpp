@@ -6,6 +6,7 @@
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
+#include "actors/subscription/pooled_lot.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 #include "messages/codes.hpp"
@@ -80,6 +81,7 @@ void convert_position(State& state, const PositionsConverted& event, const Conve
   const bool breaks_lot = event.ends_dust && event.reversal && closable(state, row.before) && !closable(state, row.after);
   if (state.dust == state.position && state.dust != Quantity{}) {
     state.dust = completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
+    if (event.ends_dust && state.dust == Quantity{}) state.flat_retries = 0;  // they were of the exit that left the dust
   } else if (breaks_lot && !works(state) && (unwanted(state) || state.missed)) {
     state.dust = row.after;
     state.flat_retries = 0;
@@ -233,6 +235,7 @@ void Subscription::decide(const State& state, const PositionsConverted& event, c
   const bool may_leave_position = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
   if (may_leave_position && event.product == state.product) wishes::close_leftover_position(event, state, moment, out);
   if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
+  if (event.product == state.product) wishes::watch_pooled_lot(state, event, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::resume_loss_limit_payout(state, moment, out);
 }
