@@ -83,7 +83,8 @@ void run_with_coverage(SeedRange range, const std::string& test, std::uint64_t s
 
 void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached(produced_by(generators(), 1), 3);
-  check_reached({"crash", "transfer arrives", "wire fee", "payout held: MARKET_CLOSED"}, seeds / 20);
+  check_reached({"crash", "transfer arrives", "payout held: MARKET_CLOSED"}, seeds / 20);
+  check_reached({"wire fee"}, seeds / 50);  // they come in clusters, because few scenarios have any
   check_reached({"halt with a cause: TRADING_HALTED", "halt with a cause: DRAWDOWN_EXCEEDED",
                  "halt with a cause: DAILY_LOSS_PAUSE", "halt with a cause: DAILY_LOSS_EXCEEDED"},
                 2);

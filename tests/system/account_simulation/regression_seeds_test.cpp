@@ -350,3 +350,11 @@ TEST_CASE("A part lends out a deposit's share that is not worth the minimum comm
 TEST_CASE("A lot that a rebalance completes from fractions, in order to sell it, takes no slot") {
   check_seeds(plans_with_accounting_kind, {1460251});
 }
+
+TEST_CASE("An undone delisting leaves the same equity although it let deferred fees be charged") {
+  check_seeds(accounting_kind, {1470349});
+}
+
+TEST_CASE("A lot that a payout has completed from fractions is sold, even if the payout does not need it") {
+  check_seeds(commissions_kind, {1470247});
+}
