@@ -412,9 +412,11 @@ void PlanChecks::track_stops(const Message& event) {
   if (const auto* corrected = std::get_if<FillCorrected>(&event))
     for (const CorrectedRow& row : corrected->rows) holdings_.at(row.intent.subscription).stop_ratio.reset();
 
-  if (const auto* converted = std::get_if<PositionsConverted>(&event))  // so can a split that is booked after an exit
+  // So can a split that is booked after an exit, and a fraction that becomes a lot.
+  if (const auto* converted = std::get_if<PositionsConverted>(&event))
     for (const ConvertedRow& row : converted->rows)
-      if (sign(row.before) != sign(row.after)) holdings_.at(row.subscription).stop_ratio.reset();
+      if (sign(row.before) != sign(row.after) || abs(row.before) < universe_.definition(converted->product).lot)
+        holdings_.at(row.subscription).stop_ratio.reset();
   const auto* stop = std::get_if<PositionProtected>(&event);
   if (!stop) return;
   Holding& holding = holdings_.at(stop->subscription);

@@ -358,3 +358,7 @@ TEST_CASE("An undone delisting leaves the same equity although it let deferred f
 TEST_CASE("A lot that a payout has completed from fractions is sold, even if the payout does not need it") {
   check_seeds(commissions_kind, {1470247});
 }
+
+TEST_CASE("A lot that is completed from fractions takes the stop ratio of the latest signal") {
+  check_seeds(lot_moves_kind, {1470220});
+}
