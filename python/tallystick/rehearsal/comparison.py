@@ -180,9 +180,11 @@ class Comparison:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
         if any(trade.intent in self._sliced_intents for trade in live):
-            # The remaining quantity is recalculated after each slice, and can only shrink.
+            # The remaining quantity is recalculated after each slice, and can only shrink. In a reversal, the old position's
+            # loss at the open has reduced the capital too.
             prices = [Decimal(intent["price"]) for intent in (expected, *(self.live.intents[trade.intent] for trade in live))]
-            least *= min(prices) / max(prices)
+            capitals = [Decimal(self.live.intents[trade.intent]["virtual_capital"]) for trade in live]
+            least *= min(prices) / max(prices) * (min(capitals) / capitals[0] if live_exit and capitals[0] > 0 else 1)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
         rounding = self.plan.products[product].lot * (2 if investor in self._changed_capital else 1) + (most - least) / 10
         rounding += most * self._size_tolerance

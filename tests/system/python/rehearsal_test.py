@@ -45,6 +45,9 @@ class SeedsTest(ProgramTest):
             with self.subTest(seed=seed):
                 self.assertTrue(*run_episodes(seed))
 
+    def test_a_sliced_reversal_may_shrink_with_the_old_positions_loss(self) -> None:
+        self.assertTrue(*run_seed(1470010))
+
     def test_exits_continue_while_a_worker_or_a_child_process_fails(self):
         for share in in_turn(range(PART_SHARES), shares=PART_SHARES):
             with self.subTest(share=share):
