@@ -174,6 +174,14 @@ class Run:
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))
         self._next_phase(fault.inject(self.stack, self.random), fault.until)
 
+    def _awaits_open_after_missed_session(self) -> bool:
+        """Whether an outage has covered the whole of a market's latest session."""
+        for market in self.stack.broker.markets.values():
+            begun = [session for session in market.sessions if session.opens <= self.now()]
+            if begun and any(began <= begun[-1].opens and begun[-1].closes <= ended for _, began, ended in self.report.outages):
+                return True
+        return False
+
     def _next_phase(self, durations: Durations, until: int = 0) -> None:
         """Runs the next phase of the current fault. The fault yields the duration of each phase."""
         duration = next(durations, None)
@@ -221,6 +229,8 @@ class Run:
             if not self.stack.node.running:
                 return
             seen = self._last_observation = Observation(self.stack, self._last_observation)
+            if self._awaits_open_after_missed_session():
+                seen.expected.add("SESSION_MISSED")
             if seen.alarms:
                 self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
