@@ -186,7 +186,10 @@ class Comparison:
             capitals = [Decimal(self.live.intents[trade.intent]["virtual_capital"]) for trade in live]
             least *= min(prices) / max(prices) * (min(capitals) / capitals[0] if live_exit and capitals[0] > 0 else 1)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
-        rounding = self.plan.products[product].lot * (2 if investor in self._changed_capital else 1) + (most - least) / 10
+        lot = self.plan.products[product].lot  # an entry that waited over a split was rounded in the old shares
+        sized_at = actual.get("price_at", live[-1].time) - 1
+        sized, filled = (self.broker.in_current_shares(product, lot, at) for at in (sized_at, live[-1].time))
+        rounding = lot * max(sized / filled, Decimal(1)) * (2 if investor in self._changed_capital else 1) + (most - least) / 10
         rounding += most * self._size_tolerance
         if not causes or not least - rounding <= abs(live_entry) <= most + rounding:
             return ""
