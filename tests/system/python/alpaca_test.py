@@ -403,6 +403,7 @@ class AlpacaFractions(StopTest):
         self.await_clean_books()
         self.assertAlmostEqual(self.positions()["ann"], Decimal("1.8"), places=6)
         cost, in_lieu, value = 1040, 140, 300  # the mock's price stays at 100
+        self.wait(lambda: self.equity()["ann"] < 59900)  # until the first quote, the mark is three times the last close
         self.assertAlmostEqual(self.equity()["ann"], 60000 + Decimal("0.6") * (in_lieu + value - cost), delta=Decimal("0.01"))
         self.do("replay --verify")
 
