@@ -5,7 +5,7 @@
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/lost_trades.hpp"
-#include "actors/subscription/pooled_lot.hpp"
+#include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/subscription.hpp"
 
@@ -451,7 +451,9 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {
-  if (set.name == wishes::loss_payout_deadline || set.name == wishes::pooled_lot_deadline) return;
+  // An earlier exit's retries would suppress the alert if this sale fails.
+  if (set.name == wishes::completed_lot_deadline && !state.withdrawal) state.flat_retries = 0;
+  if (set.name == wishes::loss_payout_deadline || set.name == wishes::completed_lot_deadline) return;
   if (!set.name.starts_with(wishes::open_deadline_prefix)) return void(++state.flat_retries);
   TALLY_ASSERT(wishes::withdrawal_awaits_open(state));
   ++state.withdrawal->waits;

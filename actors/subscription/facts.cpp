@@ -6,7 +6,7 @@
 
 #include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
-#include "actors/subscription/pooled_lot.hpp"
+#include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 #include "messages/codes.hpp"
@@ -70,22 +70,15 @@ ExecutionId delivery_booking(const LotDelivery& delivery) {
   return ExecutionId(std::string(delivery_prefix) + std::to_string(delivery.sequence));
 }
 
-bool completes_lot(const State& state, const PositionsConverted& event, const ConvertedRow& row) {
-  return event.ends_dust && row.before != Quantity{} && !closable(state, row.before) && closable(state, row.after);
-}
-
 // Dust stays dust, unless it has become a whole lot. A waiting entry would mistake that lot for its own, and its fill ends the
 // dust. If the split is undone before the lot is sold, the fraction is dust again, and its sale is over.
 void convert_position(State& state, const PositionsConverted& event, const ConvertedRow& row) {
-  const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none || was_entry_cancelled_for_split(state);
+  const bool awaits_entry = state.pending || state.stage != Subscription::Stage::none || can_renew_entry(state, event.at);
   const bool breaks_lot = event.ends_dust && event.reversal && closable(state, row.before) && !closable(state, row.after);
-  if (state.dust == state.position && state.dust != Quantity{}) {
-    state.dust = completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
-    if (event.ends_dust && state.dust == Quantity{}) state.flat_retries = 0;  // they were of the exit that left the dust
-  } else if (breaks_lot && !works(state) && (unwanted(state) || state.missed)) {
+  if (state.dust == state.position && state.dust != Quantity{})
+    state.dust = split_completes_lot(state, event, row) && !awaits_entry ? Quantity{} : row.after;
+  else if (breaks_lot && !works(state) && (unwanted(state) || state.missed))
     state.dust = row.after;
-    state.flat_retries = 0;
-  }
   state.position = row.after;
 }
 
@@ -111,11 +104,6 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
 void close_leftover_position(const PositionsConverted& event, const State& state, const Moment& moment, Outlet& out) {
   if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
     return;
-  // Nothing has failed if the exit left only a fraction. Its sale waits, so that a reconciliation can detect a mistyped split
-  // first. The product's timer could fire earlier, for another subscription.
-  const auto own_row = std::ranges::find(event.rows, SubscriptionId(moment.self), &ConvertedRow::subscription);
-  if (own_row != event.rows.end() && completes_lot(state, event, *own_row))
-    return retry_exit_at(state, moment.now + Subscription::flat_retry_max_ns, moment, out);
   const std::string cause = event.reversal ? "a reversal" : "a stock split";
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
@@ -233,9 +221,11 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
 
 void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
   const bool may_leave_position = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
-  if (may_leave_position && event.product == state.product) wishes::close_leftover_position(event, state, moment, out);
-  if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
-  if (event.product == state.product) wishes::watch_pooled_lot(state, event, moment, out);
+  if (event.product == state.product) {
+    if (!wishes::watch_completed_lot(state, event, moment, out) && may_leave_position)
+      wishes::close_leftover_position(event, state, moment, out);
+    if (event.kind == FactKind::split) wishes::renew_entry_after_split(state, moment, out);
+  }
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::resume_loss_limit_payout(state, moment, out);
 }

@@ -228,22 +228,24 @@ void convert_waiting_entry(State& state, const PositionsConverted& split) {
   }
 }
 
-bool was_entry_cancelled_for_split(const State& state) {
-  return state.missed && state.missed->rule == Code::ORDER_CANCELED && state.heard->split_size != Quantity{};
+bool can_renew_entry(const State& state, Time now) {
+  if (!state.missed || state.missed->rule != Code::ORDER_CANCELED) return false;
+  const Subscription::Heard& signal = *state.heard;
+  if (signal.split_size == Quantity{} || !signal.expires_at) return false;
+  return now < *signal.expires_at || (now + ns_per_s < signal.at + longest_closure_ns && !state.ended);
 }
 
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out) {
-  if (state.pending || !was_entry_cancelled_for_split(state)) return;
+  if (state.pending || !can_renew_entry(state, moment.now)) return;
   const Subscription::Heard& signal = *state.heard;
   const Quantity position = settles_fractions(moment.rules) ? held(state) : state.position;  // dust is no entry
   const bool has_entered = sign(position + outstanding(state)) == signal.direction.value && !unwanted(state);
-  if (has_entered || state.stage != Subscription::Stage::none || !signal.expires_at) return;
+  if (has_entered || state.stage != Subscription::Stage::none) return;
   const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
-  if (moment.now < *signal.expires_at) {
+  if (moment.now < *signal.expires_at)
     defer_entry(state, Code::STOCK_SPLIT, {}, target, moment, out);
-  } else if (const Time until = signal.at + longest_closure_ns; moment.now + ns_per_s < until && !state.ended) {
-    emit_deferral(state, Code::STOCK_SPLIT, target, moment.now + ns_per_s, until, moment, out);
-  }
+  else
+    emit_deferral(state, Code::STOCK_SPLIT, target, moment.now + ns_per_s, signal.at + longest_closure_ns, moment, out);
 }
 
 }  // namespace wishes

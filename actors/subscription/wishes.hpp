@@ -147,7 +147,7 @@ void roll_pending_entry(State& state);
 void note_released_entry(State& state, const IntentReleased& released);
 void convert_waiting_entry(State& state, const PositionsConverted& split);
 // A broker cancels open orders for a split, and often reports that first. The split then makes such an entry pending.
-bool was_entry_cancelled_for_split(const State& state);
+bool can_renew_entry(const State& state, Time now);
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out);
 
 // ---- conversions (conversion.cpp) ----

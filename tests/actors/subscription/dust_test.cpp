@@ -55,7 +55,14 @@ struct RefusedExit {
     event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
     event.ends_dust = ends_dust;
     event.reversal = reversal;
+    event.at = world.now;
     return world.submit({event});
+  }
+  // Another entry is filled, and its exit fails once. Returns the deadline of the retry.
+  DeadlineSet fail_another_exit() {
+    const IntentCreated entry_intent = one<IntentCreated>(enter("k3"));
+    fill(entry_intent, entry_intent.open, "x2");
+    return one<DeadlineSet>(world.give_back(one<IntentCreated>(world.signal(0, "k4", hundred)).intent));
   }
 };
 
@@ -134,6 +141,52 @@ TEST_CASE_METHOD(RefusedExit, "An undone split leaves dust again, and the lot of
   if (GENERATE(false, true)) CHECK_FALSE(has_event<IntentCreated>(reach(mistaken_sale)));
   const DeadlineSet sale = one<DeadlineSet>(split(5'000, 1));
   CHECK(one<IntentCreated>(reach(sale)).close == -ada().position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "A rejected sale of a completed lot raises an alert, also if an earlier exit was retried") {
+  world.give_back(one<IntentCreated>(reach(fail_another_exit())).intent, "NOTIONAL_BELOW_MINIMUM");
+  split(1, 10'000);
+  REQUIRE(held(ada()) == Quantity{});
+  REQUIRE(ada().flat_retries > 0);
+  PositionsConverted pooled;
+  pooled.kind = FactKind::cash_in_lieu;
+  pooled.product = product;
+  pooled.price = pooled.mark = hundred;
+  pooled.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, ada().lot}};
+  pooled.rows[0].cash = -notional(hundred, ada().lot - ada().position, 1);
+  const std::vector<Message> emitted = GENERATE(false, true) ? world.submit({pooled}) : split(10'000, 1);
+  const IntentCreated sale = one<IntentCreated>(reach(one<DeadlineSet>(emitted)));
+  CHECK(sale.close == -ada().position);
+  CHECK(has_event<AlertTriggered>(world.give_back(sale.intent)));
+}
+
+TEST_CASE_METHOD(RefusedExit, "An exit continues after the undo of a split that had rounded its position to zero") {
+  const DeadlineSet retry = fail_another_exit();
+  const Quantity position = ada().position;
+  const auto convert = [&](Quantity after, bool reversal) {
+    PositionsConverted event;
+    event.product = product;
+    (reversal ? event.new_shares : event.old_shares) = 10'000;
+    event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
+    event.ends_dust = true;
+    event.reversal = reversal;
+    return world.submit({event});
+  };
+  convert({}, false);
+  REQUIRE(ada().position == Quantity{});
+  reach(retry);
+  const DeadlineSet sale = one<DeadlineSet>(convert(position, true));
+  CHECK(one<IntentCreated>(reach(sale)).close == -position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "A split completes a lot if a cancelled entry is too old to be renewed") {
+  split(1, 10'000);
+  const IntentCreated entry_intent = one<IntentCreated>(enter("k3", EntryWindow{world.now, world.now + ns_per_day}));
+  world.give_back(entry_intent.intent, "ORDER_CANCELED");
+  world.now = world.now + 8 * ns_per_day;
+  CHECK_FALSE(has_event<EntryDeferred>(split(10'000, 1)));
+  CHECK(held(ada()) == ada().position);
+  CHECK(one<IntentCreated>(world.signal(0, "k4", hundred)).close == -ada().position);
 }
 
 TEST_CASE_METHOD(RefusedExit, "A split that was booked the wrong way round and undone leaves a partial entry its position") {
