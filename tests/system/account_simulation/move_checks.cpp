@@ -30,6 +30,7 @@ void PlanChecks::check_move(const LotMove& move) {
     violate("no plan enters for a subscription that is flat by choice or after a stop", move.to, move.key);
   receiver.direction = static_cast<std::int8_t>(side);
   receiver.stop_ratio = ledger_.position(move.to) == Quantity{} ? move.signal->stop_loss_ratio : std::nullopt;
+  receiver.signal_ratio = move.signal->stop_loss_ratio;
   receiver.must_keep_stop_level = false;
   receiver.exit_side = 0;
 }

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "actors/rules/given_back.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
@@ -175,7 +176,8 @@ void PlanChecks::on_investment(const InvestmentDue& due) {
   DepositAllocation& allocation = allocations_[plan_step_key(due.number)] = {row.investor, row.amount + deposit.gathered};
   for (const auto& [key, other] : deposits_)
     if (key.first == row.investor && (other.awaits_investment || !other.has_arrived)) allocation.reserved += other.amount;
-  for (const PlanPart& part : due.plan.parts) allocation.shares.push_back({part, {}, {}, smallest_orders(due, part)});
+  for (const PlanPart& part : due.plan.parts)
+    allocation.shares.push_back({part, {}, {}, smallest_orders(due, part, true), smallest_orders(due, part, false)});
   record_starting_equities(allocation);
 }
 
@@ -207,7 +209,7 @@ std::optional<Money> PlanChecks::equity_of(InvestorId investor, const PlanPart& 
 }
 
 // An entry's value is at most its capital times the risk fraction over the stop ratio. A tenth is added for costs and reserves.
-Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part) const {
+Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part, bool with_commission) const {
   Ratio risk = part.terms.risk_fraction;
   if (const auto ceiling = risk_ceilings_.find(due.rows.front().investor); ceiling != risk_ceilings_.end() && !part.is_held())
     risk = std::min(risk, ceiling->second);
@@ -219,7 +221,7 @@ Money PlanChecks::smallest_orders(const InvestmentDue& due, const PlanPart& part
     if (open.source != part.source || std::ranges::count(part.products, open.product) == 0) continue;
     const LotTerms& lot = *std::ranges::find(due.lots, open.product, &LotTerms::product);
     Money order = fraction_of(lot.value, lot.lots_min, 1);
-    if (const auto purchase = smallest_purchases_.find(open.product); purchase != smallest_purchases_.end())
+    if (const auto purchase = smallest_purchases_.find(open.product); with_commission && purchase != smallest_purchases_.end())
       while (lot.value > Money{} && order < purchase->second) order += lot.value;
     capital += fraction_of(fraction_of(order, 11, 10), std::max(open.stop_ratio_max, risk).units(), risk.units());
   }
@@ -319,13 +321,20 @@ void PlanChecks::check_allocation(const DepositAllocation& allocation) const {
     shares.push_back(cash);
     log_.coverage.count("whole division checked");
   }
+  // Money that waits for the minimum commission goes only to a part that lacks more, and so has a larger smallest order.
+  const auto lendable = [&](const PartAllocation& share) {
+    Money largest;
+    for (const PartAllocation& buyer : shares)
+      if (&buyer != &share && buyer.added > Money{}) largest = std::max(largest, buyer.order);
+    return std::clamp(largest, share.lot_order, share.order);
+  };
   Money remainders;
-  for (const PartAllocation& share : shares) remainders += share.order;
+  for (const PartAllocation& share : shares) remainders += lendable(share);
   for (const PartAllocation& funded : shares)
     for (const PartAllocation& other : shares) {
       const Money slack = rounding + (funded.order > Money{} ? remainders : Money{});
       if (!funded.equity || !other.equity || funded.added <= slack || other.part.weight == Ratio{}) continue;
-      const Money equity_max = fraction_of(*other.equity + other.added + other.order + rounding, funded.part.weight.units(),
+      const Money equity_max = fraction_of(*other.equity + other.added + lendable(other) + rounding, funded.part.weight.units(),
                                            other.part.weight.units());
       if (*funded.equity + funded.added > equity_max + slack)
         violate(invariant, allocation.investor, "adds", funded.added, "to", *funded.equity, "in", funded.part.source, "but",
@@ -353,6 +362,7 @@ void PlanChecks::on_signal(const SignalReceived& signal, SubscriptionId subscrip
     if (side_of(subscription) == signal.direction.value && !holding.stays_flat) holding.exit_side = 0;
     return;
   }
+  holding.signal_ratio = signal.stop_loss_ratio;
   if (std::exchange(holding.direction, signal.direction.value) == -signal.direction.value) holding.stop_ratio.reset();
   holding.exit_side = side_of(subscription) == holding.direction ? 0 : side_of(subscription);
   if (!signal.roll) holding.stays_flat = false;
@@ -396,6 +406,20 @@ void PlanChecks::track_signals(const Message& event) {
     hold_flat(accepted->subscription);
 }
 
+// Dust that becomes a lot takes the last signal's stop ratio. That of a position which a split opens after an exit is unknown.
+void PlanChecks::track_converted_stop(const PositionsConverted& converted, const ConvertedRow& row) {
+  Holding& holding = holdings_.at(row.subscription);
+  const Quantity lot = universe_.definition(converted.product).lot;
+  const bool completes_lot = abs(row.before) < lot && abs(row.after) >= lot;
+  const bool was_dust = row.before != Quantity{} && row.before == holding.dust;
+  const bool follows_signal = holding.terms.terms.active && !holding.stays_flat && sign(row.after) == holding.direction;
+  holding.dust = was_dust && !completes_lot ? row.after : Quantity{};
+  if (completes_lot && was_dust && follows_signal && (converted.kind == FactKind::cash_in_lieu || converted.ends_dust))
+    holding.stop_ratio = holding.signal_ratio;
+  else if (completes_lot || sign(row.before) != sign(row.after))
+    holding.stop_ratio.reset();
+}
+
 void PlanChecks::track_stops(const Message& event) {
   if (const auto* trigger = std::get_if<StopTriggered>(&event))
     for (const SubscriptionId subscription : trigger->subscriptions) {
@@ -412,11 +436,11 @@ void PlanChecks::track_stops(const Message& event) {
   if (const auto* corrected = std::get_if<FillCorrected>(&event))
     for (const CorrectedRow& row : corrected->rows) holdings_.at(row.intent.subscription).stop_ratio.reset();
 
-  // So can a split that is booked after an exit, and a fraction that becomes a lot.
+  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
+    if (const SubscriptionId owner = released->intent.subscription; released->quantity == -ledger_.position(owner))
+      holdings_.at(owner).dust = ledger_.position(owner);
   if (const auto* converted = std::get_if<PositionsConverted>(&event))
-    for (const ConvertedRow& row : converted->rows)
-      if (sign(row.before) != sign(row.after) || abs(row.before) < universe_.definition(converted->product).lot)
-        holdings_.at(row.subscription).stop_ratio.reset();
+    for (const ConvertedRow& row : converted->rows) track_converted_stop(*converted, row);
   const auto* stop = std::get_if<PositionProtected>(&event);
   if (!stop) return;
   Holding& holding = holdings_.at(stop->subscription);
@@ -455,6 +479,7 @@ void PlanChecks::check_purchase(const IntentCreated& intent) {
   if (side_of(subscription) == 0) holding.stop_ratio.reset();  // a fee in the coin may have left a fraction of a lot
   if (entity_has_stopped_) return;                             // a stopped entity may have decided on an older state
   holding.direction = static_cast<std::int8_t>(sign(intent.open));
+  if (!grows) holding.signal_ratio = intent.stop_loss_ratio;
   if (!grows) holding.stop_ratio = side_of(subscription) == 0 ? intent.stop_loss_ratio : std::nullopt;
   if (!investments_.contains({intent.investor, intent.signal})) return;
   log_.coverage.count(!grows ? "position joined" : holding.must_keep_stop_level ? "protected position grown" : "position grown");

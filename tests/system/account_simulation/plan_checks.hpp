@@ -30,6 +30,8 @@ class PlanChecks {
     bool must_keep_stop_level = false;  // only purchases have happened since its stop was reported
     std::optional<Ratio> stop_ratio{};
     std::optional<Price> stop_level{};
+    std::optional<Ratio> signal_ratio{};  // the stop ratio of the last signal
+    Quantity dust{};                      // the position that an exit has left as too small
   };
 
   PlanChecks(const Scenario& scenario, const Universe& names, PlanLedger ledger, const DustChecks& dust, HistoryLog& log)
@@ -64,7 +66,8 @@ class PlanChecks {
     PlanPart part;
     std::optional<Money> equity{};  // before the deposit; none: unknown
     Money added{};
-    Money order{};  // the capital that the smallest purchases of its open sources need
+    Money order{};      // the capital that the smallest purchases of its open sources need
+    Money lot_order{};  // the same without the broker's minimum commission
   };
   // How one deposit is spread over the parts of a plan.
   struct DepositAllocation {
@@ -97,7 +100,8 @@ class PlanChecks {
   void note_completed_exits();
   void hold_flat(SubscriptionId subscription);
   void cancel_deposits(InvestorId investor);
-  Money smallest_orders(const InvestmentDue& due, const PlanPart& part) const;
+  Money smallest_orders(const InvestmentDue& due, const PlanPart& part, bool with_commission) const;
+  void track_converted_stop(const PositionsConverted& converted, const ConvertedRow& row);
   void record_starting_equities(DepositAllocation& allocation) const;
   void record_allotment(const IdempotencyKey& step, SignalSourceId source, ProductId product, Money amount);
   void check_allocation(const DepositAllocation& allocation) const;

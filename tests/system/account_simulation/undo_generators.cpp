@@ -35,7 +35,6 @@ class AccountCopy {
   IdempotencyKey key() { return world_.next_key(); }
   Time now() const { return now_; }
   const CostHistory& costs() const { return costs_; }
-  int deferred_charges() const { return deferred_charges_; }
 
   // Approves the input if necessary, and returns its denial.
   std::optional<CommandDenied> submit(Message input) {
@@ -45,7 +44,6 @@ class AccountCopy {
       for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
         for (const Event& event : entry.events) {
           costs_.on_event(event.body);
-          if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->deferred) ++deferred_charges_;
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
           if (const auto* check = std::get_if<VenueStateRequested>(&event.body);
               check && confirms_cash && check->cause == "withdrawal")
@@ -70,7 +68,6 @@ class AccountCopy {
   ShardReading reading_;
   Time now_;
   CostHistory costs_;
-  int deferred_charges_ = 0;
 };
 
 AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random) {
@@ -127,16 +124,16 @@ void compare_subscriptions(AccountCopy& undone, AccountCopy& control, const std:
 }
 
 // Returns each investor's equity, high-water marks and hurdle, by description. The equity ignores accrued profit-based fees,
-// because they depend on the time of the last assessment. A mistake may end or cause a hold, so that only one copy charges the
-// fees that the other defers. The marks must then differ, and the equity after all fees must not.
-std::map<std::string, Money> investor_figures(AccountCopy& account, bool charged_alike) {
+// because they depend on the time of the last assessment. A mistake may end or cause a hold, so that one copy charges an
+// investor's fees while the other defers them. That investor's marks must then differ, and their equity after all fees must not.
+std::map<std::string, Money> investor_figures(AccountCopy& account, const TreasuryState& other_copy) {
   const TreasuryState& treasury = account.treasury();
   std::map<std::string, Money> figures;
   const auto equity = [&](InvestorId investor) -> Money& { return figures["the equity of " + std::string(investor.text())]; };
   for (const auto& [investor, index] : treasury.account_index) equity(investor) += equity_of(treasury, index);
-  if (!charged_alike) return figures;
   for (const auto& [investor, fees] : treasury.fees.balances)
     for (const FeeLine& line : fees.lines) {
+      if (treasury.fees.delayed.contains(investor) != other_copy.fees.delayed.contains(investor)) break;
       const FeeBalance& fee = line.balance;
       const bool is_management = fee.kind == FactKind::management_fee;
       const Money accrued = is_management ? Money{} : whole_units(fee.accrued, one_cent).whole;
@@ -187,9 +184,8 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   compare_subscriptions(mistaken, control, name);
   // Each day's interest and fees are rounded. A converted price is rounded to 1e-9. A fee is refunded without interest.
   const Money tolerance = fraction_of(one_cent, 1 + 300 * days, 100) + fee_interest;
-  const bool charged_alike = mistaken.deferred_charges() == control.deferred_charges();
-  std::map<std::string, Money> expected = investor_figures(control, charged_alike);
-  for (const auto& [figure, amount] : investor_figures(mistaken, charged_alike))
+  std::map<std::string, Money> expected = investor_figures(control, mistaken.treasury());
+  for (const auto& [figure, amount] : investor_figures(mistaken, control.treasury()))
     if (abs(amount - expected[figure]) > tolerance)
       violate(undo_invariant, "after", name, figure, "is", amount, "instead of", expected[figure]);
   world.log().coverage.count(name.substr(0, name.find(' ')) + " undone");
