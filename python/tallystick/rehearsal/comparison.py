@@ -179,6 +179,7 @@ class Comparison:
         if cause:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
+        least_unsliced = least
         if any(trade.intent in self._sliced_intents for trade in live):
             # The remaining quantity is recalculated after each slice, and can only shrink. In a reversal, the old position's
             # loss at the open has reduced the capital too.
@@ -191,7 +192,7 @@ class Comparison:
         sized, filled = (self.broker.in_current_shares(product, lot, at) for at in (sized_at, live[-1].time))
         rounding = lot * max(sized / filled, Decimal(1)) * (2 if investor in self._changed_capital else 1) + (most - least) / 10
         rounding += most * self._size_tolerance
-        if not causes or not least - rounding <= abs(live_entry) <= most + rounding:
+        if not causes or not least - rounding <= abs(live_entry) <= most + rounding - (least_unsliced - least) / 10:
             return ""
         self._mark_changed_by_fault(name)
         return "; ".join(causes)

@@ -96,6 +96,7 @@ class Run:
         self._back_office, self._operator = BackOffice(stack), Operator(stack, backtest, report.calls)
         self._positions = PositionWatch(stack, backtest, report)
         self._last_observation: Observation | None = None
+        self._node_off: list[tuple[int, int]] = []  # from, until
         self._schedule_market()
         for moment in {moment for moment, _ in self._back_office.due}:
             self._schedule(moment)
@@ -117,6 +118,9 @@ class Run:
         self._run_until_idle()
         while self._agenda:
             moment = self._agenda[0][0]
+            if not self.stack.node.running:
+                continues = self._node_off and self._node_off[-1][1] == self.now()
+                self._node_off.append((self._node_off.pop()[0] if continues else self.now(), moment))
             self.broker.advance_to(moment)
             while self._agenda and self._agenda[0][0] <= moment:
                 if action := heapq.heappop(self._agenda)[2]:
@@ -174,13 +178,16 @@ class Run:
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))
         self._next_phase(fault.inject(self.stack, self.random), fault.until)
 
-    def _awaits_open_after_missed_session(self) -> bool:
-        """Whether an outage has covered the whole of a market's latest session."""
-        for market in self.stack.broker.markets.values():
-            begun = [session for session in market.sessions if session.opens <= self.now()]
-            if begun and any(began <= begun[-1].opens and begun[-1].closes <= ended for _, began, ended in self.report.outages):
-                return True
-        return False
+    def _has_missed_session(self, product: str) -> bool:
+        """Whether the node was off during the whole of the product's latest session."""
+        begun = [session for session in self.broker.markets[product].sessions if session.opens <= self.now()]
+        return bool(begun) and any(began <= begun[-1].opens and begun[-1].closes <= ended for began, ended in self._node_off)
+
+    def _expect_missed_sessions(self, seen: Observation) -> None:
+        named = [product for row in seen.problems if row["code"] == "SESSION_MISSED"
+                 for product in self.broker.markets if f" of {product} for " in row["text"]]
+        if named and all(map(self._has_missed_session, named)):
+            seen.expected.add("SESSION_MISSED")
 
     def _next_phase(self, durations: Durations, until: int = 0) -> None:
         """Runs the next phase of the current fault. The fault yields the duration of each phase."""
@@ -229,8 +236,7 @@ class Run:
             if not self.stack.node.running:
                 return
             seen = self._last_observation = Observation(self.stack, self._last_observation)
-            if self._awaits_open_after_missed_session():
-                seen.expected.add("SESSION_MISSED")
+            self._expect_missed_sessions(seen)
             if seen.alarms:
                 self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
