@@ -9,8 +9,10 @@ namespace {
 
 bool holds_unwanted_lot(const State& state) { return unwanted(state) && closable(state, held(state)); }
 
-void check_lot_later(const Moment& moment, Outlet& out) {
-  out(DeadlineSet{{Subscription::kind, moment.self}, completed_lot_deadline, moment.now + Subscription::flat_retry_max_ns});
+void check_lot_later(const char* suffix, const Moment& moment, Outlet& out) {
+  out(DeadlineSet{{Subscription::kind, moment.self},
+                  std::string(completed_lot_deadline) + suffix,
+                  moment.now + Subscription::flat_retry_max_ns});
 }
 
 }  // namespace
@@ -24,14 +26,14 @@ bool watch_completed_lot(const State& state, const PositionsConverted& event, co
   const auto row = std::ranges::find(event.rows, SubscriptionId(moment.self), &ConvertedRow::subscription);
   if (row == event.rows.end() || !holds_unwanted_lot(state)) return false;
   const bool is_pooled = settles_fractions(moment.rules) && event.kind == FactKind::cash_in_lieu && !closable(state, row->before);
-  if (!is_pooled && !split_completes_lot(state, event, *row)) return false;
-  check_lot_later(moment, out);
+  if (!is_pooled && !split_completes_lot(state, event, *row) && !awaits_lot_sale(state)) return false;
+  check_lot_later("", moment, out);
   return true;
 }
 
 void sell_completed_lot(const State& state, const Moment& moment, Outlet& out) {
   if (!holds_unwanted_lot(state)) return;
-  if (state.withdrawal) return check_lot_later(moment, out);
+  if (state.withdrawal) return check_lot_later(":again", moment, out);
   retry_exit(state, moment, out);
 }
 

@@ -376,6 +376,7 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
 
 void Subscription::evolve(State& state, const IntentCreated& created) {
   state.intents = created.intent.number;
+  if (!state.failures.empty()) state.failures.erase(Code::EXIT_UNFILLED);  // see awaits_lot_sale()
   if (state.resize) wishes::note_in_resize(state, created);
   if (created.reason == IntentReason::conversion) return begin_conversion(state, created);
   if (created.reason == IntentReason::signal && created.close == Quantity{}) {  // the entry of a staged signal
@@ -451,9 +452,11 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {
-  // An earlier exit's retries would suppress the alert if this sale fails.
-  if (set.name == wishes::completed_lot_deadline && !state.withdrawal) state.flat_retries = 0;
-  if (set.name == wishes::loss_payout_deadline || set.name == wishes::completed_lot_deadline) return;
+  if (set.name == wishes::completed_lot_deadline && !wishes::works(state)) {
+    state.failures[Code::EXIT_UNFILLED] = 1;  // see awaits_lot_sale()
+    if (!state.withdrawal) state.flat_retries = 0;  // an earlier exit's retries would suppress the alert if this sale fails
+  }
+  if (set.name == wishes::loss_payout_deadline || set.name.starts_with(wishes::completed_lot_deadline)) return;
   if (!set.name.starts_with(wishes::open_deadline_prefix)) return void(++state.flat_retries);
   TALLY_ASSERT(wishes::withdrawal_awaits_open(state));
   ++state.withdrawal->waits;

@@ -456,7 +456,7 @@ void Subscription::decide(const State& state, const FillCorrected&, Row, const M
 
 void Subscription::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
   if (deadline.name == loss_payout_deadline) return release_for_loss_limit(state, moment, out);
-  if (deadline.name == completed_lot_deadline) return sell_completed_lot(state, moment, out);
+  if (deadline.name.starts_with(completed_lot_deadline)) return sell_completed_lot(state, moment, out);
   if (deadline.name == reduction_retry && state.withdrawal) {
     if (works(state)) supersede_intent(state, moment, out);  // a signal came in between
     else continue_withdrawal(state, moment, out);

@@ -7,6 +7,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
+#include "actors/subscription/completed_lot.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
@@ -108,7 +109,8 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
 }
 
 bool is_exit_briefly_delayed(const Subscription::State& state) {
-  return (state.exit_delayed || wishes::exit_awaits_open(state)) && state.flat_retries <= Subscription::quiet_exit_retries;
+  const bool waits = state.exit_delayed || wishes::exit_awaits_open(state) || wishes::awaits_lot_sale(state);
+  return waits && state.flat_retries <= Subscription::quiet_exit_retries;
 }
 
 void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& mismatches, const RiskState& risk,

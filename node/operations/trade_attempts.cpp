@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/rules/given_back.hpp"
+#include "actors/subscription/completed_lot.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -61,6 +62,10 @@ void TradeAttempts::fold(const Message& event, Time at) {
   } else if (const auto* drift = std::get_if<DriftResolved>(&event);
              drift && drift->subscription && drift->quantity != Quantity{}) {
     subscriptions[*drift->subscription].exit_continues = false;
+  } else if (const auto* timer = std::get_if<DeadlineSet>(&event); timer && timer->name == wishes::completed_lot_deadline) {
+    TradeAttempt& attempt = subscriptions[SubscriptionId(timer->target.key)];  // the lot's sale is a new exit
+    attempt.exit_since = attempt.last_intent_at = at;
+    attempt.exit_continues = false;
   } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
     limit_halt_stands = limit_halt_stands || halted_by_limit;

@@ -9,8 +9,8 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/risk_authority/rules.hpp"
+#include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/rules.hpp"
-#include "actors/subscription/wishes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
@@ -65,6 +65,8 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
     return set(working, Code::EXIT_UNFILLED,
                state.failures.contains(rules::forced_flat_unfilled) ? "its exit waits for the market to open"
                                                                     : "its exit was not filled and is retried");
+  if (unwanted(state) && wishes::awaits_lot_sale(state))
+    return set(working, Code::EXIT_UNFILLED, "its position has become a whole lot, which is sold after a minute");
   if (state.slot && state.slot->status == SlotStatus::requested)
     return set(pending, Code::SLOT_AWAITED, "it waits for a slot in its group");
   if (state.stage != Subscription::Stage::none) return set(pending, Code::EXIT_OPEN, temporary_obstacle(Code::EXIT_OPEN)->text);

@@ -3,6 +3,7 @@
 #include "node/operations/plan_preview.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/views/plan_rows.hpp"
+#include "tests/actors/groups/entry_account.hpp"
 #include "tests/actors/plans/held_account.hpp"
 
 using namespace tally;
@@ -211,4 +212,37 @@ TEST_CASE("A held part's loan from rules 10 is a task until it is repaid or chos
     CHECK_FALSE(copy_converts());
   }
   CHECK_FALSE(laptop.has(Code::CURRENCY_LOAN));
+}
+
+TEST_CASE("A lot that waits a minute for its sale raises no alarm, also if a split is booked meanwhile") {
+  tally::account::EntryAccount account;
+  auto& rig = account.rig;
+  const auto book_split = [&](std::int64_t new_shares, std::int64_t old_shares) {
+    AccountFact split{FactKind::split, rig.now, ProductId("A")};
+    split.new_shares = new_shares;
+    split.old_shares = old_shares;
+    REQUIRE(account.book(split).empty());
+  };
+  account.submit(account.timed("A", 1));
+  account.set_open("A", false);
+  account.submit(account.timed("A", 0));
+  book_split(1, 1'000);
+  REQUIRE(account.of("A").position == Quantity{});
+  account.set_open("A", true);
+  for (int minute = 0; minute < 60; ++minute) account.wait_seconds(60);
+  const std::uint64_t fact = rig.last<PositionsConverted>().fact;
+  REQUIRE(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::fact, fact, "a typo"}).empty());
+  if (GENERATE(false, true)) book_split(2, 1);
+  account.wait_seconds(30);
+  REQUIRE(account.of("A").position > Quantity{});
+  CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 0);
+
+  const MarketView market;
+  StatusProjection fold;
+  const AccountCondition condition = read_account_condition(rig.journal(), rig.shard(), market, rig.now, fold, {});
+  CHECK(condition.unprotected.empty());
+  CHECK(condition.failed_exits.empty());
+  CHECK(condition.gaps.at(0).since == rig.last<PositionsConverted>().at);
+  for (int i = 0; i < 8; ++i) account.wait_seconds(5);
+  CHECK(account.of("A").position == Quantity{});
 }
