@@ -27,7 +27,7 @@ bool watch_completed_lot(const State& state, const PositionsConverted& event, co
   if (row == event.rows.end() || !holds_unwanted_lot(state)) return false;
   const bool is_pooled = settles_fractions(moment.rules) && event.kind == FactKind::cash_in_lieu && !closable(state, row->before);
   if (!is_pooled && !split_completes_lot(state, event, *row) && !awaits_lot_sale(state)) return false;
-  check_lot_later("", moment, out);
+  check_lot_later(works(state) ? ":again" : "", moment, out);
   return true;
 }
 

@@ -8,11 +8,13 @@
 namespace tally::wishes {
 
 // The subscription has its own timer, because the product's could fire earlier for another subscription.
-// A suffix marks a timer that was set again during a withdrawal.
+// A suffix marks a timer that only follows up on an open intent or a withdrawal, and so starts no new exit.
 inline constexpr std::string_view completed_lot_deadline = "completed-lot";
 
 // Whether that timer is running, and no intent has been created since.
-inline bool awaits_lot_sale(const State& state) { return state.failures.contains(Code::EXIT_UNFILLED); }
+inline bool awaits_lot_sale(const State& state) {
+  return !state.failures.empty() && state.failures.contains(Code::EXIT_UNFILLED);
+}
 
 bool split_completes_lot(const State& state, const PositionsConverted& event, const ConvertedRow& row);
 // Returns whether the event has completed a lot that must be sold.

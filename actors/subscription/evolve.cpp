@@ -35,6 +35,7 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
   state.stop_alerted = false;
   state.size_before_exit = {};
   if (side == 0) state.converts_back = state.auto_convert;
+  if (side_before != 0 && awaits_lot_sale(state)) state.failures.erase(Code::EXIT_UNFILLED);
   if (side != 0 && state.heard && !unwanted(state)) state.stage = Subscription::Stage::none;
 }
 
@@ -376,7 +377,7 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
 
 void Subscription::evolve(State& state, const IntentCreated& created) {
   state.intents = created.intent.number;
-  if (!state.failures.empty()) state.failures.erase(Code::EXIT_UNFILLED);  // see awaits_lot_sale()
+  if (wishes::awaits_lot_sale(state)) state.failures.erase(Code::EXIT_UNFILLED);
   if (state.resize) wishes::note_in_resize(state, created);
   if (created.reason == IntentReason::conversion) return begin_conversion(state, created);
   if (created.reason == IntentReason::signal && created.close == Quantity{}) {  // the entry of a staged signal
@@ -452,7 +453,7 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {
-  if (set.name == wishes::completed_lot_deadline && !wishes::works(state)) {
+  if (set.name == wishes::completed_lot_deadline) {
     state.failures[Code::EXIT_UNFILLED] = 1;  // see awaits_lot_sale()
     if (!state.withdrawal) state.flat_retries = 0;  // an earlier exit's retries would suppress the alert if this sale fails
   }

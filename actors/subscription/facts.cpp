@@ -80,7 +80,7 @@ void convert_position(State& state, const PositionsConverted& event, const Conve
   else if (breaks_lot && !works(state) && (unwanted(state) || state.missed))
     state.dust = row.after;
   state.position = row.after;
-  if (!closable(state, held(state))) state.failures.erase(Code::EXIT_UNFILLED);  // see awaits_lot_sale()
+  if (awaits_lot_sale(state) && !closable(state, held(state))) state.failures.erase(Code::EXIT_UNFILLED);
 }
 
 // Undoes a corporate action. A restored position in the direction of the latest signal gets that signal's stop ratio again.

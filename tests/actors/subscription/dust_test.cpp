@@ -1,4 +1,5 @@
 // Tests of dust: the fraction of a lot that remains after a fee in kind. Dust has an owner, but does not count as a position.
+#include "actors/subscription/completed_lot.hpp"
 #include "messages/codes.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
@@ -158,6 +159,26 @@ TEST_CASE_METHOD(RefusedExit, "A rejected sale of a completed lot raises an aler
   const IntentCreated sale = one<IntentCreated>(reach(one<DeadlineSet>(emitted)));
   CHECK(sale.close == -ada().position);
   CHECK(has_event<AlertTriggered>(world.give_back(sale.intent)));
+}
+
+TEST_CASE_METHOD(RefusedExit, "The wait for a lot's sale ends with the lot, and does not begin while an exit is open") {
+  split(1, 10'000);
+  const DeadlineSet sale = one<DeadlineSet>(split(10'000, 1));
+  REQUIRE(wishes::awaits_lot_sale(ada()));
+  if (GENERATE(false, true)) {
+    reach(sale);
+    split(1, 10'000);
+    CHECK(one<DeadlineSet>(split(10'000, 1, true, true)).name != sale.name);
+  } else {
+    DriftResolved sold_by_hand;
+    sold_by_hand.resolution = DriftResolution::assigned;
+    sold_by_hand.product = product;
+    sold_by_hand.quantity = -ada().position;
+    sold_by_hand.price = hundred;
+    sold_by_hand.subscription = SubscriptionId("ada-1");
+    world.submit({sold_by_hand});
+  }
+  CHECK_FALSE(wishes::awaits_lot_sale(ada()));
 }
 
 TEST_CASE_METHOD(RefusedExit, "An exit continues after the undo of a split that had rounded its position to zero") {
