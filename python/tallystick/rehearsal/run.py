@@ -116,11 +116,12 @@ class Run:
 
     def play(self) -> None:
         self._run_until_idle()
+        is_off = False
         while self._agenda:
             moment = self._agenda[0][0]
-            if not self.stack.node.running:
-                continues = self._node_off and self._node_off[-1][1] == self.now()
-                self._node_off.append((self._node_off.pop()[0] if continues else self.now(), moment))
+            was_off, is_off = is_off, not self.stack.node.running
+            if is_off:
+                self._node_off.append((self._node_off.pop()[0] if was_off else self.now(), moment))
             self.broker.advance_to(moment)
             while self._agenda and self._agenda[0][0] <= moment:
                 if action := heapq.heappop(self._agenda)[2]:
