@@ -2,6 +2,5 @@
 #pragma once
 
 #include "tools/cmake/precompiled/node.hpp"
-#include "node/core/health.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "tests/support/precompiled/entities.hpp"
