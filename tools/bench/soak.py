@@ -61,7 +61,8 @@ class Broker(MockBroker):
         if path != "/trades":
             return super().route(verb, path, query, key)
         since = datetime.fromisoformat(query["since"])
-        return 200, self.trades[bisect.bisect_left(self.trades, since, key=lambda trade: datetime.fromisoformat(trade["time"])):]
+        first = bisect.bisect_left(self.trades, since, key=lambda trade: datetime.fromisoformat(trade["time"]))
+        return 200, {"trades": self.trades[first:], "more_after": None}
 
     def trade(self) -> None:
         second = int(time.time()) - 1
