@@ -251,6 +251,9 @@ class AlpacaStops(StopTest):
     def lose_an_entry(self):
         """Returns the entry's number in the list of lost fills, its positions and its stop."""
         self.open_at_alpaca()
+        # The mock dates fills 1.3 s before its clock. A lost fill counts as later than the backup's last reconciliation, and the
+        # one of the set-up may have begun before the deposits.
+        self.await_clean_books()
         self.do("backup --to saved")
         stop = self.enter("long")
         held = self.positions()
