@@ -116,7 +116,7 @@ std::optional<PositionMismatch> mismatch_of(SubscriptionId subscription, const S
 PositionReason position_reason(SubscriptionId subscription, const Subscription::State& state, const SourceDirections& sources) {
   const bool is_flat = held(state) == Quantity{};
   const std::optional<PositionMismatch> mismatch = mismatch_of(subscription, state, sources);
-  const bool exit_is_retried = mismatch && mismatch->rule == Code::EXIT_UNFILLED;
+  const bool exit_is_retried = mismatch && mismatch->rule == Code::EXIT_UNFILLED && !wishes::awaits_lot_sale(state);
   const bool is_held = state.source == holding_source();
   if (state.heard && state.heard->by_operator) {
     if (is_flat)

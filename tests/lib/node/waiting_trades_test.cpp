@@ -3,6 +3,7 @@
 #include "node/operations/plan_preview.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/views/plan_rows.hpp"
+#include "node/views/position_mismatches.hpp"
 #include "tests/actors/groups/entry_account.hpp"
 #include "tests/actors/plans/held_account.hpp"
 
@@ -243,6 +244,10 @@ TEST_CASE("A lot that waits a minute for its sale raises no alarm, also if a spl
   CHECK(condition.unprotected.empty());
   CHECK(condition.failed_exits.empty());
   CHECK(condition.gaps.at(0).since == rig.last<PositionsConverted>().at);
+  ShardReading reading(rig.journal(), rig.shard());
+  const auto reason = position_reason(condition.gaps.at(0).row.subscription, account.of("A"), SourceDirections(reading));
+  CHECK(reason.text.ends_with("sold after a minute"));
+  CHECK_FALSE(reason.needs_attention);
   for (int i = 0; i < 8; ++i) account.wait_seconds(5);
   CHECK(account.of("A").position == Quantity{});
 }
