@@ -5,16 +5,19 @@
 
 namespace tally::drill {
 
+Ms load_stopped_at(const Evidence& evidence) {
+  Ms last_attempt = 0;
+  for (const CommandSeen& command : evidence.commands) last_attempt = std::max({last_attempt, command.sent, command.answered});
+  return last_attempt;
+}
+
 Ms longest_outage(const Evidence& evidence, Ms from, Ms until) {
   std::vector<Ms> acknowledged;
-  Ms last_attempt = from;
-  for (const CommandSeen& command : evidence.commands) {
-    last_attempt = std::max({last_attempt, command.sent, command.answered});
+  for (const CommandSeen& command : evidence.commands)
     if (command.fate == Fate::acknowledged && command.answered >= from) acknowledged.push_back(command.answered);
-  }
   if (acknowledged.empty()) return -1;
   std::sort(acknowledged.begin(), acknowledged.end());
-  acknowledged.push_back(last_attempt);  // an outage may last until the load stops
+  acknowledged.push_back(load_stopped_at(evidence));  // an outage may last until the load stops
   Ms longest = 0, previous = from;
   for (const Ms at : acknowledged) {
     longest = std::max(longest, std::min(at, until) - previous);

@@ -72,10 +72,12 @@ Timings timings_of(const Evidence& evidence) {
   Timings timings;
   if (evidence.faults.empty()) return timings;
   const FaultSeen& fault = evidence.faults.front();
+  // Later log lines belong to the next fault, or to the shutdown that ends the drill.
+  const Ms until = std::min(next_fault_at(evidence, 0), load_stopped_at(evidence));
   const auto first = [&](LogSeen::What what) -> const LogSeen* {
     const LogSeen* earliest = nullptr;
     for (const LogSeen& seen : evidence.log)
-      if (seen.what == what && seen.at >= fault.at && (!earliest || seen.at < earliest->at)) earliest = &seen;
+      if (seen.what == what && seen.at >= fault.at && seen.at <= until && (!earliest || seen.at < earliest->at)) earliest = &seen;
     return earliest;
   };
   if (const LogSeen* lost = first(LogSeen::What::peer_lost)) timings.detection = lost->at - fault.at;

@@ -43,6 +43,19 @@ TEST_CASE("Times count from the fault on, and what came before it is none of the
   CHECK(timings.first_effect == -1);
 }
 
+TEST_CASE("The times of the first fault exclude the next fault and the final shutdown") {
+  Evidence evidence;
+  evidence.faults.push_back({"leadership transfer", 1'000, 1'100, 1'000, "a", false, false});
+  evidence.commands = {{"k", "deposit", Fate::acknowledged, "b", 4'990, 5'000, 5, 1, 1, ""}};
+  evidence.log = {{1'020, "b", LogSeen::What::leads, 0}, {6'000, "b", LogSeen::What::peer_lost, 0}};
+  CHECK(timings_of(evidence).election == 20);
+  CHECK(timings_of(evidence).detection == -1);
+
+  evidence.faults.push_back({"kill", 3'000, 4'000, 3'000, "b", true, false});
+  evidence.log.push_back({3'010, "a", LogSeen::What::peer_lost, 0});
+  CHECK(timings_of(evidence).detection == -1);
+}
+
 TEST_CASE("A response that was in flight at the fault does not hide the outage that follows") {
   DrillReport report;
   Evidence evidence;
