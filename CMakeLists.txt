@@ -1,14 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
-if(POLICY CMP0167)  # find Boost through its own package configuration
-  cmake_policy(SET CMP0167 NEW)
-endif()
+cmake_minimum_required(VERSION 4.4)
 include(tools/cmake/version.cmake)
 project(tallystick VERSION ${tally_version} LANGUAGES CXX)
 
 option(TALLY_PROGRAMS "Build tally and tallyd, and not the libraries alone" ${PROJECT_IS_TOP_LEVEL})
 option(TALLY_TESTS "Build tests, examples and benchmarks, where their packages are there" OFF)
 option(TALLY_WERROR "Warnings are errors, with compilers that are known: a newer one may warn of more" OFF)
-option(TALLY_CLANG "In a g++ release build, clang 19 compiles the code that needs no optimization, if it is installed" OFF)
+option(TALLY_CLANG "In a g++ release build, clang 22 compiles the code that needs no optimization, if it is installed" OFF)
 set(TALLY_SANITIZE "" CACHE STRING "address, thread or empty")
 set(TALLY_OPTIMIZED "" CACHE STRING "Libraries that are optimized a little whatever the build type")
 option(TALLY_FUZZ "Build for the program `fuzz`" OFF)

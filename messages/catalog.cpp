@@ -36,9 +36,9 @@ constexpr auto row_of_alternative = [] {
 }();
 
 consteval bool numbers_and_names_are_unique() {
-  for (std::size_t i = 0; i < type_count; ++i)
-    for (std::size_t j = i + 1; j < type_count; ++j)
-      if (rows[i].about.number == rows[j].about.number || rows[i].name == rows[j].name) return false;
+  for (const CatalogRow* row = rows.begin(); row != rows.end(); ++row)  // with operator[], this exceeds clang's limit on steps
+    for (const CatalogRow *other = row + 1, *end = rows.end(); other != end; ++other)
+      if (row->about.number == other->about.number || row->name == other->name) return false;
   return rows.front().about.number >= 1;
 }
 static_assert(numbers_and_names_are_unique(), "two messages share a number, or one has number 0");

@@ -12,6 +12,6 @@ if(BUILDS_node)
     "COLD account/*.cpp account/*/*.cpp"
     "COLD cluster/*.cpp cluster/*/*.cpp config/*.cpp"
     "COLD */*.cpp */*/*.cpp")
-  target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
+  target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite3::SQLite3)
   precompiled_header(node tally_node)
 endif()

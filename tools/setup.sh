@@ -2,8 +2,7 @@
 
 # package|what it is for. Where distributions differ: package/another, of which the first that there is counts.
 packages_to_build=(
-  "g++|the compiler"
-  "cmake|configures the build"
+  "libc6-dev|the C library"
   "ninja-build|runs the build"
   "ccache|the compiler cache"
   "libcaf-dev|actors of the live host"
@@ -22,7 +21,7 @@ packages_to_build=(
   "libsystemd-dev|notice before the machine sleeps"
   "libquickfix-dev|FIX sessions"
   "libcli11-dev|the command line"
-  "libhowardhinnant-date-dev|time zones, which the standard library of g++ 12 lacks"
+  "libhowardhinnant-date-dev|time zones"
   "prometheus-cpp-dev|the metrics endpoint"
   "libxxhash-dev|hashes of snapshots and caches"
   "esbuild|bundles the console's page"
@@ -36,7 +35,7 @@ packages_to_build=(
 )
 # The build works without these, but takes longer.
 packages_to_build_quickly=(
-  "clang-19|compiles unoptimized code faster"
+  "clang-22|compiles unoptimized code faster"
   "mold|links it faster"
 )
 # For ./test.
@@ -72,17 +71,15 @@ packages_of_ci=(
   "caddy|serves the public address in a test of a failover"
   "apprise|forwards a test notification"
 )
-command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them
-command -v npm >/dev/null || packages_of_ci+=("npm|installs the browser driver and the TypeScript linter")
 # For the presets clang-asan and clang-tsan.
 packages_to_sanitize=(
-  "libclang-rt-19-dev|the sanitizers' runtime"
-  "llvm-19|function names in sanitizer reports"
+  "libclang-rt-22-dev|the sanitizers' runtime"
+  "llvm-22|function names in sanitizer reports"
 )
 # Look at new source files (tools/lint).
 packages_to_lint=(
   "clang-format|C++ formatting"
-  "clang-tidy-16/clang-tidy|C++ lint"
+  "clang-tidy-22|C++ lint"
   "shellcheck|shell lint"
   "flake8|Python lint"
   "mypy|Python types"
@@ -138,6 +135,24 @@ check_system() {
   fi
   untested_system=$name
   printf '%s. Building on %s, which is untested.\n%s\n' "$supported" "$name" "$container_advice" >&2
+}
+
+# require_version NAME MINIMUM COMMAND...: fails unless the first number that the command prints is at least the minimum.
+require_version() {
+  local name=$1 minimum=$2 found=none
+  [[ ! $("${@:3}" 2>/dev/null) =~ [0-9][0-9.]* ]] || found=${BASH_REMATCH[0]}
+  [[ $found != none ]] && printf '%s\n' "$minimum" "$found" | sort -VC && return
+  printf 'Tallystick needs %s %s or newer, and found %s. Install it yourself, or with tools/install_toolchain (see docs/install.md).\n' \
+    "$name" "$minimum" "$found" >&2
+  return 1
+}
+
+# Fails if the compiler or CMake is too old. Those of Debian 12 and 13 are.
+check_toolchain() {
+  local status=0
+  require_version GCC 16 "${CXX:-c++}" -dumpversion || status=1
+  require_version CMake 4.4 cmake --version || status=1
+  return "$status"
 }
 
 # unavailable_of "package|reason"...: the packages that are neither installed nor offered.

@@ -1,6 +1,6 @@
 # A standalone project that uses Tallystick as a library. By default, find_package locates an installed copy. With
 # -DTALLYSTICK_FROM=URL, the sources are fetched from a git repository instead. See docs/library.md.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(my_account LANGUAGES CXX)
 
 if(TALLYSTICK_FROM)

@@ -1,6 +1,6 @@
 # Registers each test case of a Catch2 program with ctest, whatever its title: cmake -DPROGRAM= -DPREFIX= -DLABEL= -DFILE= -DSLOTS= -P.
 # Catch2's own script splits titles at semicolons, and the resulting names match no test.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # list_titles(VARIABLE [TAG]) also sets `unmatched`, the option with which a program fails if no test matches.
 function(list_titles variable)

@@ -1,5 +1,10 @@
 # Language standard, warnings and sanitizers for every target.
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}, and Tallystick needs GCC 16 or newer. "
+          "Install it as docs/install.md describes, and delete ${CMAKE_BINARY_DIR}.")
+endif()
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan would preprocess each unit once more
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS ON)  # __int128
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
@@ -10,7 +15,7 @@ string(REPLACE "-DNDEBUG" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}
 string(REPLACE "-O3" "-O2" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 add_compile_options(-Wall -Wextra -ffp-contract=off -fno-fast-math)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ 12 reports these inside inlined standard and Boost code.
+  # g++ reports these inside inlined standard and Boost code.
   add_compile_options(-Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-array-bounds -Wno-restrict -Wno-stringop-overread)
   # Collect the compiler's garbage only above 1 GB instead of 128 MB. That saves about 7 % of its time.
   add_compile_options(--param=ggc-min-heapsize=1048576)
@@ -24,11 +29,7 @@ endif()
 # `rep stos`. These options save about a tenth of the engine's time. clang-tidy rejects them, and it reads no unity build.
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-fno-tree-slp-vectorize -mno-stv -mstringop-strategy=libcall)
-endif()
-# A newer g++ implies these at -O2, and uses a header that was precompiled at -O2 only if a less optimized unit has them too.
-set(options_below_o2 "")
-if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64"
-   AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  # g++ implies these at -O2, and uses a header that was precompiled at -O2 only if a less optimized unit has them too.
   set(options_below_o2 -munroll-only-small-loops -mvzeroupper)
 endif()
 # g++ sometimes splits an empty cold part off a function. mold 1.10 may then use that part's unwind entry for the next function, and an
@@ -36,7 +37,7 @@ endif()
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-fno-reorder-blocks-and-partition)
 endif()
-if(TALLY_WERROR AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+if(TALLY_WERROR AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 17)
   add_compile_options(-Werror)
 endif()
 if(TALLY_SANITIZE STREQUAL "address")
@@ -50,12 +51,23 @@ elseif(TALLY_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread)
   add_link_options(-fsanitize=thread)
 endif()
-# The first is reported inside std::stable_sort of g++ 12's library. The others are matters of style.
-set(clang_warning_options -Wno-deprecated-declarations -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
-# A fold over the message types exceeds clang's default of 256 terms.
-set(clang_limits -fbracket-depth=512)
+# These are matters of style.
+set(clang_warning_options -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
+
+# clang must use the standard library of our g++. By itself, it would take that of Debian's older one.
+set(gxx g++)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  set(gxx ${CMAKE_CXX_COMPILER})
+endif()
+execute_process(COMMAND ${gxx} -print-libgcc-file-name OUTPUT_VARIABLE libgcc OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(libgcc)
+  file(REAL_PATH ${libgcc} libgcc)
+  cmake_path(GET libgcc PARENT_PATH gcc_install_dir)
+  set(clang_library_option --gcc-install-dir=${gcc_install_dir})
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  add_compile_options(${clang_limits})
+  add_compile_options(${clang_library_option})
+  add_link_options(${clang_library_option})
 endif()
 if(TALLY_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_definitions(__SANITIZE_$<UPPER_CASE:${TALLY_SANITIZE}>__)  # tests check this macro, which g++ defines itself

@@ -20,7 +20,7 @@ foreach(part messages calendar market strategy entities actors atomic_file conse
   add_library(tallystick::${part} ALIAS tally_${part})
   set_target_properties(tally_${part} PROPERTIES EXPORT_NAME ${part})
   if(NOT part STREQUAL "fix_engine")  # C++14
-    target_compile_features(tally_${part} PUBLIC cxx_std_20)
+    target_compile_features(tally_${part} PUBLIC cxx_std_23)
   endif()
   if(PROJECT_IS_TOP_LEVEL)
     target_include_directories(tally_${part} INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/tallystick>)

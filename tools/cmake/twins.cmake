@@ -5,7 +5,7 @@
 # ./run sets TALLY_CLANG_FAILED if that did not work.
 set(clang "")
 if(TALLY_CLANG AND NOT TALLY_CLANG_FAILED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
-  find_program(clang_found clang++-19 NO_CACHE)
+  find_program(clang_found clang++-22 NO_CACHE)
   if(clang_found)
     set(clang ${clang_found})
   endif()
@@ -15,8 +15,9 @@ endif()
 function(compile_unoptimized target)
   target_compile_options(${target} PRIVATE -fPIC)  # so that programs and libraries can share a precompiled header
   if(clang)
+    target_compile_definitions(${target} PRIVATE _GLIBCXX_NO_ASSERTIONS)  # as in the optimized units; -O0 would turn them on
     set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_with_clang ${clang})
-    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options} ${clang_limits})
+    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options} ${clang_library_option})
   else()
     target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-Og>")
   endif()

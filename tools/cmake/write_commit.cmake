@@ -1,5 +1,5 @@
 # cmake -DROOT=SOURCES -DOUTPUT=FILE -P write_commit.cmake: writes the source that sets `build_commit`, unless it is up to date.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(commit "$Format:%H$")  # `git archive` fills this in (.gitattributes)
 # Without a repository of our own, git would report the commit of a project that contains these sources.

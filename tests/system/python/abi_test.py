@@ -17,8 +17,8 @@ class Abi(ScriptTest):
         self.assertRegex(self.output(CHECK, TALLY, TALLY.with_name("tallyd"), *libraries), r": 0 of \d\d+ functions")
 
     def test_every_function_that_gets_wrong_arguments_is_reported(self):
-        if not shutil.which("clang++-19"):
-            self.skipTest("clang 19 is not installed")
+        if not shutil.which("clang++-22"):
+            self.skipTest("clang 22 is not installed")
         callee = caller = "struct Wide { __int128 v; Wide(int x) : v(x) {} operator __int128() { return v; } };\n"
         calls = ""
         for number, types in enumerate(itertools.product(("long", "__int128", "Wide"), repeat=5)):
@@ -30,7 +30,7 @@ class Abi(ScriptTest):
         self.put("callee.cpp", callee)
         self.put("caller.cpp", f"{caller}int main() {{ {calls} }}")
         self.output("g++", "-c", "callee.cpp")
-        self.output("clang++-19", "caller.cpp", "callee.o", "-o", "mixed")
+        self.output("clang++-22", "caller.cpp", "callee.o", "-o", "mixed")
         checked = self.run_script(CHECK, "mixed")
         self.assertEqual(checked.returncode, 1)
         self.assertIn("(long, __int128, __int128, __int128, long)", checked.stdout)

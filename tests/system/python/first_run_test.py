@@ -40,7 +40,7 @@ class Stages(ScriptTest):
         shutil.copy(ROOT / "run", self.folder)
         self.put("tools/setup.sh", (ROOT / "tools/setup.sh").read_text() + SETUP)
         self.put("program", PROGRAM, executable=True)
-        self.put("bin/clang++-19", "", executable=True)
+        self.put("bin/clang++-22", "", executable=True)
 
     def calls(self, *arguments, status=0, **variables):
         self.put("calls", "")
@@ -72,7 +72,7 @@ class Stages(ScriptTest):
                 self.assertNotIn("every command", self.finished.stderr)
 
     def test_the_first_build_stage_needs_clang_but_no_permission_to_install_packages(self):
-        self.assertIn(QUICK_DEMO, self.calls(BROKEN="clang-19"))
+        self.assertIn(QUICK_DEMO, self.calls(BROKEN="clang-22"))
         shutil.rmtree(self.folder / "build")
         self.put("tools/setup.sh", (ROOT / "tools/setup.sh").read_text() + SETUP + "command() { false; }\n")
         self.assertEqual(self.calls(), AS_ONE_STAGE)
@@ -94,6 +94,15 @@ class Stages(ScriptTest):
         self.assertEqual(self.calls(status=1, UNSUPPORTED="1"), [])
         self.calls(status=1, UNTESTED="Ubuntu 24.04", BROKEN="tally")
         self.assertRegex(self.finished.stderr, "This failed on Ubuntu 24.04.\n.*\n  docker compose up demo\n$")
+
+    def test_an_old_or_missing_toolchain_builds_nothing_and_names_the_remedy(self):
+        self.put("bin/c++", "#!/bin/sh\necho 9\n", executable=True)
+        self.put("bin/cmake", "#!/bin/sh\nexit 127\n", executable=True)
+        self.assertEqual(self.calls(status=1, CXX="c++"), [])
+        self.assertRegex(self.finished.stderr, "GCC 16 or newer, and found 9.*install_toolchain.*\n.*CMake 4.4 .* found none")
+        self.put("bin/c++", "#!/bin/sh\necho 16.2.0\n", executable=True)
+        self.put("bin/cmake", "#!/bin/sh\necho cmake version 4.10.1\n", executable=True)
+        self.assertIn(QUICK_DEMO, self.calls(CXX="c++"))
 
     def test_help_builds_nothing(self):
         for flag in "--help", "-h":

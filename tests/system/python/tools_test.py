@@ -66,7 +66,8 @@ class FakeProjectTest(ScriptTest):
         self.put("tests/CMakeLists.txt", "tally_test(lib/a PURE LIBRARIES x)\ntally_test(b LIBRARIES x)\n")
         shutil.copy(ROOT / "test", self.folder)
         shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
-        self.put("tools/setup.sh", "install_missing() { :; }\ncheck_system() { :; }\nunit_times() { :; }\n"
+        self.put("tools/setup.sh", "install_missing() { :; }\ncheck_system() { :; }\ncheck_toolchain() { :; }\n"
+                                   "unit_times() { :; }\n"
                  'build() { echo "built $*"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests "${@:2}"; }\n'
                  'build_optimized() { build release; }\n')
         self.put("allowed", "# A comment\nno tmpfs\n")

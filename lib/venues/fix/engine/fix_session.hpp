@@ -1,5 +1,5 @@
 // A FIX 4.4 initiator session that wraps QuickFIX behind plain types. QuickFIX does not compile as C++17 or later, so this header
-// is C++14 and is the only interface between it and the C++20 code.
+// is C++14 and is the only interface between it and the C++23 code.
 //
 // Invariants
 // - If send() returns false, the message is never sent. No message is sent twice: a ResendRequest gets a gap fill.
