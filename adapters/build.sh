@@ -1,12 +1,12 @@
 #!/bin/sh
 # Type-checks and builds an adapter with its mock and tests: build.sh BUILD_DIR NAME. The result is in BUILD_DIR/adapters/NAME.
-# Exits with 77 if Node.js 18.19 or npm is missing.
+# Exits with 77 if Node.js 26 or npm is missing.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 skip() { echo "SKIPPED: $1"; exit 77; }
 command -v node > /dev/null || skip "nodejs is not installed"
 command -v npm > /dev/null || skip "npm is not installed"
-printf 'v18.19.0\n%s\n' "$(node --version)" | sort -VC || skip "Node.js $(node --version) is older than 18.19"
+printf 'v26.0.0\n%s\n' "$(node --version)" | sort -VC || skip "Node.js $(node --version) is older than 26"
 mkdir -p "$1/adapters/$2"
 cd "$1/adapters"
 # Take a lock, because parallel tests share one copy of adapters/kit.

@@ -9,14 +9,11 @@ name=$1
 fail() { echo "cannot install the $name adapter: $1" >&2; exit 1; }
 
 required=$(sed -n 's/.*"node": *">=\([0-9.]*\)".*/\1/p' "$here/$name/package.json")
-remedy="On Debian 12 or newer, run 'sudo apt install nodejs npm'. On other systems, get both from nodejs.org."
+remedy="Get Node.js and npm from nodejs.org, because the packages of Debian 12 and 13 are too old."
 node=$(command -v node) || fail "Node.js is not installed. Version $required or newer is required. $remedy"
 found=$("$node" --version | tr -d v)
 [ "$(printf '%s\n' "$required" "$found" | sort -V | head -n 1)" = "$required" ] ||
   fail "Node.js $found is too old. Version $required or newer is required. $remedy"
-case $found in
-  19.* | 20.[0-5].*) fail "Node.js $found is not supported. Version $required, or 20.6 or newer is required. $remedy" ;;
-esac
 command -v npm > /dev/null || fail "npm is not installed. $remedy"
 [ "$2" != --check ] || exit 0
 
@@ -32,7 +29,7 @@ tar -C "$here" --exclude=node_modules --exclude=dist -cf - kit "$name" | tar -C 
   npm ci --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier --loglevel=error >&2 ||
     fail "npm could not download its packages. Check the network connection and npm's configuration, then try again."
   npm run --silent --no-update-notifier build >&2 || fail "it does not compile. Report this with the messages above."
-  rm -rf node_modules/typescript
+  rm -rf node_modules/typescript node_modules/@typescript
 )
 # A service may have a different PATH, so the launcher prefers the Node.js that was checked here.
 quoted_node=$(printf '%s' "$node" | sed "s/'/'\\\\''/g")

@@ -5,15 +5,13 @@ import { serveLines, writeLine } from "./lines.js";
 import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
 
-const nodeVersionMin = "18.19.0";
-/** These versions were released before 18.19 despite their higher numbers, and lack `import.meta.resolve`. */
-const withoutResolve = /^(19|20\.[0-5])\./;
+const nodeVersionMin = "26.0.0";
 
 export function requireNodeVersion(version: string): void {
-  if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0 && !withoutResolve.test(version)) return;
+  if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0) return;
   throw new AdapterError(
     "unsupported",
-    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin}, or 20.6 or newer. Install it from Debian 12 or nodejs.org, ` +
+    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin} or newer. Install it from nodejs.org, ` +
       "then run `tally broker install` again",
   );
 }

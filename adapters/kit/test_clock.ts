@@ -1,4 +1,4 @@
-// Freezes Date for one test, which advances it through the returned object. The mock timers of Node.js 18 do not cover Date.
+// Freezes Date for one test, which advances it through the returned object.
 import type { TestContext } from "node:test";
 
 export function stopClock(context: TestContext, now: number): { now: number } {

@@ -1,5 +1,4 @@
 // Builds the adapter from its settings, without using the network.
-import { webcrypto } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import type { Exchange } from "ccxt";
 import { tappedFetch } from "../../kit/http_tap.js";
@@ -30,9 +29,6 @@ const spotDialects = new Map<string, typeof Dialect>([
   ["okx", OkxDialect],
   ["okxus", OkxDialect],
 ]);
-
-// ccxt signs with this global, which Node.js 18 lacks.
-if (!("crypto" in globalThis)) Object.assign(globalThis, { crypto: webcrypto });
 
 /** The assumed network latency of an order. It is deducted from the time until the order's deadline. */
 const transitMs = 500;

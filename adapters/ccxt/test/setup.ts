@@ -101,9 +101,9 @@ test("orders are still sent after a reload of the markets has failed", async (co
 });
 
 test("an outdated Node.js is refused, and the error gives the required version", () => {
-  for (const version of ["16.20.2", "18.9.0", "19.9.0", "20.5.1"])
-    assert.throws(() => requireNodeVersion(version), /is too old.*18\.19/);
-  for (const version of ["18.19.0", "18.100.1", "20.6.0", "22.0.0"]) requireNodeVersion(version);
+  for (const version of ["8.17.0", "18.19.0", "20.6.0", "25.9.0"])
+    assert.throws(() => requireNodeVersion(version), /is too old.*26\.0/);
+  for (const version of ["26.0.0", "26.15.1", "100.0.0"]) requireNodeVersion(version);
 });
 
 test("decimal arithmetic is exact and never uses exponent notation", () => {

@@ -130,8 +130,8 @@ class DownloadTest(ProgramTest):
         self.write("npm", "#!/bin/sh\nexit 1\n").chmod(0o755)
         required = json.loads((ROOT / "adapters/ccxt/package.json").read_text())["engines"]["node"].lstrip(">=")
         for version, text in [("18.13.0", f"Node.js 18.13.0 is too old. Version {required}"),
-                              ("20.3.0", "20.6 or newer"),
-                              ("18.20.4", "npm could not download")]:
+                              ("25.9.0", "from nodejs.org"),
+                              ("26.0.0", "npm could not download")]:
             self.write("node", f"#!/bin/sh\necho v{version}\n").chmod(0o755)
             with mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}"):
                 finished = self.run_tally("broker", "install", "ccxt")

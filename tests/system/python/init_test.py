@@ -138,7 +138,7 @@ class WithoutBroker(InitTest):
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}",
                                           TALLY_ADAPTERS=str(self.folder)))
         terminal = Terminal(self, "init")
-        terminal.expect("sudo apt install nodejs npm")
+        terminal.expect("from nodejs.org")
         terminal.answer(("Broker", "alpaca"), ("needs Node.js", "none"))
         terminal.expect("Products, separated by commas [DEMO]")
         self.assert_refused("--broker alpaca --data other", 1, "16.0.0 is too old")
