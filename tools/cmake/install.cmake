@@ -2,6 +2,17 @@
 # a Debian package with `cpack`. docs/install.md has the instructions for users.
 set(shared ${CMAKE_INSTALL_DATADIR}/tallystick)
 install(TARGETS tally tallyd RUNTIME COMPONENT programs)
+# The programs need a newer C++ runtime than Debian 12 and 13 have. With their own copy, they run on a machine without the compiler.
+foreach(library libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${library} OUTPUT_VARIABLE file OUTPUT_STRIP_TRAILING_WHITESPACE)
+  file(REAL_PATH ${file} file)
+  install(FILES ${file} DESTINATION lib/tallystick RENAME ${library} COMPONENT programs)
+  install(CODE "execute_process(COMMAND ${CMAKE_STRIP} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/tallystick/${library}\"
+                                COMMAND_ERROR_IS_FATAL ANY)" COMPONENT programs)
+endforeach()
+# The build folder gets the same path. Otherwise CMake would pad its path with empty entries, which mean the current directory.
+set_target_properties(tally tallyd PROPERTIES INSTALL_RPATH $ORIGIN/../lib/tallystick INSTALL_RPATH_USE_LINK_PATH ON
+                      BUILD_WITH_INSTALL_RPATH ON)
 install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.service EXCLUDE PATTERN tallystick_test.yml EXCLUDE
         PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY python/tallystick DESTINATION ${shared}/python COMPONENT programs PATTERN __pycache__ EXCLUDE)
@@ -43,7 +54,7 @@ set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
 # For the bundled adapters, rehearsals and Python strategies, and alerts.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 18.19), npm, python3, curl, apprise")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 26), python3, curl, apprise")
 # For models.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/tools/cmake/service/postinst ${PROJECT_SOURCE_DIR}/tools/cmake/service/prerm
