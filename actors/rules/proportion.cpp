@@ -1,6 +1,6 @@
 #include "actors/rules/proportion.hpp"
 
-#include <boost/multiprecision/cpp_int.hpp>
+#include "messages/big_integers.hpp"
 
 namespace tally {
 

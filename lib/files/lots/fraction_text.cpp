@@ -1,12 +1,12 @@
 #include "files/lots/fraction_text.hpp"
 
-#include <boost/multiprecision/cpp_int.hpp>
 #include <cmath>
 #include <limits>
 #include <optional>
 
 #include "files/shortest_text.hpp"
 #include "messages/assert.hpp"
+#include "messages/big_integers.hpp"
 
 namespace tally {
 namespace {

@@ -1,6 +1,6 @@
 #include "market/lots/lots.hpp"
 
-#include <boost/multiprecision/cpp_int.hpp>
+#include "messages/big_integers.hpp"
 
 namespace tally {
 namespace {

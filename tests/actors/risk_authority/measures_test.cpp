@@ -1,9 +1,9 @@
 // Equity, drawdown, daily loss, exposure and reservations against a naive recomputation from the whole history.
 #include <rapidcheck.h>
 
-#include <boost/multiprecision/cpp_int.hpp>
 #include <map>
 
+#include "messages/big_integers.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 

@@ -1,9 +1,9 @@
 // Sizing and free capital against unbounded rationals.
-#include <boost/multiprecision/cpp_int.hpp>
 #include <rapidcheck.h>
 
 #include "actors/rules/capital.hpp"
 #include "actors/subscription/sizing.hpp"
+#include "messages/big_integers.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
