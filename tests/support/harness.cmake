@@ -1,5 +1,6 @@
 # The test framework, and tally_test(), which declares one test program.
 
+add_compile_options(-Wno-deprecated-declarations)  # RapidCheck uses std::aligned_storage
 add_library(test_main STATIC support/main.cpp)
 compile_unoptimized(test_main)
 if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)  # version 2 is header-only
