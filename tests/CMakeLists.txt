@@ -119,6 +119,9 @@ set_tests_properties("${title}, in a checkout" "${title}, from the package" PROP
 
 # Tests in Python: one ctest test for each file. Debian's interpreter is preferred, because it has Debian's pandas.
 find_program(TEST_PYTHON python3 HINTS /usr/bin)
+# The tests put this folder first on their PATH. /usr/bin itself would also bring Debian's older compiler and Node.js.
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/test_python)
+file(CREATE_LINK ${TEST_PYTHON} ${PROJECT_BINARY_DIR}/test_python/python3 SYMBOLIC)
 glob_sources(python_tests system/python/*_test.py)
 foreach(source ${python_tests})
   cmake_path(GET source STEM name)

@@ -15,7 +15,7 @@ TALLY = Path(os.environ.setdefault("TALLY", str(ROOT / "build/release/tally")))
 SHARED = ROOT.parent / "shared"
 sys.path.insert(0, str(ROOT / "python"))
 os.environ["TALLY_IGNORE_SERVICE"] = "1"  # no test may reach the account of a service on this machine
-os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
+os.environ["PATH"] = f"{TALLY.parent / 'test_python'}:{os.environ['PATH']}"  # see tests/CMakeLists.txt
 
 
 port_locks = []

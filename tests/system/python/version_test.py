@@ -11,7 +11,7 @@ VERSION = re.search(r'^version = "(.*)"', (ROOT / "python/pyproject.toml").read_
 PROJECT = """cmake_minimum_required(VERSION 3.25)
 include(tools/cmake/version.cmake)
 project(sample VERSION ${tally_version} LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 include_directories(.)
 add_executable(program main.cpp)
 add_executable(bystander main.cpp)
