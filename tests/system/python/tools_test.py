@@ -67,7 +67,7 @@ class FakeProjectTest(ScriptTest):
         shutil.copy(ROOT / "test", self.folder)
         shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
         self.put("tools/setup.sh", "install_missing() { :; }\ncheck_system() { :; }\ncheck_toolchain() { :; }\n"
-                                   "unit_times() { :; }\n"
+                 "unit_times() { :; }\n"
                  'build() { echo "built $*"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests "${@:2}"; }\n'
                  'build_optimized() { build release; }\n')
         self.put("allowed", "# A comment\nno tmpfs\n")
