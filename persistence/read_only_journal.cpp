@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t read_only_buffer_bytes = std::size_t{64} << 20;
 constexpr std::size_t read_only_read_bytes_max = std::size_t{8} << 20;  // limit per read() call
 
-const fs::path& validated_journal_directory(const fs::path& directory) {
+fs::path validated_journal_directory(const fs::path& directory) {
   check_marker(directory);
   replication::require_identity(directory);
   return directory;

@@ -35,7 +35,7 @@ struct ConfigOptions {
 std::optional<json::object> ask_running_node(const Where& where, const json::object& request) {
   auto node = ControlClient::connect(data_directory(where).socket());
   if (!node) return std::nullopt;
-  if (where.account) node->about(*where.account);
+  if (where.account) node->about(where.account);
   return node->ask(request);
 }
 

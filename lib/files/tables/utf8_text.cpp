@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view utf8_mark = "\xEF\xBB\xBF", little_mark = "\xFF\xFE", big_mark = "\xFE\xFF";
 
 // Code points of the Windows-1252 bytes 0x80 to 0x9F, which are control characters in Latin-1. Zero marks an unassigned byte.
-constexpr std::array<char16_t, 32> cp1252_code_points = {
+constexpr std::array<char32_t, 32> cp1252_code_points = {
     0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0, 0x017D, 0,
     0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E, 0x0178};
 

@@ -15,8 +15,11 @@ double standard_normal_cdf(double x) { return std::erfc(-x / std::numbers::sqrt2
 
 double normal_quantile(double p) {
   double low = -40, high = 40;
-  for (double middle = 0; low < middle && middle < high; middle = low + (high - low) / 2)
+  double middle = 0;
+  while (low < middle && middle < high) {
     (standard_normal_cdf(middle) < p ? low : high) = middle;
+    middle = low + (high - low) / 2;
+  }
   return high;
 }
 
