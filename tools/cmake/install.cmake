@@ -4,7 +4,7 @@ set(shared ${CMAKE_INSTALL_DATADIR}/tallystick)
 install(TARGETS tally tallyd RUNTIME COMPONENT programs)
 # The programs need a newer C++ runtime than Debian 12 and 13 have. With their own copy, they run on a machine without the compiler.
 foreach(library libstdc++.so.6 libgcc_s.so.1)
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${library} OUTPUT_VARIABLE file OUTPUT_STRIP_TRAILING_WHITESPACE)
+  execute_process(COMMAND ${gxx} -print-file-name=${library} OUTPUT_VARIABLE file OUTPUT_STRIP_TRAILING_WHITESPACE)
   file(REAL_PATH ${file} file)
   install(FILES ${file} DESTINATION lib/tallystick RENAME ${library} COMPONENT programs)
   install(CODE "execute_process(COMMAND ${CMAKE_STRIP} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/tallystick/${library}\"
@@ -53,10 +53,10 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
-# For the bundled adapters, rehearsals and Python strategies, and alerts.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "nodejs (>= 26), python3, curl, apprise")
-# For models.
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0")
+# For rehearsals and Python strategies, and alerts.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "python3, curl, apprise")
+# The first is for models. nodejs has no version, so that `apt autoremove` keeps the one on which an earlier release's adapter runs.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, nodejs")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/tools/cmake/service/postinst ${PROJECT_SOURCE_DIR}/tools/cmake/service/prerm
                                        ${PROJECT_SOURCE_DIR}/tools/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
