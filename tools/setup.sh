@@ -149,8 +149,9 @@ require_version() {
 
 # Fails if the compiler or CMake is too old. Those of Debian 12 and 13 are.
 check_toolchain() {
-  local status=0
-  require_version GCC 16 "${CXX:-c++}" -dumpversion || status=1
+  local status=0 compiler
+  read -ra compiler <<<"${CXX:-c++}"
+  require_version GCC 16 "${compiler[@]}" -dumpversion || status=1
   require_version CMake 4.4 cmake --version || status=1
   return "$status"
 }

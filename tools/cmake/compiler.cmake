@@ -10,6 +10,17 @@ set(CMAKE_CXX_EXTENSIONS ON)  # __int128
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 
+# A compiler outside the system's folders can build programs that do not start. This one needs the runtime of GCC 16.
+if(TALLY_PROGRAMS AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+  include(CheckSourceRuns)
+  check_source_runs(CXX "#include <atomic>\nint main() { std::atomic<long>(1).wait(0); }" TALLY_FINDS_RUNTIME)
+  if(NOT TALLY_FINDS_RUNTIME)
+    unset(TALLY_FINDS_RUNTIME CACHE)
+    message(FATAL_ERROR "Programs from ${CMAKE_CXX_COMPILER} do not start, probably because they load an older libstdc++.so.6. "
+            "List the folder of the compiler's own in /etc/ld.so.conf.d/00-gcc.conf, and run `sudo ldconfig`.")
+  endif()
+endif()
+
 # Assertions stay on in every build; results must not depend on fused multiply-add or on the build type.
 string(REPLACE "-DNDEBUG" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 string(REPLACE "-O3" "-O2" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")

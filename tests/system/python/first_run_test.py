@@ -163,6 +163,21 @@ class Systems(ScriptTest):
         self.assertRegex(message, "lacks these packages: libcaf-dev.\n.*\n  docker compose up demo")
 
 
+class Compiler(ScriptTest):
+    def configure(self, version, *options):
+        self.put("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(sample CXX)\nset(TALLY_PROGRAMS ON)\n"
+                                   f"set(CMAKE_CXX_COMPILER_VERSION {version})\ninclude({ROOT}/tools/cmake/compiler.cmake)\n")
+        finished = self.run_script("cmake", "-B", "build", "-G", "Ninja", *options)
+        return finished.returncode, " ".join(finished.stderr.split())
+
+    def test_cmake_refuses_an_old_compiler_and_one_whose_programs_do_not_start_until_that_is_repaired(self):
+        for version, flags, remedy in ("15.2", "", "needs GCC 16"), ("16.1", "-Wl,--dynamic-linker=/missing", "sudo ldconfig"):
+            code, message = self.configure(version, f"-DCMAKE_EXE_LINKER_FLAGS={flags}")
+            self.assertEqual(code, 1)
+            self.assertIn(remedy, message)
+        self.assertEqual(self.configure("16.1", "-DCMAKE_EXE_LINKER_FLAGS="), (0, ""))
+
+
 class Estimate(ScriptTest):
     def estimate(self, jobs):
         self.put("tools/jobs", f"#!/bin/sh\necho {jobs}\n", executable=True)
