@@ -26,6 +26,11 @@ if(TALLY_PROGRAMS)
   find_library(JEMALLOC_LIBRARY jemalloc REQUIRED)
 endif()
 
+# clang 22 rejects the compile-time check of format strings in fmt 10, which Debian 13 has. They are then checked at run time.
+if(fmt_VERSION_MAJOR EQUAL 10)
+  add_compile_definitions(FMT_CONSTEVAL=)
+endif()
+
 if(RocksDB_VERSION AND (RocksDB_VERSION VERSION_LESS 7.8 OR RocksDB_VERSION VERSION_GREATER_EQUAL 10))
   message(WARNING "RocksDB ${RocksDB_VERSION} is here; Tallystick is written for 7.8 to 9")
 endif()
