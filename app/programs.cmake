@@ -30,7 +30,13 @@ link_commit(tally tallyd)
 
 # mold links the unoptimized programs and the tests about five times as fast as the default linker.
 include(CheckLinkerFlag)
-check_linker_flag(CXX -fuse-ld=mold TALLY_HAS_MOLD)
+# The mold of Debian 13 cannot read the linker script with which g++ adds libatomic, and we do not need that library.
+set(mold_options -fuse-ld=mold)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND mold_options -fno-link-libatomic)
+endif()
+set(mold_options ${mold_options} PARENT_SCOPE)  # for the tests
+check_linker_flag(CXX "${mold_options}" TALLY_HAS_MOLD)
 if(NOT clang)
   return()
 endif()
@@ -44,7 +50,7 @@ function(quick_program name)
   add_executable(quick_${name} EXCLUDE_FROM_ALL)
   set_target_properties(quick_${name} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${quick_dir})
   target_link_libraries(quick_${name} PRIVATE tally_runtime tally_commit)
-  target_link_options(quick_${name} PRIVATE $<$<BOOL:${TALLY_HAS_MOLD}>:-fuse-ld=mold>)
+  target_link_options(quick_${name} PRIVATE "$<$<BOOL:${TALLY_HAS_MOLD}>:${mold_options}>")
   set(pending tally_${name}_main)
   set(visited "")
   while(pending)

@@ -12,7 +12,7 @@ configure_file(support/places.hpp.in ${PROJECT_BINARY_DIR}/generated/tests/suppo
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
 if(TALLY_HAS_MOLD)
-  add_link_options(-fuse-ld=mold)
+  add_link_options(${mold_options})
   # The linker keeps the first copy of each inline function, which should be the product's optimized one. Unlike the default linker,
   # mold also searches libraries that precede the objects.
   string(REPLACE "<OBJECTS>" "" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
