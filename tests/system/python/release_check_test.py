@@ -47,7 +47,8 @@ class ReleaseCheck(ScriptTest):
         self.assertIn("Commit or stash", self.failing("--table"))
 
     def test_a_change_voids_only_the_steps_that_depend_on_it(self):
-        for file, voided in [("docs/page.md", "docs"), ("README.md", "docs"), ("compose.yaml", "docs lint image"),
+        for file, voided in [("docs/page.md", "docs"), ("README.md", "docs"), ("tools/bench/README.md", "docs"),
+                             ("compose.yaml", "docs lint image"),
                              ("tests/system/python/manual_test.py", "tests docs lint"),
                              ("tests/actors/fees/fee_test.cpp", "tests docs seeds lint"),
                              ("tests/system/fuzz/zip.cpp", "tests docs fuzz lint"),
@@ -57,6 +58,12 @@ class ReleaseCheck(ScriptTest):
                 self.put(file, "docs, changed")
                 self.commit()
                 self.assertEqual(" ".join(re.findall(r"(\w+) +NOT RUN", self.failing("--table"))), voided)
+
+    def test_committed_results_count_in_another_checkout(self):
+        self.failing("lint", "fuzz")
+        self.commit()
+        self.output("git", "clean", "-dfx")
+        self.assertEqual(" ".join(re.findall(r"(\w+) +NOT RUN", self.failing("--table"))), "tests docs seeds image arm64")
 
     def test_a_failed_skipped_or_empty_check_is_no_pass(self):
         self.assertRegex(self.failing(CRASH="plan"), "passed +zip.*\nfuzz +FAILED +plan")
