@@ -1,28 +1,40 @@
 #include "messages/message.hpp"
 
+#include <memory>
+
 #include "messages/assert.hpp"
 
 namespace tally {
 namespace {
 
-// The constructors start with an empty Opaque and replace it, because emplace() compiles far faster than variant's constructor.
-constexpr std::size_t opaque_index = alternative_of<Opaque>;  // g++ 14 rejects this expression inside move_into()
+// The index of a std::variant, which libstdc++ keeps in a private base class.
+template <class... Ms>
+auto& stored_index(std::variant<Ms...>& variant) {
+  return ((std::__detail::__variant::_Variant_base<Ms...>&)variant)._M_index;
+}
+
+// Replaces an empty Opaque, as emplace<M>() would. That function walks through a nested union for each earlier alternative, which
+// takes minutes to compile for all of them, and is slow in an unoptimized build. If M's constructor throws, no value remains.
+template <class M, class... Arguments>
+void replace_empty(AnyMessage& empty, Arguments&&... arguments) {
+  auto& index = stored_index(empty);
+  using Index = std::remove_reference_t<decltype(index)>;
+  void* storage = std::get_if<alternative_of<Opaque>>(&empty);
+  TALLY_ASSERT(storage == &empty);  // also for Message::address()
+  std::destroy_at(static_cast<Opaque*>(storage));
+  index = static_cast<Index>(std::variant_npos);
+  ::new (storage) M(std::forward<Arguments>(arguments)...);
+  index = static_cast<Index>(alternative_of<M>);
+}
 
 template <class M>
 [[gnu::flatten]] void move_into(AnyMessage& empty, void* body) {
-  if (empty.index() != opaque_index) __builtin_unreachable();  // saves the dispatch to a destructor
-  const void* held = &empty.emplace<alternative_of<M>>(std::move(*static_cast<M*>(body)));
-  TALLY_ASSERT(held == &empty);  // for Message::address(); the optimizer proves it
+  replace_empty<M>(empty, std::move(*static_cast<M*>(body)));
 }
 
 template <class M>
 void copy_into(AnyMessage& empty, const void* body) {
-  empty.emplace<alternative_of<M>>(*static_cast<const M*>(body));
-}
-
-template <class M>
-void* reset_to(AnyMessage& message) {
-  return &message.emplace<alternative_of<M>>();
+  replace_empty<M>(empty, *static_cast<const M*>(body));
 }
 
 template <class>
@@ -31,7 +43,7 @@ template <class... Ms>
 struct Constructors<std::variant<Ms...>> {
   static constexpr std::array move{move_into<Ms>...};
   static constexpr std::array copy{copy_into<Ms>...};
-  static constexpr std::array reset{reset_to<Ms>...};
+  static constexpr std::array reset{&replace_empty<Ms>...};
 };
 
 }  // namespace
@@ -50,7 +62,12 @@ Message::Message(const Message& other) : Message(other.index(), other.address())
 Message::Message(Message&& other) noexcept : Message(other.index(), const_cast<void*>(other.address())) {}
 Message::~Message() = default;
 
-void* Message::reset(std::size_t alternative) { return Constructors<AnyMessage>::reset.at(alternative)(*this); }
+void* Message::reset(std::size_t alternative) {
+  const auto construct = Constructors<AnyMessage>::reset.at(alternative);
+  emplace<alternative_of<Opaque>>();
+  construct(*this);
+  return static_cast<AnyMessage*>(this);
+}
 
 Message& Message::operator=(Message&& other) noexcept {
   if (this == &other) return *this;
