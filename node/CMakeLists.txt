@@ -5,12 +5,12 @@ if(BUILDS_node)
          account/account_node.cpp account/denials.cpp account/step_follower.cpp account/time_steps.cpp account/admission/admit.cpp
          venue/bar_tape.cpp views/clock_history.cpp views/orders.cpp views/paper/paper_*.cpp views/statements/returns.cpp
          views/statements/late_amounts.cpp views/statements/period_folds.cpp"
-    "COLD broker/external/conformance*.cpp"  # a unit of its own, so that tallyd does not link it
-    "COLD venue/*.cpp broker/*.cpp broker/external/*.cpp strategies/*.cpp strategies/programs/*.cpp"
+    "LATE broker/external/conformance*.cpp"  # a unit of its own, so that tallyd does not link it
+    "LATE broker/*.cpp broker/external/*.cpp"
+    "LATE cluster/*.cpp cluster/*/*.cpp"
     "COLD views/*.cpp views/*/*.cpp"
     "COLD operations/*.cpp operations/*/*.cpp account/access/*.cpp account/feeds/*.cpp"
     "COLD account/*.cpp account/*/*.cpp"
-    "COLD cluster/*.cpp cluster/*/*.cpp config/*.cpp"
     "COLD */*.cpp */*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite3::SQLite3)
   precompiled_header(node tally_node)

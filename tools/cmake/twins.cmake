@@ -1,8 +1,8 @@
 # Unoptimized code, and the second compiler. clang at -O0 compiles about three times as fast as g++ at -O2.
 #
-# A library's twins are object libraries with its settings. LIBRARY_cold holds its cold units. If TALLY_CLANG is on in a g++ release
-# build, clang compiles those and the tests, and LIBRARY_quick holds a copy of the hot units for the unoptimized programs.
-# ./run sets TALLY_CLANG_FAILED if that did not work.
+# A library's twins are object libraries with its settings. LIBRARY_cold and LIBRARY_late hold its cold units. If TALLY_CLANG is on in
+# a g++ release build, clang compiles those and the tests, and LIBRARY_quick holds a copy of the hot units for the unoptimized
+# programs. ./run sets TALLY_CLANG_FAILED if that did not work.
 set(clang "")
 if(TALLY_CLANG AND NOT TALLY_CLANG_FAILED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
   find_program(clang_found clang++-22 NO_CACHE)
@@ -39,7 +39,7 @@ endfunction()
 # twins_of(VARIABLE LIBRARY): the twins that hold the library's cold units and the unoptimized copies of its hot units.
 function(twins_of variable library)
   set(twins "")
-  foreach(twin ${library}_cold ${library}_quick)
+  foreach(twin ${library}_cold ${library}_late ${library}_quick)
     if(TARGET ${twin})
       list(APPEND twins ${twin})
     endif()
