@@ -175,6 +175,17 @@ struct Message : AnyMessage {
   Message(std::size_t alternative, const void* copied);
 };
 
+// The same as std::get_if, which instantiates one template for each preceding alternative. Call it without a namespace.
+template <class M>
+const M* get_if(const Message* message) noexcept {
+  static_assert(alternative_of<M> < std::variant_size_v<AnyMessage>, "this type is not a message");
+  return message != nullptr && message->index() == alternative_of<M> ? static_cast<const M*>(message->address()) : nullptr;
+}
+template <class M>
+M* get_if(Message* message) noexcept {
+  return const_cast<M*>(get_if<M>(static_cast<const Message*>(message)));
+}
+
 namespace visiting {
 
 template <class Result, class Visitor, class M>

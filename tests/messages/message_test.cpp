@@ -41,3 +41,13 @@ TEST_CASE("visit_message reaches the same object as std::visit") {
     CHECK(visit_message([]<class M>(M&) { return std::is_const_v<M>; }, std::as_const(message)));
   }
 }
+
+TEST_CASE("get_if finds the held message, and no other type") {
+  for (const CatalogRow& row : catalog()) {
+    INFO(row.name);
+    Message message = test::random_message(row, 1);
+    CHECK(visit_message([&]<class M>(M& body) { return get_if<M>(&message) == &body; }, message));
+    CHECK(get_if<DepositFunds>(&std::as_const(message)) == std::get_if<DepositFunds>(&message));
+  }
+  CHECK(get_if<DepositFunds>(static_cast<const Message*>(nullptr)) == nullptr);
+}
