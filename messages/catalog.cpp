@@ -99,7 +99,7 @@ const CatalogRow& row_of(const Message& message) {
 }
 
 std::string idempotency_key(const Message& message) {
-  if (const auto* opaque = std::get_if<Opaque>(&message))
+  if (const auto* opaque = get_if<Opaque>(&message))
     return "Opaque/" + std::to_string(opaque->number) + '/' + std::to_string(opaque->version);
   std::string key(row_of(message).name);
   key_writers[message.index() - 1](key, message.address());

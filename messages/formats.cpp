@@ -34,11 +34,11 @@ std::uint16_t format_of(std::uint16_t number, std::uint16_t version) {
 
 std::uint16_t format_of(const Message& message) {
   // An older program cannot read a newer enumerator.
-  if (const auto* booked = std::get_if<BookFact>(&message); booked && is_holding_income(booked->fact->kind))
+  if (const auto* booked = get_if<BookFact>(&message); booked && is_holding_income(booked->fact->kind))
     return std::max<std::uint16_t>(8, format_of(BookFact::about, oldest_version(*booked).version));
-  if (const auto* due = std::get_if<InvestmentDue>(&message); due && due->step >= InvestmentStep::income) return 11;
-  if (const auto* request = std::get_if<ResizeRequested>(&message); request && request->step >= InvestmentStep::income) return 11;
-  if (const auto* ended = std::get_if<ResizeEnded>(&message); ended && ended->kind == ResizeKind::raise) return 11;
+  if (const auto* due = get_if<InvestmentDue>(&message); due && due->step >= InvestmentStep::income) return 11;
+  if (const auto* request = get_if<ResizeRequested>(&message); request && request->step >= InvestmentStep::income) return 11;
+  if (const auto* ended = get_if<ResizeEnded>(&message); ended && ended->kind == ResizeKind::raise) return 11;
   return visit_message(
       []<class M>(const M& body) -> std::uint16_t {
         if constexpr (std::same_as<M, Opaque>) return std::numeric_limits<std::uint16_t>::max();

@@ -133,7 +133,7 @@ json::value to_json(const Message& message) {
   json::object out;
   const CatalogRow& row = row_of(message);
   out.emplace(message_key, row.name);
-  if (const auto* opaque = std::get_if<Opaque>(&message)) {
+  if (const auto* opaque = get_if<Opaque>(&message)) {
     out.emplace("number", opaque->number);
     out.emplace(version_key, opaque->version);
     out.emplace("bytes", to_hex(opaque->bytes));

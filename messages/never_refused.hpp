@@ -15,10 +15,10 @@ bool holds_one_of(const Message& input) {
 }
 
 inline bool never_refused(const Message& input) {
-  if (const auto* signal = std::get_if<SendSignal>(&input)) return signal->direction.value == 0;
-  if (const auto* switched = std::get_if<StrategySwitched>(&input)) return !switched->running;
-  if (const auto* changed = std::get_if<ChangeSubscription>(&input)) return !changed->terms.active;
-  if (const auto* fact = std::get_if<BookFact>(&input)) return fact->from_broker;
+  if (const auto* signal = get_if<SendSignal>(&input)) return signal->direction.value == 0;
+  if (const auto* switched = get_if<StrategySwitched>(&input)) return !switched->running;
+  if (const auto* changed = get_if<ChangeSubscription>(&input)) return !changed->terms.active;
+  if (const auto* fact = get_if<BookFact>(&input)) return fact->from_broker;
   return from_venue(input) ||
          holds_one_of<DeadlineReached, PriceReached, ShardStarted, HaltTrading, FlattenPositions, CorrectFill>(input) ||
          holds_one_of<EntityRestarted, EntityResumed, InputQuarantined, AlertTriggered, AlertAcknowledged>(input) ||

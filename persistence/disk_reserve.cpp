@@ -34,7 +34,7 @@ bool DiskReserve::reached() const {
 
 bool gets_in_below_reserve(const Entry& entry) {
   return std::all_of(entry.events.begin(), entry.events.end(), [&](const Event& event) {
-    if (const auto* intent = std::get_if<StrategyIntent>(&event.body)) return intent->direction.value == 0;
+    if (const auto* intent = get_if<StrategyIntent>(&event.body)) return intent->direction.value == 0;
     if (std::holds_alternative<AdviceGiven>(event.body)) return &event != &entry.events.front();
     return never_refused(event.body) || holds_one_of<MarkCaptured, MidPriceCaptured, StrategySwitched>(event.body);
   });

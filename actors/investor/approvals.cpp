@@ -18,7 +18,7 @@ std::optional<CommandDenied> withdrawal_denial(const Investor::State& state, con
   Out<Investor::Events> trial({}, sequence, decided);
   Investor::decide(state, command, moment, trial);
   for (const Event& event : decided)
-    if (const auto* denied = std::get_if<CommandDenied>(&event.body)) return *denied;
+    if (const auto* denied = get_if<CommandDenied>(&event.body)) return *denied;
   return std::nullopt;
 }
 

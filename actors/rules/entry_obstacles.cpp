@@ -14,8 +14,8 @@ std::int64_t EntryObstacle::delay_ns(std::uint32_t failures) const {
 }
 
 std::optional<ProductId> product_to_quote(const Message& input) {
-  if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value != 0) return signal->product;
-  const auto* deadline = std::get_if<DeadlineReached>(&input);
+  if (const auto* signal = get_if<SendSignal>(&input); signal && signal->direction.value != 0) return signal->product;
+  const auto* deadline = get_if<DeadlineReached>(&input);
   if (deadline && deadline->target.kind == EntityKind::signal) return ProductId(deadline->target.key);
   return std::nullopt;
 }

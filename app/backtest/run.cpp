@@ -196,7 +196,7 @@ void Run::set_up_account() {
   for (const ProductDefined& product : config_.profile.products) market_.define(product);
   for (Message& message : account_configuration(config_.profile)) {
     // A jump would block rebalances until an operator confirms it. The price files were already checked for splits.
-    if (auto* account = std::get_if<AccountConfigured>(&message); account && !config_.plans.empty())
+    if (auto* account = get_if<AccountConfigured>(&message); account && !config_.plans.empty())
       account->price_jump_factor = Ratio::whole(1'000'000'000);
     submit(std::move(message), "the profile");
   }
@@ -259,7 +259,7 @@ void Run::submit_or_throw(Message message, Time now, const std::string& denied) 
 
 std::optional<CommandDenied> Run::try_submit(Message message, Time now, const std::string& denied) {
   AdmissionContext context{nullptr, config_.profile.account.account.symbol(), now, config_.profile.account.minimum_unit};
-  if (const auto* booking = std::get_if<BookFact>(&message); booking && covers_a_period(*booking->fact))
+  if (const auto* booking = get_if<BookFact>(&message); booking && covers_a_period(*booking->fact))
     context.journal = history_.get();
   if (is_command(message))
     if (const auto refused = admit(message, context)) throw ProfileError(denied + ": " + refused->text);
@@ -310,16 +310,16 @@ void Run::halt(Time now) {
 
 // Looks for events of the account that the user must be told about.
 void Run::note(const Event& event) {
-  if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && checks_denials_) denial_ = *denied;
-  if (const auto* converted = std::get_if<PositionsConverted>(&event.body); converted && !converted->into.empty()) {
+  if (const auto* denied = get_if<CommandDenied>(&event.body); denied && checks_denials_) denial_ = *denied;
+  if (const auto* converted = get_if<PositionsConverted>(&event.body); converted && !converted->into.empty()) {
     if (!last_bar(converted->into)) restated_[converted->into] = {converted->at, converted->price};
     if (converted->kind == FactKind::spin_off && converted->mark != Price{})
       restated_[converted->product] = {converted->at, converted->mark};
   }
-  const auto* settled = std::get_if<PositionsSettled>(&event.body);
+  const auto* settled = get_if<PositionsSettled>(&event.body);
   if (const BarObserved* bar = settled ? last_bar(settled->product) : nullptr)
     if (auto warning = stale_settlement_warning(*settled, *bar)) price_warnings_.push_back(std::move(*warning));
-  const auto* liquidation = std::get_if<VenueFactReported>(&event.body);
+  const auto* liquidation = get_if<VenueFactReported>(&event.body);
   if (const BarObserved* bar = liquidation ? last_bar(liquidation->product) : nullptr)
     if (auto warning = wick_warning(*liquidation, *bar)) price_warnings_.push_back(std::move(*warning));
 }
@@ -414,7 +414,7 @@ void Run::record_step(SignalSourceId strategy, std::vector<Message> messages, Ti
     else engine_.note(strategy, std::move(message), now);
   }
   for (Message& command : commands) {
-    if (const auto* contract = std::get_if<ProductDefined>(&command)) {
+    if (const auto* contract = get_if<ProductDefined>(&command)) {
       defined_contracts_.insert(contract->product);
       market_.define(*contract);
       engine_.pair().configure_venue(command, now);

@@ -51,14 +51,14 @@ void Run::set_up_plans() {
 // A denial does not end the run. The summary lists it.
 void Run::take_plan_command(Time now) {
   PlanCommand next = plan_schedule_.pop();
-  const auto* withdrawal = std::get_if<WithdrawFunds>(&next.command);
+  const auto* withdrawal = get_if<WithdrawFunds>(&next.command);
   if (record_.happened().liquidations > 0 || record_.plan()->is_spent() ||
       (withdrawal && record_.plan()->is_spent(withdrawal->investor)))
     return;
   if (next.at_open) engine_.open_for_command(*chunk_);
   for (const BarSource& bars : config_.bars)
     if (current_price(bars.product) == mark(bars.product)) renew_mark(bars.product, now);
-  if (const auto* rebalance = std::get_if<RebalanceInvestors>(&next.command); rebalance && has_open_payout(engine_, config_)) {
+  if (const auto* rebalance = get_if<RebalanceInvestors>(&next.command); rebalance && has_open_payout(engine_, config_)) {
     if (std::ranges::count(postponed_, rebalance->plan, &RebalanceInvestors::plan) == 0) postponed_.push_back(*rebalance);
     return plan_visit(now);
   }

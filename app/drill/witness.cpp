@@ -45,15 +45,15 @@ void see_entries(const Journal& journal, Symbol account, NodeSeen& node) {
     seen.term = entry.term;
     seen.hash = hash_of(entry);
     for (const Event& event : entry.events) {
-      if (const auto* stop = std::get_if<EntityStopped>(&event.body)) seen.stopped.push_back(text_of(stop->entity));
+      if (const auto* stop = get_if<EntityStopped>(&event.body)) seen.stopped.push_back(text_of(stop->entity));
       if (event.stream.kind == EntityKind::none) {
         if (std::string key = key_of(event.body); !key.empty()) seen.keys.push_back(std::move(key));
         continue;
       }
-      if (const auto* command = std::get_if<OrderCommanded>(&event.body)) seen.commanded.emplace_back(command->order.text());
-      if (const auto* fill = std::get_if<OrderFilled>(&event.body)) see_fill(entry.offset, *fill, node);
+      if (const auto* command = get_if<OrderCommanded>(&event.body)) seen.commanded.emplace_back(command->order.text());
+      if (const auto* fill = get_if<OrderFilled>(&event.body)) see_fill(entry.offset, *fill, node);
       node.doubts += std::holds_alternative<OrderInDoubt>(event.body);
-      if (const auto* mismatch = std::get_if<ReportMismatched>(&event.body);
+      if (const auto* mismatch = get_if<ReportMismatched>(&event.body);
           mismatch && mismatch->rule == broker_session::rule::orphan)
         seen.orphans.emplace_back(mismatch->order.text());
     }

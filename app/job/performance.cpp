@@ -128,7 +128,7 @@ void Performance::rearm() {
   const Outcome asked = node_.command(RequestRearm{act_key("rearm", bar_), OperatorId(demo_operator), "drill over"}, "job");
   for (const EntryPtr& entry : asked.cascade)
     for (const Event& event : entry->events)
-      if (const auto* request = std::get_if<RearmRequested>(&event.body))
+      if (const auto* request = get_if<RearmRequested>(&event.body))
         send(ConfirmRearm{act_key("confirm", bar_), OperatorId(demo_operator), request->request});
 }
 

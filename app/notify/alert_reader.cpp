@@ -132,7 +132,7 @@ Offset AlertReader::read(const std::function<void(const Message&, Offset)>& on_m
   sink.show = [&](const std::string&, const boost::json::object& row) {
     if (row.contains("gap")) return true;
     const Message message = message_from_json(row.at("body"));
-    if (const auto* updated = std::get_if<SubscriptionUpdated>(&message))
+    if (const auto* updated = get_if<SubscriptionUpdated>(&message))
       owners_.emplace(updated->subscription.text(), updated->investor);
     on_message(message, row.at("offset").to_number<Offset>());
     return true;

@@ -290,7 +290,7 @@ class Notifier {
     const Offset through = reader.read([&](const Message& message, Offset offset) {
       const std::scoped_lock lock(mutex_);
       fold_open_alerts(open_alerts_, message, offset);
-      const auto* alert = std::get_if<AlertTriggered>(&message);
+      const auto* alert = get_if<AlertTriggered>(&message);
       for (std::size_t at = 0; alert && at < channels_.size(); ++at) {
         NotifyChannel& channel = *channels_[at];
         if (!delivers_to[at] || offset <= channel.started_after) continue;

@@ -46,7 +46,7 @@ void AccountNode::add_configured_sources() try {
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
   if (std::holds_alternative<ClosePeriod>(message) && live_marks_ && clock_status().verdict == ClockVerdict::checking)
     return done({false, "NOT_YET: the node is checking its clock, so no period can end. Try again in 30 seconds", 0, {}});
-  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message);
+  if (auto* withdrawal = get_if<WithdrawFunds>(&message);
       withdrawal && !((is_own_withdrawal(*withdrawal) || is_left_unattended(*withdrawal)) && can_say(message))) {
     std::lock_guard lock(outlook_mutex_);
     if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the message readable by older nodes
@@ -59,7 +59,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
                           venue_is_remote() && !profile_.service.simulated_broker};
   };
   if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
-  const auto* set_plan = std::get_if<SetPlan>(&message);
+  const auto* set_plan = get_if<SetPlan>(&message);
   if (set_plan) add_configured_sources();
   if (std::string why = refusal_of_plan_sources(message, sources_, context); !why.empty())
     return done(refused_with("", std::move(why)));

@@ -95,12 +95,12 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   require_readable_profile(profile_, format());
   std::vector<Message> wanted = account_configuration(profile_, account_point);
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
-    if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
+    if (auto* configured = get_if<AccountConfigured>(&message); configured && !can_say(message))
       configured->reconcile_overlap_ms = 0;
   // The treasury sizes sales with the simulated exchange's costs.
   if (profile_.service.broker_file.empty() && counts_order_costs(rules_of_format(format()))) wanted.emplace_back(profile_.venue);
   for (Message& command : profile_commands(profile_, account_point, format())) {
-    const auto* budgets = std::get_if<ChangeBudgets>(&command);
+    const auto* budgets = get_if<ChangeBudgets>(&command);
     if (!budgets || can_say(command) || !changes_nothing_at_first(*budgets)) wanted.push_back(std::move(command));
   }
   for (const Message& message : wanted)

@@ -23,17 +23,17 @@ bool is_pre_order_denial(RuleId rule) {
 
 void Denials::fold(const Entry& entry) {
   for (const Event& event : entry.events) {
-    if (const auto* denied = std::get_if<RiskRejected>(&event.body))
+    if (const auto* denied = get_if<RiskRejected>(&event.body))
       count(denied->rule, denied->reason, entry.at);
-    else if (const auto* command = std::get_if<CommandDenied>(&event.body))
+    else if (const auto* command = get_if<CommandDenied>(&event.body))
       count(command->rule, command->reason, entry.at);
-    else if (const auto* released = std::get_if<IntentReleased>(&event.body)) {
+    else if (const auto* released = get_if<IntentReleased>(&event.body)) {
       if (is_pre_order_denial(released->rule)) count(released->rule, released->reason, entry.at);
-    } else if (const auto* halted = std::get_if<TradingHalted>(&event.body)) {
+    } else if (const auto* halted = get_if<TradingHalted>(&event.body)) {
       // Temporary halts can be numerous, so a tenth of the capacity is reserved for indefinite ones.
       if (stops_.size() < (halted->until ? stops_max * 9 / 10 : stops_max))
         stops_.push_back({entry.at, halted->rule, halted->reason, halted->by, halted->scope, halted->until});
-    } else if (const auto* rearmed = std::get_if<TradingRearmed>(&event.body)) {
+    } else if (const auto* rearmed = get_if<TradingRearmed>(&event.body)) {
       for (TradingStop& stop : stops_)
         if (!stop.until && stop.scope == rearmed->scope) stop.until = entry.at;
     }

@@ -22,9 +22,9 @@ FactIndex fact_index(const Journal& journal, Symbol account) {
   return folded<FactIndex>(journal, account, "fact-index/1", [](FactIndex& index, const Entry& entry) {
     for (const Event& event : entry.events) {
       if (const std::uint64_t fact = fact_number_of(event.body); fact != 0) index.bookings[fact].insert(entry.offset);
-      if (const auto* command = std::get_if<BookFact>(&event.body); command && command->undated)
+      if (const auto* command = get_if<BookFact>(&event.body); command && command->undated)
         index.effective_times.try_emplace(std::string(command->key.text()), std::nullopt);
-      if (const auto* recorded = std::get_if<FactRecorded>(&event.body))
+      if (const auto* recorded = get_if<FactRecorded>(&event.body))
         index.effective_times.try_emplace(std::string(recorded->key.text()), recorded->fact->effective_at);
     }
   });
@@ -67,9 +67,9 @@ std::vector<FactShare> FactShares::rows() const {
 }
 
 std::uint64_t fact_number_of(const Message& event) {
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) return cash->fact;
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->fact;
-  const auto* settled = std::get_if<PositionsSettled>(&event);
+  if (const auto* cash = get_if<CashAttributed>(&event)) return cash->fact;
+  if (const auto* converted = get_if<PositionsConverted>(&event)) return converted->fact;
+  const auto* settled = get_if<PositionsSettled>(&event);
   return settled ? settled->fact : 0;
 }
 

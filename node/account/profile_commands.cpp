@@ -38,7 +38,7 @@ std::vector<FeeTerms> changed_fee_terms(const Profile& profile, const StartingPo
 std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point) {
   std::vector<Message> events = account_configuration(profile);
   for (Message& event : events)
-    if (auto* product = std::get_if<ProductDefined>(&event)) keep_rolled_terms(*product, profile, point);
+    if (auto* product = get_if<ProductDefined>(&event)) keep_rolled_terms(*product, profile, point);
   return events;
 }
 

@@ -76,8 +76,8 @@ void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const
 
   std::map<ProductId, const ProductDefined*> after;
   for (const Message& message : wanted) {
-    if (const auto* product = std::get_if<ProductDefined>(&message)) after[product->product] = product;
-    const auto* configured = std::get_if<AccountConfigured>(&message);
+    if (const auto* product = get_if<ProductDefined>(&message)) after[product->product] = product;
+    const auto* configured = get_if<AccountConfigured>(&message);
     if (!configured || !point.account || configured->currency == point.account->currency) continue;
     if (!read().state<Reconciliation>(account).investors.empty())
       throw ProfileError(

@@ -27,7 +27,7 @@ std::pair<ProductId, Direction> SourceDirections::of(const Subscription::State& 
 }
 
 std::optional<ChangeSubscription> move_before_late_entry(const Message& command, const Journal& journal, Symbol account) {
-  const auto* late = std::get_if<EnterLate>(&command);
+  const auto* late = get_if<EnterLate>(&command);
   if (!late) return std::nullopt;
   ShardReading reading(journal, account);
   const Subscription::State& state = reading.state<Subscription>(late->subscription.symbol());

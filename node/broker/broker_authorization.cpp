@@ -10,13 +10,13 @@ namespace {
 void fold_authorization(BrokerAuthorization& state, const Entry& entry) {
   state.through = entry.offset;
   for (const Event& event : entry.events) {
-    if (const auto* mode = std::get_if<LiveModeSet>(&event.body)) state.mode = *mode;
-    if (const auto* assigned = std::get_if<BrokerConnectionAssigned>(&event.body)) state.assignment = *assigned;
-    if (const auto* keys = std::get_if<BrokerKeysAssigned>(&event.body)) state.key_holders[keys->fingerprint] = keys->generation;
+    if (const auto* mode = get_if<LiveModeSet>(&event.body)) state.mode = *mode;
+    if (const auto* assigned = get_if<BrokerConnectionAssigned>(&event.body)) state.assignment = *assigned;
+    if (const auto* keys = get_if<BrokerKeysAssigned>(&event.body)) state.key_holders[keys->fingerprint] = keys->generation;
     if (std::holds_alternative<SecondCopyFound>(event.body)) state.has_second_copy = true;
     if (std::holds_alternative<SecondCopyStopped>(event.body)) state.has_second_copy = false;
-    if (const auto* terms = std::get_if<BrokerTermsReported>(&event.body)) state.last_sender = terms->sender;
-    if (const auto* started = std::get_if<ShardStarted>(&event.body); started && state.first_generation == 0)
+    if (const auto* terms = get_if<BrokerTermsReported>(&event.body)) state.last_sender = terms->sender;
+    if (const auto* started = get_if<ShardStarted>(&event.body); started && state.first_generation == 0)
       state.first_generation = started->generation;
   }
 }

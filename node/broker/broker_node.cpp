@@ -240,13 +240,12 @@ void BrokerNode::ring(VenueListener listener) {
 }
 
 Outcome BrokerNode::handle(const QueuedRequest& queued) {
-  if (const auto* order = std::get_if<OrderCommanded>(&queued.message)) return handle(*order, queued.producer);
-  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&queued.message)) return handle(*cancel, queued.producer);
-  if (const auto* change = std::get_if<OrderChangeCommanded>(&queued.message)) return handle(*change, queued.producer);
-  if (const auto* state_request = std::get_if<VenueStateRequested>(&queued.message))
-    return handle(*state_request, queued.producer);
-  if (const auto* decided = std::get_if<PlacementDecided>(&queued.message)) return handle(*decided, queued.producer);
-  if (const auto* page = std::get_if<JournalExtracted>(&queued.message)) return handle(*page, queued.producer);
+  if (const auto* order = get_if<OrderCommanded>(&queued.message)) return handle(*order, queued.producer);
+  if (const auto* cancel = get_if<OrderCancelCommanded>(&queued.message)) return handle(*cancel, queued.producer);
+  if (const auto* change = get_if<OrderChangeCommanded>(&queued.message)) return handle(*change, queued.producer);
+  if (const auto* state_request = get_if<VenueStateRequested>(&queued.message)) return handle(*state_request, queued.producer);
+  if (const auto* decided = get_if<PlacementDecided>(&queued.message)) return handle(*decided, queued.producer);
+  if (const auto* page = get_if<JournalExtracted>(&queued.message)) return handle(*page, queued.producer);
   return {false, std::string(text_of(Code::NOT_A_COMMAND)), 0, {}};
 }
 
@@ -468,8 +467,7 @@ void BrokerNode::say(std::vector<Message> reports) {
       record_note(Code::ADAPTER_FAILED, Severity::critical, producer_name_,
                   "the adapter emitted a message that is not a broker report");
     for (const Message& report : reports)
-      if (const auto* state = std::get_if<VenueStateReported>(&report); state && state->complete)
-        listed_orders_ = state->open_orders;
+      if (const auto* state = get_if<VenueStateReported>(&report); state && state->complete) listed_orders_ = state->open_orders;
     offset = record(std::move(reports), producer_name_);
   }
   journal_->wait_committed(shard_, offset);  // for duplicates too, because the original may not be durable yet

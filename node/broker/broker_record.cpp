@@ -163,8 +163,8 @@ void BrokerRecord::complete(Message& report, Time now) const {
       }
   };
   visit_message(set_defaults, report);
-  if (auto* execution = std::get_if<ExecutionReported>(&report)) fill_in(*execution);
-  if (auto* trade = std::get_if<TradeReported>(&report)) {
+  if (auto* execution = get_if<ExecutionReported>(&report)) fill_in(*execution);
+  if (auto* trade = get_if<TradeReported>(&report)) {
     set_defaults(trade->trade);
     trade->trade.type = ExecutionType::trade;
     if (trade->trade.execution.empty()) trade->trade.execution = trade->execution;
@@ -174,8 +174,8 @@ void BrokerRecord::complete(Message& report, Time now) const {
   const auto resolve_order_id = [&](ClientOrderId& order) {
     if (const ClientOrderId own_id = id_of(std::string(order.text())); !own_id.empty()) order = own_id;
   };
-  if (auto* revision = std::get_if<TradeRevisionReported>(&report)) resolve_order_id(revision->order);
-  if (auto* change = std::get_if<OrderChangeReported>(&report)) resolve_order_id(change->order);
+  if (auto* revision = get_if<TradeRevisionReported>(&report)) resolve_order_id(revision->order);
+  if (auto* change = get_if<OrderChangeReported>(&report)) resolve_order_id(change->order);
 }
 
 // Returns false for a duplicate. A fill that is repeated with other values counts as new once, and sets `told_otherwise`.
@@ -188,12 +188,12 @@ bool BrokerRecord::is_new_report(const Message& report) const {
     const bool is_unreconciled = coverage_.reconciled == Time{} ? trade.at < coverage_.began : trade.at > coverage_.reconciled;
     return orders_.contains(trade.order) || trade.at >= newest_ + -kept_ns || is_unreconciled;
   };
-  if (const auto* execution = std::get_if<ExecutionReported>(&report)) return is_new_trade(*execution);
-  if (const auto* trade = std::get_if<TradeReported>(&report)) return is_new_trade(trade->trade);
-  if (const auto* revision = std::get_if<TradeRevisionReported>(&report)) return !revisions_.contains(revision->revision);
-  if (const auto* fact = std::get_if<VenueFactReported>(&report)) return !facts_.contains(fact_key(*fact));
-  if (const auto* fact = std::get_if<FactReported>(&report)) return !facts_.contains(IdempotencyKey(fact->id.text()));
-  if (const auto* instrument = std::get_if<InstrumentReported>(&report)) {
+  if (const auto* execution = get_if<ExecutionReported>(&report)) return is_new_trade(*execution);
+  if (const auto* trade = get_if<TradeReported>(&report)) return is_new_trade(trade->trade);
+  if (const auto* revision = get_if<TradeRevisionReported>(&report)) return !revisions_.contains(revision->revision);
+  if (const auto* fact = get_if<VenueFactReported>(&report)) return !facts_.contains(fact_key(*fact));
+  if (const auto* fact = get_if<FactReported>(&report)) return !facts_.contains(IdempotencyKey(fact->id.text()));
+  if (const auto* instrument = get_if<InstrumentReported>(&report)) {
     const auto before = instruments_.find(instrument->product);
     return before == instruments_.end() || !has_same_trading_rules(before->second, *instrument);
   }
@@ -222,37 +222,37 @@ void BrokerRecord::apply(const Message& message, Time at) {
   prune(newest_);
   if (from_venue(message)) last_report_ = at;
   if (std::holds_alternative<OrderCommanded>(message)) last_order_ = at;
-  if (const auto* order = std::get_if<OrderCommanded>(&message))
+  if (const auto* order = get_if<OrderCommanded>(&message))
     apply(*order);
-  else if (const auto* change = std::get_if<OrderChangeCommanded>(&message))
+  else if (const auto* change = get_if<OrderChangeCommanded>(&message))
     apply(*change);
-  else if (const auto* changed = std::get_if<OrderChangeReported>(&message))
+  else if (const auto* changed = get_if<OrderChangeReported>(&message))
     apply(*changed);
-  else if (const auto* report = std::get_if<ExecutionReported>(&message))
+  else if (const auto* report = get_if<ExecutionReported>(&message))
     apply(*report, at);
-  else if (const auto* trade = std::get_if<TradeReported>(&message))
+  else if (const auto* trade = get_if<TradeReported>(&message))
     apply_trade({trade->trade, *trade, trade->kept}, at);
-  else if (const auto* revision = std::get_if<TradeRevisionReported>(&message))
+  else if (const auto* revision = get_if<TradeRevisionReported>(&message))
     apply(*revision, at);
-  else if (const auto* fact = std::get_if<VenueFactReported>(&message))
+  else if (const auto* fact = get_if<VenueFactReported>(&message))
     apply(*fact, at);
-  else if (const auto* reported = std::get_if<FactReported>(&message))
+  else if (const auto* reported = get_if<FactReported>(&message))
     apply(*reported, at);
-  else if (const auto* state = std::get_if<VenueStateReported>(&message))
+  else if (const auto* state = get_if<VenueStateReported>(&message))
     apply(*state, at);
-  else if (const auto* note = std::get_if<AlertTriggered>(&message))
+  else if (const auto* note = get_if<AlertTriggered>(&message))
     apply(*note);
-  else if (const auto* decided = std::get_if<PlacementDecided>(&message))
+  else if (const auto* decided = get_if<PlacementDecided>(&message))
     apply(*decided);
-  else if (const auto* extract = std::get_if<JournalExtracted>(&message))
+  else if (const auto* extract = get_if<JournalExtracted>(&message))
     apply(*extract, at);
-  else if (const auto* request = std::get_if<VenueStateRequested>(&message))
+  else if (const auto* request = get_if<VenueStateRequested>(&message))
     last_request_ = request->request;
-  else if (const auto* instrument = std::get_if<InstrumentReported>(&message))
+  else if (const auto* instrument = get_if<InstrumentReported>(&message))
     instruments_[instrument->product] = *instrument;
-  else if (const auto* configured = std::get_if<AccountConfigured>(&message))
+  else if (const auto* configured = get_if<AccountConfigured>(&message))
     account_ = configured->account;
-  else if (const auto* bar = std::get_if<BarObserved>(&message)) {
+  else if (const auto* bar = get_if<BarObserved>(&message)) {
     const auto [place, added] = bars_.try_emplace(bar->product, *bar);
     if (!added && place->second.closed_at < bar->closed_at) place->second = *bar;
   }

@@ -41,7 +41,7 @@ std::vector<Message> SimulatedBroker::execute(const Input& input) {
   SimulatedExchange::decide(state_, input, Moment{desk_->now(), {}, {}, {}, newest_rules}, out);
   std::vector<Message> reports;
   for (Event& event : decided) {
-    if (const auto* report = std::get_if<ExecutionReported>(&event.body)) SimulatedExchange::evolve(state_, *report);
+    if (const auto* report = get_if<ExecutionReported>(&event.body)) SimulatedExchange::evolve(state_, *report);
     reports.push_back(std::move(event.body));
   }
   return reports;

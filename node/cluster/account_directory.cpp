@@ -31,7 +31,7 @@ consensus::Duty duty_of(std::string_view text) {
 
 // The text of an entry's only row, if it is of that kind.
 std::optional<std::string_view> text_in(const Entry& entry, std::uint16_t number) {
-  const auto* body = entry.events.size() == 1 ? std::get_if<Opaque>(&entry.events.front().body) : nullptr;
+  const auto* body = entry.events.size() == 1 ? get_if<Opaque>(&entry.events.front().body) : nullptr;
   if (!body || body->version != row_version || body->number < account_number || body->number > member_list_number)
     throw JournalError("entry " + std::to_string(entry.offset) +
                        " of the cluster's account list was written by another version of Tallystick. Install that version");
@@ -79,7 +79,7 @@ std::pair<std::string, Time> founding_profile(const Journal& journal, Symbol acc
   std::pair<std::string, Time> found;
   const Symbol shard = AccountDirectory::shard();
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) {
-    const auto* body = entry.events.empty() ? nullptr : std::get_if<Opaque>(&entry.events.front().body);
+    const auto* body = entry.events.empty() ? nullptr : get_if<Opaque>(&entry.events.front().body);
     if (!found.first.empty() || !body || body->number != account_number) return;
     if (const DirectoryRow row = row_of(std::string(*text_in(entry, account_number))); row.account == account)
       found = {row.profile, entry.recorded_at};

@@ -14,9 +14,9 @@ constexpr std::size_t name_max = 256;
 constexpr std::size_t trouble_max = 1'024;
 
 bool is_report(const Message& message) {
-  if (const auto* link = std::get_if<LinkReported>(&message))
+  if (const auto* link = get_if<LinkReported>(&message))
     return link->node.size() <= name_max && link->peer.size() <= name_max && link->trouble.size() <= trouble_max;
-  const auto* clock = std::get_if<ClockReported>(&message);
+  const auto* clock = get_if<ClockReported>(&message);
   return clock && clock->node.size() <= name_max;
 }
 

@@ -28,7 +28,7 @@ template <class Entries>
 std::optional<CommandDenied> denial_in(const Entries& cascade, const IdempotencyKey& key) {
   for (const auto& entry : cascade)
     for (const Event& event : entry->events)
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == key) return *denied;
+      if (const auto* denied = get_if<CommandDenied>(&event.body); denied && denied->key == key) return *denied;
   return std::nullopt;
 }
 

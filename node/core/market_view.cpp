@@ -210,13 +210,13 @@ void MarketView::capture_only(const Message& input, const std::vector<ProductId>
 
 void MarketView::capture_selected(const Message& input, Selection only, std::vector<Message>& captured) const {
   std::lock_guard lock(mutex_);
-  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, only, captured);
-  if (const auto* trade = std::get_if<TradeReported>(&input); trade && !trade->fee_product.empty())
+  if (const auto* deadline = get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, only, captured);
+  if (const auto* trade = get_if<TradeReported>(&input); trade && !trade->fee_product.empty())
     return capture_marks({}, only, captured);
 
   // These two need prices only in some cases.
   if (std::holds_alternative<ReleaseCapital>(input) && !expects_fees_) return;
-  if (const auto* change = std::get_if<ChangeSubscription>(&input)) {
+  if (const auto* change = get_if<ChangeSubscription>(&input)) {
     if (change->loss_limit) capture_marks(change->investor, only, captured);
     return;
   }

@@ -23,17 +23,17 @@ void note_trade_origin(TradeOrigins& origins, bool simulated) {
 }  // namespace
 
 void TradeOrigins::fold(const Message& message) {
-  if (const auto* reported = std::get_if<VenuePermissionsReported>(&message)) permissions = *reported;
-  if (const auto* connected = std::get_if<VenueConnected>(&message)) {
+  if (const auto* reported = get_if<VenuePermissionsReported>(&message)) permissions = *reported;
+  if (const auto* connected = get_if<VenueConnected>(&message)) {
     connection = *connected;
     if (connected->simulated) return;
     real = real || unclassified_fills || unclassified_crosses;  // they were made at the broker that the account still uses
     unclassified_fills = unclassified_crosses = false;
     return;
   }
-  const auto* fill = std::get_if<OrderFilled>(&message);
+  const auto* fill = get_if<OrderFilled>(&message);
   const bool cross = std::holds_alternative<InternalNettingSettled>(message);
-  const auto* drift = std::get_if<DriftResolved>(&message);
+  const auto* drift = get_if<DriftResolved>(&message);
   if (connection) {
     if (fill || cross || (drift && drift->resolution == DriftResolution::assigned))
       note_trade_origin(*this, connection->simulated);

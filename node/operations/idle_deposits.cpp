@@ -34,26 +34,26 @@ bool is_kept_by_init(const IdleDeposits& idle, const IdleDeposits::Owner& owner)
 }  // namespace
 
 void IdleDeposits::fold(const Message& event) {
-  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event)) {
+  if (const auto* moved = get_if<InvestorLedgerUpdated>(&event)) {
     if (moved->reason == LedgerReason::deposit || moved->reason == LedgerReason::withdrawal)
       fold_idle_payment(investors[moved->investor], *moved);
-  } else if (const auto* subscribed = std::get_if<SubscriptionUpdated>(&event)) {
+  } else if (const auto* subscribed = get_if<SubscriptionUpdated>(&event)) {
     investors[subscribed->investor].has_subscribed = true;
-  } else if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) {
+  } else if (const auto* allotted = get_if<CapitalAllotted>(&event)) {
     const bool is_from_pool = allotted->key.text().starts_with("slot-");
     if (!is_from_pool) use_idle_deposits(investors[allotted->investor].deposits, allotted->key, allotted->amount);
-  } else if (const auto* group = std::get_if<GroupUpdated>(&event)) {
+  } else if (const auto* group = get_if<GroupUpdated>(&event)) {
     use_idle_deposits(investors[group->investor].deposits, group->key, group->capital);
-  } else if (const auto* kept = std::get_if<CashKept>(&event); kept && kept->deposit.empty()) {
+  } else if (const auto* kept = get_if<CashKept>(&event); kept && kept->deposit.empty()) {
     if (Owner& owner = investors[kept->investor]; is_kept_by_init(*this, owner))
       owner.deposits.front().kept_by_init = true;
     else
       owner.deposits.clear();
-  } else if (const auto* started = std::get_if<ShardStarted>(&event)) {
+  } else if (const auto* started = get_if<ShardStarted>(&event)) {
     rules = started->rules;
-  } else if (const auto* connected = std::get_if<VenueConnected>(&event)) {
+  } else if (const auto* connected = get_if<VenueConnected>(&event)) {
     is_real = !connected->simulated;
-  } else if (const auto* due = std::get_if<InvestmentDue>(&event)) {
+  } else if (const auto* due = get_if<InvestmentDue>(&event)) {
     for (const InvestmentRow& row : due->rows)
       for (IdleDeposit& deposit : investors[row.investor].deposits)
         if (due->step == InvestmentStep::purchase || deposit.key == due->key) deposit.step = plan_step_key(due->number);

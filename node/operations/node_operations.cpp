@@ -221,7 +221,7 @@ json::object show(AccountNode& node, const json::object& request) {
   std::vector<BarObserved> bars;
   for (const json::value& value : listed->get_array()) {
     const Message message = message_from_json(value);
-    const auto* bar = std::get_if<BarObserved>(&message);
+    const auto* bar = get_if<BarObserved>(&message);
     if (!bar) throw BadRequest("the request's field 'bars' must contain only price bars (BarObserved messages)");
     bars.push_back(*bar);
   }

@@ -246,20 +246,20 @@ class PlanDryRun {
   }
 
   void observe(const Message& event) {
-    if (const auto* denied = std::get_if<CommandDenied>(&event); denied && denied->key == key_)
+    if (const auto* denied = get_if<CommandDenied>(&event); denied && denied->key == key_)
       throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
-    if (const auto* set = std::get_if<DeadlineSet>(&event)) schedule({set->at, set->target, set->name});
-    if (const auto* intent = std::get_if<IntentCreated>(&event); intent && investors_.contains(intent->investor))
+    if (const auto* set = get_if<DeadlineSet>(&event)) schedule({set->at, set->target, set->name});
+    if (const auto* intent = get_if<IntentCreated>(&event); intent && investors_.contains(intent->investor))
       intents_[intent->product].push_back(*intent);
-    if (const auto* request = std::get_if<ResizeRequested>(&event);
+    if (const auto* request = get_if<ResizeRequested>(&event);
         request && (request->key == key_ || ((request->step == InvestmentStep::fee_sale || is_income_step(request->step)) &&
                                              investors_.contains(request->investor))))
       for (const ResizeRow& row : request->rows) observe_resize(request->investor, row);
-    if (const auto* moved = std::get_if<LotsMoved>(&event); moved && moved->move->key == key_) list_move(*moved->move);
-    if (const auto* crossed = std::get_if<PositionsConverted>(&event); crossed && crossed->kind == FactKind::cash_in_lieu)
+    if (const auto* moved = get_if<LotsMoved>(&event); moved && moved->move->key == key_) list_move(*moved->move);
+    if (const auto* crossed = get_if<PositionsConverted>(&event); crossed && crossed->kind == FactKind::cash_in_lieu)
       note("Fractions of a lot pass between investors at the current price, and are sold if they make a whole lot",
            crossed->product);
-    if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->key == key_) {
+    if (const auto* due = get_if<InvestmentDue>(&event); due && due->key == key_) {
       preview_.plan = due->plan.name;
       for (const InvestmentRow& row : due->rows) investors_.insert(row.investor);
     }
@@ -407,10 +407,10 @@ class PlanDryRun {
 
 PlanPreview preview_plan(ShardReading& reading, Symbol account, Message command, std::span<const MarkCaptured> marks, Time now) {
   PlanDryRun trial(reading, account, marks, now);
-  if (auto* following = std::get_if<FollowPlan>(&command)) return trial.run(std::move(*following));
-  if (const auto* reinvestment = std::get_if<ReinvestIncome>(&command)) return trial.run(*reinvestment);
-  if (const auto* collection = std::get_if<CollectFees>(&command)) return trial.run(*collection);
-  if (const auto* approval = std::get_if<LiveModeSet>(&command)) return trial.run(*approval);
+  if (auto* following = get_if<FollowPlan>(&command)) return trial.run(std::move(*following));
+  if (const auto* reinvestment = get_if<ReinvestIncome>(&command)) return trial.run(*reinvestment);
+  if (const auto* collection = get_if<CollectFees>(&command)) return trial.run(*collection);
+  if (const auto* approval = get_if<LiveModeSet>(&command)) return trial.run(*approval);
   return trial.run(std::get<RebalanceInvestors>(command));
 }
 

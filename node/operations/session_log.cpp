@@ -21,19 +21,19 @@ void SessionLog::fold(const Entry& entry) {
     pauses.push_back({before, entry.at});
   }
   for (const Event& event : entry.events) {
-    if (const auto* hours = std::get_if<MarketHoursReported>(&event.body)) {
+    if (const auto* hours = get_if<MarketHoursReported>(&event.body)) {
       Closures& known = closures[hours->product];
       if (known.last.opens_at <= hours->closure.closed_at) known.previous = known.last;  // otherwise it corrects that closure
       known.last = hours->closure;
-    } else if (const auto* withdrawal = std::get_if<WithdrawalRequested>(&event.body)) {
+    } else if (const auto* withdrawal = get_if<WithdrawalRequested>(&event.body)) {
       for (const WithdrawalRow& row : withdrawal->rows) free_at[row.subscription] = entry.at;
-    } else if (const auto* halt = std::get_if<EntriesCancelled>(&event.body); halt && halt->rule == Code::OPENINGS_STOPPED) {
+    } else if (const auto* halt = get_if<EntriesCancelled>(&event.body); halt && halt->rule == Code::OPENINGS_STOPPED) {
       for (const SubscriptionId subscription : halt->subscriptions) free_at[subscription] = entry.at;
-    } else if (const auto* deferred = std::get_if<ResizeDeferred>(&event.body)) {
+    } else if (const auto* deferred = get_if<ResizeDeferred>(&event.body)) {
       if (wishes::is_halt(deferred->obstacle)) halted.insert(deferred->subscription);
-    } else if (const auto* intent = std::get_if<IntentCreated>(&event.body)) {
+    } else if (const auto* intent = get_if<IntentCreated>(&event.body)) {
       if (halted.erase(intent->intent.subscription) > 0) free_at[intent->intent.subscription] = entry.at;
-    } else if (const auto* mode = std::get_if<LiveModeSet>(&event.body); mode && mode->live) {
+    } else if (const auto* mode = get_if<LiveModeSet>(&event.body); mode && mode->live) {
       approved_at = entry.at;
     }
   }

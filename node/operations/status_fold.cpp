@@ -36,8 +36,8 @@ void StatusProjection::fold(const Entry& entry) {
     fold_open_alerts(alerts_, event.body, entry.offset);
     facts_.attempts.fold(event.body, entry.at);
     facts_.idle_deposits.fold(event.body);
-    if (const auto* connected = std::get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
-    if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) {
+    if (const auto* connected = get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
+    if (const auto* alert = get_if<AlertTriggered>(&event.body)) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
       if (alert->rule == Code::VENUE_UNREACHABLE) facts_.venue_unreachable = true;
       if (alert->rule == Code::FEES_DEFERRED) facts_.fees_deferred = true;
@@ -48,18 +48,18 @@ void StatusProjection::fold(const Entry& entry) {
         if (alert->severity == Severity::info) facts_.stop_crossings.emplace(SubscriptionId(alert->subject), alert->at);
       }
     }
-    if (const auto* settled = std::get_if<WithdrawalSettled>(&event.body)) {  // it follows its own alert
+    if (const auto* settled = get_if<WithdrawalSettled>(&event.body)) {  // it follows its own alert
       const auto alert = facts_.reduced_withdrawals.find(settled->investor);
       if (alert != facts_.reduced_withdrawals.end() && (settled->paid == settled->asked || alert->second.at != settled->at))
         facts_.reduced_withdrawals.erase(alert);
     }
     if (std::holds_alternative<ReconciliationCompleted>(event.body)) facts_.venue_unreachable = false;
-    if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)
+    if (const auto* fees = get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)
       facts_.fees_deferred = fees->deferred;
-    if (const auto* applied = std::get_if<TransferPolicyApplied>(&event.body))
+    if (const auto* applied = get_if<TransferPolicyApplied>(&event.body))
       facts_.second_approval = applied->policy.control() == TransferControl::second_approval;
     if (std::holds_alternative<InvestorLedgerUpdated>(event.body)) facts_.funded = true;
-    if (const auto* closed = std::get_if<PeriodClosed>(&event.body)) {
+    if (const auto* closed = get_if<PeriodClosed>(&event.body)) {
       facts_.last_closed_period = closed->seal.period;
       facts_.period_open_since = closed->seal.to;
     }

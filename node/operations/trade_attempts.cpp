@@ -34,42 +34,41 @@ void defer_attempt(TradeAttempt& attempt, const EntryDeferred& deferred) {
 }  // namespace
 
 void TradeAttempts::fold(const Message& event, Time at) {
-  if (const auto* intent = std::get_if<IntentCreated>(&event)) {
+  if (const auto* intent = get_if<IntentCreated>(&event)) {
     begin_attempt(subscriptions[intent->intent.subscription], *intent, at);
-  } else if (const auto* released = std::get_if<IntentReleased>(&event)) {
+  } else if (const auto* released = get_if<IntentReleased>(&event)) {
     TradeAttempt& attempt = subscriptions[released->intent.subscription];
     attempt.exit_continues = true;
     attempt.entry_continues = attempt.entry_continues || released->rule == given_back::ask_again;
     attempt.dry_run = released->reason.find("DRY_RUN: ") != std::string::npos;
     attempt.halted_by_limit = halted_by_limit;
-  } else if (const auto* denied = std::get_if<RiskRejected>(&event)) {
+  } else if (const auto* denied = get_if<RiskRejected>(&event)) {
     for (const IntentId& id : denied->intents) subscriptions[id.subscription].denial = denied->reason;
-  } else if (const auto* cancel = std::get_if<IntentCancelRequested>(&event)) {
+  } else if (const auto* cancel = get_if<IntentCancelRequested>(&event)) {
     subscriptions[cancel->intent.subscription].cancelled_at = at;
-  } else if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !deferred->signal.empty()) {
+  } else if (const auto* deferred = get_if<EntryDeferred>(&event); deferred && !deferred->signal.empty()) {
     defer_attempt(subscriptions[deferred->subscription], *deferred);
-  } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
+  } else if (const auto* cancelled = get_if<PendingEntryCancelled>(&event)) {
     subscriptions[cancelled->subscription].entry_continues = false;
     subscriptions[cancelled->subscription].halted_by_limit = halted_by_limit;
-  } else if (const auto* expired = std::get_if<EntryExpired>(&event)) {
+  } else if (const auto* expired = get_if<EntryExpired>(&event)) {
     subscriptions[expired->subscription].entry_continues = false;
-  } else if (const auto* flat = std::get_if<SignalForcedFlatHandled>(&event)) {
+  } else if (const auto* flat = get_if<SignalForcedFlatHandled>(&event)) {
     subscriptions[flat->subscription].entry_continues = false;
-  } else if (const auto* paid = std::get_if<CapitalReleased>(&event); paid && paid->last && of(paid->subscription).reduces_only) {
+  } else if (const auto* paid = get_if<CapitalReleased>(&event); paid && paid->last && of(paid->subscription).reduces_only) {
     subscriptions[paid->subscription].exit_continues = false;
-  } else if (const auto* resized = std::get_if<ResizeEnded>(&event); resized && of(resized->subscription).reduces_only) {
+  } else if (const auto* resized = get_if<ResizeEnded>(&event); resized && of(resized->subscription).reduces_only) {
     subscriptions[resized->subscription].exit_continues = false;
-  } else if (const auto* drift = std::get_if<DriftResolved>(&event);
-             drift && drift->subscription && drift->quantity != Quantity{}) {
+  } else if (const auto* drift = get_if<DriftResolved>(&event); drift && drift->subscription && drift->quantity != Quantity{}) {
     subscriptions[*drift->subscription].exit_continues = false;
-  } else if (const auto* timer = std::get_if<DeadlineSet>(&event); timer && timer->name == wishes::completed_lot_deadline) {
+  } else if (const auto* timer = get_if<DeadlineSet>(&event); timer && timer->name == wishes::completed_lot_deadline) {
     TradeAttempt& attempt = subscriptions[SubscriptionId(timer->target.key)];  // the lot's sale is a new exit
     attempt.exit_since = attempt.last_intent_at = at;
     attempt.exit_continues = false;
-  } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
+  } else if (const auto* halt = get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
     limit_halt_stands = limit_halt_stands || halted_by_limit;
-  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {  // cancels entries signalled during the halt
+  } else if (const auto* resumed = get_if<TradingRearmed>(&event)) {  // cancels entries signalled during the halt
     halted_by_limit = resumed->scope.kind == ScopeKind::account && std::exchange(limit_halt_stands, false);
   } else if (std::holds_alternative<FlattenPositions>(event) || std::holds_alternative<StrategySwitched>(event)) {
     halted_by_limit = false;

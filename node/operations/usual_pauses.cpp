@@ -116,7 +116,7 @@ bool RecurringClosures::load_bar_spans(BarTape& tape, Deadline deadline) {
     if (std::exchange(read_through_, piece.through) == piece.through) return true;
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events) {
-        const auto* bar = std::get_if<BarObserved>(&event.body);
+        const auto* bar = get_if<BarObserved>(&event.body);
         if (!bar) continue;
         std::deque<BarSpan>& spans = bar_spans_[bar->product];
         if (spans.empty() || spans.back().to < bar->opened_at) spans.push_back({bar->opened_at, bar->closed_at});

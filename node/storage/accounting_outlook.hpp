@@ -20,12 +20,12 @@ struct AccountingOutlook {
 
   // Updates the summary with a journal event.
   void take(const Message& event) {
-    if (const auto* set = std::get_if<DeadlineSet>(&event))
+    if (const auto* set = get_if<DeadlineSet>(&event))
       if (auto* times = deadlines_of(set->target.kind)) times->insert(set->at);
-    if (const auto* reached = std::get_if<DeadlineReached>(&event))
+    if (const auto* reached = get_if<DeadlineReached>(&event))
       if (auto* times = deadlines_of(reached->target.kind)) times->erase(reached->at);
     if (std::holds_alternative<FeeTermsSet>(event)) charges_fees = true;
-    if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) tracks_transfers = applied->policy.enabled;
+    if (const auto* applied = get_if<TransferPolicyApplied>(&event)) tracks_transfers = applied->policy.enabled;
   }
 
   // Returns events from which take() rebuilds this summary.

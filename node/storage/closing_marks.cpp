@@ -20,7 +20,7 @@ ValuationIndex valuation_index(const Journal& journal, Symbol account) {
   return folded<ValuationIndex>(journal, account, "closings/2", [](ValuationIndex& index, const Entry& entry) {
     for (const Event& event : entry.events)
       if (std::holds_alternative<InvestorLedgerUpdated>(event.body)) index.flows.insert(entry.at);
-    const auto* close = entry.events.empty() ? nullptr : std::get_if<ClosingMarksRecorded>(&entry.events.back().body);
+    const auto* close = entry.events.empty() ? nullptr : get_if<ClosingMarksRecorded>(&entry.events.back().body);
     if (!close) return;
     index.closings.emplace_back(entry.offset, close->day_end);
     for (const ClosingMark& mark : close->marks)

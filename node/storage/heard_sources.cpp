@@ -9,8 +9,8 @@ constexpr std::size_t listed_max = 8;
 }  // namespace
 
 std::optional<SignalSourceId> source_in(const Message& input) {
-  if (const auto* signal = std::get_if<SendSignal>(&input)) return signal->source;
-  if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&input)) return adopted->strategy;
+  if (const auto* signal = get_if<SendSignal>(&input)) return signal->source;
+  if (const auto* adopted = get_if<StrategyVersionAdopted>(&input)) return adopted->strategy;
   return std::nullopt;
 }
 

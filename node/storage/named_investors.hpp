@@ -6,8 +6,8 @@
 namespace tally {
 
 inline void note_investors(std::set<InvestorId>& investors, const Message& event) {
-  if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event)) note_investor(investors, *paid);
-  if (const auto* set = std::get_if<FeeTermsSet>(&event))
+  if (const auto* paid = get_if<InvestorLedgerUpdated>(&event)) note_investor(investors, *paid);
+  if (const auto* set = get_if<FeeTermsSet>(&event))
     for (const FeeTerms& terms : set->terms)
       if (investors.size() < KnownInvestors::names_max) investors.insert(terms.recipient);
 }

@@ -62,9 +62,9 @@ std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const Chang
 }
 
 std::optional<Message> overrides_to_keep(const RiskState& state, const StartingPoint& point, const Message& command) {
-  if (const auto* limits = std::get_if<ChangeLimits>(&command); limits && point.limits)
+  if (const auto* limits = get_if<ChangeLimits>(&command); limits && point.limits)
     if (auto keep = limits_to_keep(state, *point.limits, *limits)) return std::move(*keep);
-  if (const auto* budgets = std::get_if<ChangeBudgets>(&command); budgets && point.budgets)
+  if (const auto* budgets = get_if<ChangeBudgets>(&command); budgets && point.budgets)
     if (auto keep = budgets_to_keep(state, *point.budgets, *budgets)) return std::move(*keep);
   return std::nullopt;
 }

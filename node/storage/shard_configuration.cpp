@@ -39,21 +39,21 @@ std::optional<Message> what_stays(const Journal& journal, Symbol account, const 
 }  // namespace
 
 bool is_configured(const StartingPoint& point, const Message& wanted) {
-  if (const auto* account = std::get_if<AccountConfigured>(&wanted))
+  if (const auto* account = get_if<AccountConfigured>(&wanted))
     return point.account && same_content(*point.account, *account);
-  if (const auto* venue = std::get_if<VenueConfigured>(&wanted)) return point.venue && same_content(*point.venue, *venue);
-  if (const auto* models = std::get_if<VenueModelsConfigured>(&wanted))
+  if (const auto* venue = get_if<VenueConfigured>(&wanted)) return point.venue && same_content(*point.venue, *venue);
+  if (const auto* models = get_if<VenueModelsConfigured>(&wanted))
     return point.venue_models && same_content(*point.venue_models, *models);
-  if (const auto* product = std::get_if<ProductDefined>(&wanted)) {
+  if (const auto* product = get_if<ProductDefined>(&wanted)) {
     const auto it = point.products.find(product->product);
     return it != point.products.end() && same_content(it->second, *product);
   }
-  if (const auto* limits = std::get_if<ChangeLimits>(&wanted)) {
+  if (const auto* limits = get_if<ChangeLimits>(&wanted)) {
     ChangeLimits said = *limits;   // an older program's record says nothing of the picker's key, and means the account
     if (point.limits && !point.limits->picker_key && said.picker_key == PickerKey::account) said.picker_key.reset();
     return same_but_for_key(point.limits, said);
   }
-  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted))
+  if (const auto* budgets = get_if<ChangeBudgets>(&wanted))
     return point.budgets ? same_but_for_key(point.budgets, *budgets) : changes_nothing_at_first(*budgets);
   return false;
 }

@@ -113,7 +113,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
     trades.fold(event.body);
     outlook.take(event.body);
     note_investors(investors, event.body);
-    if (const auto* split = std::get_if<PositionsConverted>(&event.body);
+    if (const auto* split = get_if<PositionsConverted>(&event.body);
         split && split->kind == FactKind::split && split->new_shares != split->old_shares)
       (splits[split->product] = *split).rows.clear();
     if (event.stream.kind != EntityKind::none) continue;

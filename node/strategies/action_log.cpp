@@ -11,7 +11,7 @@ namespace tally {
 void ActionLog::apply(const Entry& entry, std::vector<Change>& changes) {
   read = entry.offset;
   for (const Event& event : entry.events) {
-    const auto* const recorded = std::get_if<FactRecorded>(&event.body);
+    const auto* const recorded = get_if<FactRecorded>(&event.body);
     const auto action = recorded ? strategy::corporate_action_of(*recorded->fact) : std::nullopt;
     if (!action) continue;
     if (recorded->status == FactStatus::reversed) {

@@ -109,7 +109,7 @@ bool ContractRoller::step(Role& role, Time now) {
     product.contract = role.rule->terms_of(define->contract.text());
     product.contract->cash_settled = role.binding.product.contract && role.binding.product.contract->cash_settled;
     record(role, {std::move(product)}, now);
-  } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
+  } else if (const auto* move = get_if<ChangeSubscription>(&next)) {
     record(role, {*move}, now);
   } else if (const auto* signal_step = std::get_if<strategy::SayDirection>(&next)) {
     record(role, {strategy::signal_of_step(signal_step->intent), signal_step->intent}, now);

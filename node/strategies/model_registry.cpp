@@ -49,12 +49,12 @@ void ModelRegistry::forget() {
 void ModelRegistry::known_until(Time closed_at) { known_until_ = std::max(known_until_, closed_at); }
 
 void ModelRegistry::take_fact(const Message& fact) {
-  if (const auto* given = std::get_if<AdviceGiven>(&fact)) {
+  if (const auto* given = get_if<AdviceGiven>(&fact)) {
     ModelSlot& slot = slots_[given->model];
     slot.known_until = std::max(slot.known_until, given->anchor_closed_at);
     slot.latest_advice.insert_or_assign(given->product, *given);
     add_to_book(slot, *given);
-  } else if (const auto* switched = std::get_if<ModelSwitched>(&fact)) {
+  } else if (const auto* switched = get_if<ModelSwitched>(&fact)) {
     keys_.insert(std::string(switched->key.text()));
     ModelSlot& slot = slots_[switched->model];
     slot.known_until = std::max(slot.known_until, switched->after);
@@ -62,7 +62,7 @@ void ModelRegistry::take_fact(const Message& fact) {
     slot.switched_by = switched->by;
     slot.why_switched = switched->reason;
     if (slot.mode == ModelMode::off) slot.advisers.clear(), slot.saved_state.clear();
-  } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
+  } else if (const auto* adopted = get_if<ModelAdopted>(&fact)) {
     keys_.insert(std::string(adopted->key.text()));
     ModelSlot& slot = slots_[adopted->model];
     slot.known_until = std::max(slot.known_until, adopted->after);

@@ -12,7 +12,7 @@ void StrategyWorker::create_roller(const std::vector<StrategySetting>& settings)
   if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
   roller_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
-        if (auto* signal = std::get_if<SendSignal>(&facts.front()); signal && signal->direction.value != 0 && ports_.live) {
+        if (auto* signal = get_if<SendSignal>(&facts.front()); signal && signal->direction.value != 0 && ports_.live) {
           const Slot& slot = *slot_of(strategy);
           const auto& intent = std::get<StrategyIntent>(facts.back());
           const Time from = signal->roll ? now : intent.anchor_closed_at;

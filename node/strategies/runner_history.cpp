@@ -43,7 +43,7 @@ WarmUpBars StrategyWorker::past_bars(Slot& slot, const WarmUpRequest& request) {
     read_tape(*ports_.bars, from, [&](const Entry& entry) {
       worker_.beat();
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && bar->closed_at <= request.until)
+        if (const auto* bar = get_if<BarObserved>(&event.body); bar && bar->closed_at <= request.until)
           if (const auto read = bar_for_strategy(slot, *bar); read && request.products.contains(read->product))
             recorded.push_back(*read);
     });
@@ -119,7 +119,7 @@ bool StrategyWorker::tape_covers_last_bar(const Slot& slot) {
   const BarTape::Piece first = ports_.bars->read(1);
   for (const EntryPtr& entry : first.entries)
     for (const Event& event : entry->events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && bar->opened_at <= slot.instance.last_bar())
+      if (const auto* bar = get_if<BarObserved>(&event.body); bar && bar->opened_at <= slot.instance.last_bar())
         missing.erase(bar_for_strategy(slot, *bar).value_or(*bar).product);
   return missing.empty();
 }
@@ -214,7 +214,7 @@ void StrategyWorker::evaluate_model(const Slot& slot, const BarObserved& bar) {
       from = piece.through + 1;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events)
-          if (const auto* taken = entry->offset < slot.next_offset ? std::get_if<BarObserved>(&event.body) : nullptr)
+          if (const auto* taken = entry->offset < slot.next_offset ? get_if<BarObserved>(&event.body) : nullptr)
             if (const auto read = bar_for_strategy(slot, *taken); read && read->product == bar.product) visit(*read);
     }
   };

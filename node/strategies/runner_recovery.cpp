@@ -14,9 +14,9 @@ namespace tally {
 namespace {
 
 bool is_fact_of(const Message& fact, SignalSourceId strategy) {
-  if (const auto* version = std::get_if<StrategyVersionAdopted>(&fact)) return version->strategy == strategy;
-  if (const auto* switched = std::get_if<StrategySwitched>(&fact)) return switched->strategy == strategy;
-  const auto* intent = std::get_if<StrategyIntent>(&fact);
+  if (const auto* version = get_if<StrategyVersionAdopted>(&fact)) return version->strategy == strategy;
+  if (const auto* switched = get_if<StrategySwitched>(&fact)) return switched->strategy == strategy;
+  const auto* intent = get_if<StrategyIntent>(&fact);
   return intent && intent->strategy == strategy;
 }
 
@@ -96,7 +96,7 @@ bool StrategyWorker::recover(const StrategyCheckpoint* cached, FactLookback look
     recorded.signals = strategy_facts(*ports_.journal, ports_.account, 0).signals;
   applied_through_ = recorded.through;
   for (const Message& fact : recorded.facts) {
-    if (const auto* intent = std::get_if<StrategyIntent>(&fact); intent && (is_only_worker_ || slot_of(intent->strategy)))
+    if (const auto* intent = get_if<StrategyIntent>(&fact); intent && (is_only_worker_ || slot_of(intent->strategy)))
       models_.known_until(intent->anchor_closed_at);
     if (is_model_fact(fact)) models_.take_fact(fact);
   }
@@ -186,7 +186,7 @@ void StrategyWorker::replay_facts(Slot& slot, const StrategyFacts& recorded, std
       instance.take_fact(positions->checkpoint);
     if (i == recorded.facts.size() || !is_fact_of(recorded.facts[i], instance.name())) continue;
     instance.take_fact(recorded.facts[i]);
-    if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&recorded.facts[i])) version = adopted;
+    if (const auto* adopted = get_if<StrategyVersionAdopted>(&recorded.facts[i])) version = adopted;
   }
 }
 
@@ -209,7 +209,7 @@ void StrategyWorker::adopt_first_versions() {
   if (!ports_.live)
     read_tape(*ports_.bars, 1, [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) after = std::max(after, bar->closed_at);
+        if (const auto* bar = get_if<BarObserved>(&event.body)) after = std::max(after, bar->closed_at);
     });
   for (const auto& slot : slots_) {
     if (!slot->instance.is_new()) continue;

@@ -26,9 +26,9 @@ void take(const Entry& entry, StrategyFacts& found) {
   if (!entry.is_input()) return;
   for (const Event& event : entry.events) {
     if (is_strategy_fact(event)) found.facts.push_back(event.body);
-    if (const auto* signal = std::get_if<SendSignal>(&event.body); signal && entry.producer == strategy_producer(signal->source))
+    if (const auto* signal = get_if<SendSignal>(&event.body); signal && entry.producer == strategy_producer(signal->source))
       found.signals.push_back(*signal);
-    if (const auto* checkpoint = std::get_if<StrategyCheckpointed>(&event.body))
+    if (const auto* checkpoint = get_if<StrategyCheckpointed>(&event.body))
       add_checkpoint(found.checkpoints[checkpoint->strategy], {*checkpoint, found.facts.size()});
   }
 }
@@ -52,7 +52,7 @@ StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset afte
   const Symbol older(strategies_name);
   if (after == 0) for_each_entry(journal, older, 1, journal.end(older), [&](const Entry& entry) { take(entry, found); });
   for (const Message& fact : found.facts)
-    if (const auto* intent = std::get_if<StrategyIntent>(&fact)) found.signals.push_back(strategy::signal_of(*intent));
+    if (const auto* intent = get_if<StrategyIntent>(&fact)) found.signals.push_back(strategy::signal_of(*intent));
   found.through = journal.end(account);
   for_each_entry(journal, account, after + 1, found.through, [&](const Entry& entry) {
     take(entry, found);

@@ -52,13 +52,11 @@ struct IndexedStrategy {
       const bool is_contract = underlying != underlyings.end();
       contract_facts[{is_contract ? "contract " + kind : kind, (is_contract ? *underlying : product).symbol()}] = entry;
     };
-    if (const auto* intent = std::get_if<StrategyIntent>(&fact))
-      add(intent->direction.value == 0 ? "exit" : "entry", intent->product);
-    if (const auto* defined = std::get_if<ProductDefined>(&fact)) add("defined", defined->product);
-    if (const auto* rejected = std::get_if<InstrumentRejected>(&fact)) add("rejected", rejected->underlying);
-    if (const auto* moved = std::get_if<ChangeSubscription>(&fact))
-      contract_facts[{"moved", moved->subscription.symbol()}] = entry;
-    if (const auto* resolved = std::get_if<InstrumentResolved>(&fact)) {
+    if (const auto* intent = get_if<StrategyIntent>(&fact)) add(intent->direction.value == 0 ? "exit" : "entry", intent->product);
+    if (const auto* defined = get_if<ProductDefined>(&fact)) add("defined", defined->product);
+    if (const auto* rejected = get_if<InstrumentRejected>(&fact)) add("rejected", rejected->underlying);
+    if (const auto* moved = get_if<ChangeSubscription>(&fact)) contract_facts[{"moved", moved->subscription.symbol()}] = entry;
+    if (const auto* resolved = get_if<InstrumentResolved>(&fact)) {
       add("resolved", resolved->underlying);
       underlyings.insert(resolved->underlying);
     }
@@ -84,7 +82,7 @@ struct StrategyIndex {
     if (!entry.is_input()) return;
     for (const Event& event : entry.events) fold(entry, event.body);
     for (const Event& event : entry.events) {
-      if (const auto* given = std::get_if<AdviceGiven>(&event.body))
+      if (const auto* given = get_if<AdviceGiven>(&event.body))
         advice[{given->model, given->product}] = entry.offset;
       else if (is_model_fact(event.body))
         model_changes.insert(entry.offset);
@@ -97,15 +95,15 @@ struct StrategyIndex {
       if (indexed.first.entry == 0) indexed.first = {entry.offset, {}, advice};
       return indexed;
     };
-    if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) open(version->strategy);
-    if (const auto* switched = std::get_if<StrategySwitched>(&event)) open(switched->strategy);
-    if (const auto* intent = std::get_if<StrategyIntent>(&event)) {
+    if (const auto* version = get_if<StrategyVersionAdopted>(&event)) open(version->strategy);
+    if (const auto* switched = get_if<StrategySwitched>(&event)) open(switched->strategy);
+    if (const auto* intent = get_if<StrategyIntent>(&event)) {
       open(intent->strategy);
       last_intent = std::max(last_intent, intent->anchor_closed_at);
     }
-    if (const auto* saved = std::get_if<StrategyCheckpointed>(&event); saved && !saved->state.empty())
+    if (const auto* saved = get_if<StrategyCheckpointed>(&event); saved && !saved->state.empty())
       open(saved->strategy).add_checkpoint({entry.offset, saved->through, advice});
-    if (const auto* signal = std::get_if<SendSignal>(&event); signal && entry.producer == strategy_producer(signal->source))
+    if (const auto* signal = get_if<SendSignal>(&event); signal && entry.producer == strategy_producer(signal->source))
       open(signal->source).signals[signal->product] = *signal;
     for (auto& [name, indexed] : strategies)
       if (entry.producer.ends_with(name.text()) && entry.producer == strategy_producer(name))

@@ -14,8 +14,8 @@ namespace {
 constexpr std::int64_t end_of_time = INT64_MAX;
 
 Time after_of(const Message& fact) {
-  if (const auto* switched = std::get_if<StrategySwitched>(&fact)) return switched->after;
-  if (const auto* positions = std::get_if<StrategyCheckpointed>(&fact)) return positions->through;
+  if (const auto* switched = get_if<StrategySwitched>(&fact)) return switched->after;
+  if (const auto* positions = get_if<StrategyCheckpointed>(&fact)) return positions->through;
   return std::get<StrategyVersionAdopted>(fact).after;
 }
 
@@ -105,16 +105,16 @@ StrategyCheckpoint::Member StrategyMember::checkpoint() const {
 }
 
 void StrategyMember::take_fact(const Message& fact) {
-  if (const auto* version = std::get_if<StrategyVersionAdopted>(&fact)) {
+  if (const auto* version = get_if<StrategyVersionAdopted>(&fact)) {
     if (version->version <= strategy_.version()) return;
     if (version->version == 1) first_ = *version;
     else to_come_.insert(to_come_.begin(), fact);
-  } else if (const auto* switched = std::get_if<StrategySwitched>(&fact)) {
+  } else if (const auto* switched = get_if<StrategySwitched>(&fact)) {
     if (switch_keys_.insert(std::string(switched->key.text())).second) to_come_.insert(to_come_.begin(), fact);
-  } else if (const auto* intent = std::get_if<StrategyIntent>(&fact); intent && !is_step(*intent)) {
+  } else if (const auto* intent = get_if<StrategyIntent>(&fact); intent && !is_step(*intent)) {
     recorded_.push_back(*intent);
     strategy_.record(*intent);
-  } else if (const auto* positions = std::get_if<StrategyCheckpointed>(&fact)) {
+  } else if (const auto* positions = get_if<StrategyCheckpointed>(&fact)) {
     to_come_.insert(to_come_.begin(), fact);
     strategy_.expect_positions(positions->through);
   }
@@ -129,7 +129,7 @@ void StrategyMember::take_signal(const SendSignal& signal) {
 std::vector<const StrategyVersionAdopted*> StrategyMember::recorded_versions() const {
   std::vector<const StrategyVersionAdopted*> versions;
   for (const Message& fact : to_come_)
-    if (const auto* version = std::get_if<StrategyVersionAdopted>(&fact)) versions.push_back(version);
+    if (const auto* version = get_if<StrategyVersionAdopted>(&fact)) versions.push_back(version);
   if (first_ && !running_) versions.push_back(&*first_);
   return versions;
 }
@@ -174,7 +174,7 @@ bool StrategyMember::overtaken() const {
 // A version to come has a damper: what was recorded since is not all that the rules wished for.
 bool StrategyMember::awaits_damper() const {
   return std::any_of(to_come_.begin(), to_come_.end(), [](const Message& fact) {
-    const auto* version = std::get_if<StrategyVersionAdopted>(&fact);
+    const auto* version = get_if<StrategyVersionAdopted>(&fact);
     return version && version->damper;
   });
 }
@@ -245,8 +245,8 @@ void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& 
 void StrategyMember::take_due(std::int64_t closed_at, const Learn& learn) {
   while (!to_come_.empty() && closed_at > after_of(to_come_.back()).ns) {
     const Message& fact = to_come_.back();
-    if (const auto* switched = std::get_if<StrategySwitched>(&fact)) strategy_.record(*switched);
-    else if (const auto* saved = std::get_if<StrategyCheckpointed>(&fact))
+    if (const auto* switched = get_if<StrategySwitched>(&fact)) strategy_.record(*switched);
+    else if (const auto* saved = get_if<StrategyCheckpointed>(&fact))
       strategy_.restore_positions(saved->positions, saved->through);
     else adopt(std::get<StrategyVersionAdopted>(fact), learn);
     to_come_.pop_back();

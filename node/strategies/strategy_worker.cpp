@@ -280,7 +280,7 @@ bool StrategyWorker::process_chunk(const BarTape::Piece& piece, Offset from) {
     for (const auto& slot : slots_) {
       if (!reads(*slot, entry->offset)) continue;
       for (const Event& event : entry->events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
+        if (const auto* bar = get_if<BarObserved>(&event.body)) {
           process_gap_bars(*slot, bar->closed_at);
           process_bar(*slot, *bar, place);
         }
@@ -416,8 +416,8 @@ bool StrategyWorker::follow_journal() {
       actions_.apply(entry, changes);
       if (is_only_worker_ || !entry.is_input()) return;
       for (const Event& event : entry.events) {  // another worker may have changed a model
-        const auto* adopted = std::get_if<ModelAdopted>(&event.body);
-        const auto* switched = std::get_if<ModelSwitched>(&event.body);
+        const auto* adopted = get_if<ModelAdopted>(&event.body);
+        const auto* switched = get_if<ModelSwitched>(&event.body);
         if ((adopted || switched) && !models_.has_processed(adopted ? adopted->key : switched->key))
           models_.take_fact(event.body);
       }

@@ -90,8 +90,8 @@ class RemovedBars {
   explicit RemovedBars(std::set<Time> flows) : flows_(std::move(flows)) {}
 
   void add(const Event& event) {
-    if (const auto* bar = std::get_if<BarObserved>(&event.body)) return add({bar->product, bar->close, "", bar->closed_at, {}});
-    if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) return add(*mark);
+    if (const auto* bar = get_if<BarObserved>(&event.body)) return add({bar->product, bar->close, "", bar->closed_at, {}});
+    if (const auto* mark = get_if<MarkCaptured>(&event.body)) return add(*mark);
     std::erase_if(settings_, [&](const Event& earlier) { return earlier.body.index() == event.body.index(); });
     settings_.push_back(event);
   }
@@ -167,7 +167,7 @@ void BarArchive::recover() {
       intact = entry.offset;
       recorded_through_ = entry.recorded_at;
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) closes_[bar->product] = bar->closed_at;
+        if (const auto* bar = get_if<BarObserved>(&event.body)) closes_[bar->product] = bar->closed_at;
     });
   }
   std::vector<ArchiveSegment> segments = archive_segments(directory_);
@@ -214,7 +214,7 @@ void BarArchive::append(const std::vector<EntryPtr>& entries, const FlowTimes& f
   for (const EntryPtr& given : entries) {
     Entry entry = *given;
     std::erase_if(entry.events, [this](const Event& event) {
-      const auto* bar = std::get_if<BarObserved>(&event.body);
+      const auto* bar = get_if<BarObserved>(&event.body);
       if (!bar) return false;
       Time& newest = closes_[bar->product];
       return std::exchange(newest, std::max(newest, bar->closed_at)) >= bar->closed_at;

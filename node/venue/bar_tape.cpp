@@ -13,7 +13,7 @@ constexpr std::size_t events_taken = 4'096;        // beyond it no further entry
 
 // A bar of a time that had not come when it was recorded would make all later ones late.
 bool belongs(const Event& event, Time recorded_at) {
-  if (const auto* bar = std::get_if<BarObserved>(&event.body)) return !boundary::is_future(bar->closed_at, recorded_at);
+  if (const auto* bar = get_if<BarObserved>(&event.body)) return !boundary::is_future(bar->closed_at, recorded_at);
   return std::holds_alternative<VenueConfigured>(event.body) || std::holds_alternative<VenueModelsConfigured>(event.body);
 }
 

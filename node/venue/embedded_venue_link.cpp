@@ -77,9 +77,9 @@ void EmbeddedVenueLink::hand_over(Hop hop) {
 // On the receiving shard's thread: the answer to a hop may be a hop of its own.
 void EmbeddedVenueLink::taken(const Hop& hop, const Outcome& outcome) {
   if (hop.shard == venue_) {
-    if (const auto* command = std::get_if<OrderCommanded>(&hop.message)) {
+    if (const auto* command = get_if<OrderCommanded>(&hop.message)) {
       enqueue({hop.account, hop.account, send_report(*command, outcome)});
-    } else if (const auto* request = std::get_if<VenueStateRequested>(&hop.message); request && !outcome.accepted) {
+    } else if (const auto* request = get_if<VenueStateRequested>(&hop.message); request && !outcome.accepted) {
       enqueue({hop.account, hop.account, unanswered(*request, node_.time().now())});
     }
   }

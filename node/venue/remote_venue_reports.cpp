@@ -49,7 +49,7 @@ void RemoteVenueLink::try_out(Connection& connection) {
         connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Send{1, state_request})));
       }
       const auto* report = std::get_if<protocol::Report>(&received);
-      const auto* state = report ? std::get_if<VenueStateReported>(&report->message) : nullptr;
+      const auto* state = report ? get_if<VenueStateReported>(&report->message) : nullptr;
       connection.welcome = state && state->request == 0;
       if (connection.welcome) break;
     }
@@ -125,17 +125,17 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
 }
 
 void RemoteVenueLink::take_report(Connection& connection, protocol::Report report) {
-  if (const auto* state = std::get_if<VenueStateReported>(&report.message)) connection.reported = state->request;
+  if (const auto* state = get_if<VenueStateReported>(&report.message)) connection.reported = state->request;
   const bool revision = std::holds_alternative<TradeRevisionReported>(report.message);
   const bool fact = std::holds_alternative<FactReported>(report.message);
   // Only a complete state report guarantees that all corporate actions came before it.
-  const auto* venue_state = std::get_if<VenueStateReported>(&report.message);
+  const auto* venue_state = get_if<VenueStateReported>(&report.message);
   const bool completes_resync =
       venue_state && venue_state->complete && options_.tape && options_.tape->awaits_state(report.number);
   if (queue_report(connection, report, completes_resync)) return;
   await_queue();
   Connection::Split* split = nullptr;
-  if (const auto* reported = std::get_if<FactReported>(&report.message); reported && reported->fact->kind == FactKind::split) {
+  if (const auto* reported = get_if<FactReported>(&report.message); reported && reported->fact->kind == FactKind::split) {
     std::lock_guard lock(mutex_);
     Connection::Split& newest_split = connection.splits[reported->fact->product];
     if (newest_split.effective_at < reported->fact->effective_at) {
@@ -162,7 +162,7 @@ bool RemoteVenueLink::queue_report(Connection& connection, const protocol::Repor
   constexpr std::chrono::milliseconds state_wait_max{250};
   if (node_.time().mode() != TimeAuthority::Mode::live || std::holds_alternative<TradeRevisionReported>(report.message))
     return false;
-  const auto* fact = std::get_if<FactReported>(&report.message);
+  const auto* fact = get_if<FactReported>(&report.message);
   const auto is_non_trade_report = [](const protocol::Report& one) {
     return std::holds_alternative<FactReported>(one.message) || std::holds_alternative<VenueStateReported>(one.message);
   };

@@ -15,11 +15,10 @@ namespace protocol = venue_protocol;
 namespace {
 
 std::optional<PlacementDecided> first_placement_in(const Entry& entry, const Message& message) {
-  const auto* order = std::get_if<OrderCommanded>(&message);
+  const auto* order = get_if<OrderCommanded>(&message);
   if (!order) return std::nullopt;
   for (const Event& event : entry.events)
-    if (const auto* decided = std::get_if<PlacementDecided>(&event.body); decided && decided->order == order->order)
-      return *decided;
+    if (const auto* decided = get_if<PlacementDecided>(&event.body); decided && decided->order == order->order) return *decided;
   return std::nullopt;
 }
 
@@ -93,7 +92,7 @@ void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<
   lock.unlock();
   const std::string why = "the venue has not responded for " + std::to_string(answer_ms / 1'000) + " s";
   for (const Message& message : unanswered) {
-    if (const auto* order = std::get_if<OrderCommanded>(&message))
+    if (const auto* order = get_if<OrderCommanded>(&message))
       conclude(OrderSendReported{order->order, SendOutcome::ambiguous, why});
     else
       refuse(message, why);
@@ -103,7 +102,7 @@ void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<
 
 // The last check before the write. Returns the reason for a refusal, or an empty string.
 std::string RemoteVenueLink::why_not(const Message& message) {
-  if (const auto* order = std::get_if<OrderCommanded>(&message); order && options_.worth) {
+  if (const auto* order = get_if<OrderCommanded>(&message); order && options_.worth) {
     const auto order_value = options_.worth(*order);
     if (!order_value) return "the final pre-send check has no price for the product";
     if (!cap_.admit(now_ns(), *order_value)) return "the send rate limit is reached (ordersPerSecondMax or notionalPerSecondMax)";
@@ -138,7 +137,7 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
   std::unique_lock lock(mutex_);
   // A shard restart marks an order as in doubt even though it is still queued here.
   const auto omit_unsent = [&](const Message& message) {
-    if (const auto* order = std::get_if<OrderCommanded>(&message))
+    if (const auto* order = get_if<OrderCommanded>(&message))
       std::erase_if(extract.whole.orders, [&](const ExtractedOrder& listed) { return listed.order == order->order; });
   };
   if (!connection.reads_stops)
@@ -164,7 +163,7 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
 std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& hop) {
   const bool is_placement = std::holds_alternative<PlacementDecided>(hop.message);
   const bool is_state_request = std::holds_alternative<VenueStateRequested>(hop.message);
-  if (const auto* order = std::get_if<OrderCommanded>(&hop.message);
+  if (const auto* order = get_if<OrderCommanded>(&hop.message);
       order && order->batch.kind == BatchKind::stop && !connection.reads_stops)
     return order_obstacle::text(order_obstacle::stops_unsupported, "the broker process is of an earlier release. Upgrade it");
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
@@ -172,15 +171,15 @@ std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& h
     if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_state_request || is_placement)) return why;
   // Corporate actions that the extract triggered are booked by now. A split among them has cancelled orders with pre-split
   // quantities.
-  if (const auto* order = std::get_if<OrderCommanded>(&hop.message); order && hop.since < connection.extracted_at) {
+  if (const auto* order = get_if<OrderCommanded>(&hop.message); order && hop.since < connection.extracted_at) {
     const auto cancels_it = [&](const Hop& later) {
-      const auto* cancel = std::get_if<OrderCancelCommanded>(&later.message);
+      const auto* cancel = get_if<OrderCancelCommanded>(&later.message);
       return cancel && cancel->order == order->order;
     };
     std::lock_guard lock(mutex_);
     if (std::ranges::any_of(waiting_, cancels_it)) return "the order was cancelled before it could be sent";
   }
-  if (const auto* order = std::get_if<OrderCommanded>(&hop.message)) {
+  if (const auto* order = get_if<OrderCommanded>(&hop.message)) {
     std::lock_guard lock(mutex_);
     const auto split = connection.splits.find(order->batch.product);
     if (split != connection.splits.end() && hop.since <= split->second.booked_at)
@@ -222,9 +221,9 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
   }
   wake_.notify_all();
   if (!accepted) return refuse(message, "the venue did not accept the request: " + refusal);
-  if (const auto* order = std::get_if<OrderCommanded>(&message))
+  if (const auto* order = get_if<OrderCommanded>(&message))
     return conclude(OrderSendReported{order->order, SendOutcome::sent, ""});
-  if (const auto* question = std::get_if<VenueStateRequested>(&message)) connection.question = *question;
+  if (const auto* question = get_if<VenueStateRequested>(&message)) connection.question = *question;
   node_.port_work_finished();
 }
 
@@ -241,7 +240,7 @@ void RemoteVenueLink::abandon(Connection& connection) {
   for (const auto& [number, written] : unanswered_requests) {
     if (written.doubted) continue;
     const Message& message = written.message;
-    const auto* order = std::get_if<OrderCommanded>(&message);
+    const auto* order = get_if<OrderCommanded>(&message);
     if (stopping)
       node_.port_work_finished();
     else if (order)
@@ -256,10 +255,9 @@ void RemoteVenueLink::abandon(Connection& connection) {
 
 // Reports an order as not sent, or a query as incomplete. The broker session repeats a cancel by itself.
 void RemoteVenueLink::refuse(const Message& message, const std::string& why) {
-  if (const auto* order = std::get_if<OrderCommanded>(&message))
+  if (const auto* order = get_if<OrderCommanded>(&message))
     return conclude(OrderSendReported{order->order, SendOutcome::refused_locally, why});
-  if (const auto* question = std::get_if<VenueStateRequested>(&message))
-    return conclude(unanswered(*question, node_.time().now()));
+  if (const auto* question = get_if<VenueStateRequested>(&message)) return conclude(unanswered(*question, node_.time().now()));
   node_.port_work_finished();
 }
 

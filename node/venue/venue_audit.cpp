@@ -79,13 +79,13 @@ VenueAudit audit_venue(const Journal& journal, Symbol shard, const std::vector<V
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       const bool input = event.stream.kind == EntityKind::none;
-      if (const auto* order = std::get_if<OrderCommanded>(&event.body); order && input) take_order(*order, orders);
-      if (const auto* report = std::get_if<ExecutionReported>(&event.body)) take_report(*report, orders, known, audit);
-      if (const auto* trade = std::get_if<TradeReported>(&event.body)) {
+      if (const auto* order = get_if<OrderCommanded>(&event.body); order && input) take_order(*order, orders);
+      if (const auto* report = get_if<ExecutionReported>(&event.body)) take_report(*report, orders, known, audit);
+      if (const auto* trade = get_if<TradeReported>(&event.body)) {
         take_report(trade->trade, orders, known, audit);
         kept[{trade->trade.order, trade->trade.execution}] = trade->kept;
       }
-      if (const auto* revision = std::get_if<TradeRevisionReported>(&event.body)) take_bust(*revision, orders, audit);
+      if (const auto* revision = get_if<TradeRevisionReported>(&event.body)) take_bust(*revision, orders, audit);
     }
   });
   for (const VenueHistoryLine& line : history) take_history(line, orders, audit);

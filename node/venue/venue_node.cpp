@@ -40,9 +40,9 @@ void VenueNode::take(Message message, const std::string& producer, Done done) {
   const auto follow = [this](const auto* command) {
     if (command && command->commanded_at.ns < next_close_ns_) time_->set(command->commanded_at);
   };
-  follow(std::get_if<OrderCommanded>(&message));
-  follow(std::get_if<OrderCancelCommanded>(&message));
-  follow(std::get_if<OrderChangeCommanded>(&message));
+  follow(get_if<OrderCommanded>(&message));
+  follow(get_if<OrderCancelCommanded>(&message));
+  follow(get_if<OrderChangeCommanded>(&message));
   std::vector<Message> messages;
   messages.push_back(std::move(message));
   node_->submit(shard_, std::move(messages), producer, std::move(done));

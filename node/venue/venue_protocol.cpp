@@ -57,7 +57,7 @@ std::vector<BarObserved> bars_in(const json::object& line) {
   std::vector<BarObserved> bars;
   for (const json::value& one : listed.get_array()) {
     const Message message = message_from_json(one);
-    const auto* bar = std::get_if<BarObserved>(&message);
+    const auto* bar = get_if<BarObserved>(&message);
     if (!bar) throw BadLine("the request's field 'bars' must contain only price bars (BarObserved messages)");
     const bool apart = std::any_of(bars.begin(), bars.end(), [&](const BarObserved& other) {
       return other.product == bar->product || other.closed_at != bar->closed_at;
@@ -139,7 +139,7 @@ Send send_in(const json::object& line) {
 std::optional<BrokerTermsReported> terms_in(const json::object& line) {
   if (!line.contains("terms")) return std::nullopt;
   const Message message = message_from_json(field(line, "terms"));
-  if (const auto* terms = std::get_if<BrokerTermsReported>(&message)) return *terms;
+  if (const auto* terms = get_if<BrokerTermsReported>(&message)) return *terms;
   throw BadLine("terms must be a BrokerTermsReported message");
 }
 
@@ -300,12 +300,12 @@ auto read_line(Parse parse, Read read) {
 
 Message report_in_format(Message report, std::uint64_t format) {
   if (format >= 8) return report;
-  if (auto* instrument = std::get_if<InstrumentReported>(&report)) {
+  if (auto* instrument = get_if<InstrumentReported>(&report)) {
     instrument->notional_max = {};
     instrument->stop_lot = {};
     instrument->stop_blocks_opposite = false;
   }
-  if (auto* state = std::get_if<VenueStateReported>(&report)) state->notes = {};
+  if (auto* state = get_if<VenueStateReported>(&report)) state->notes = {};
   return report;
 }
 

@@ -70,7 +70,7 @@ AccountId account_of(const Message& message) {
 void lines_of(const Entry& entry, const protocol::Login& login, const ServedVenue& venue, std::vector<std::string>& out) {
   protocol::Bars bars{entry.offset, {}};
   for (const Event& event : entry.events) {
-    if (const auto* bar = std::get_if<BarObserved>(&event.body)) bars.bars.push_back(*bar);
+    if (const auto* bar = get_if<BarObserved>(&event.body)) bars.bars.push_back(*bar);
     else if (venue.is_report(event) && account_of(event.body) == login.account)
       out.push_back(protocol::text_of(protocol::Report{entry.offset, protocol::report_in_format(event.body, login.format)}));
   }
@@ -79,15 +79,15 @@ void lines_of(const Entry& entry, const protocol::Login& login, const ServedVenu
 
 VenueHistoryLine arrival_of(const Message& message) {
   VenueHistoryLine line;
-  if (const auto* order = std::get_if<OrderCommanded>(&message)) {
+  if (const auto* order = get_if<OrderCommanded>(&message)) {
     line.what = VenueSight::order;
     line.order = order->order.text();
     line.text = std::string(order->side == Side::buy ? "buy " : "sell ") + order->quantity.text() + ' ' +
                 std::string(order->batch.product.text());
-  } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&message)) {
+  } else if (const auto* cancel = get_if<OrderCancelCommanded>(&message)) {
     line.what = VenueSight::cancel;
     line.order = cancel->order.text();
-  } else if (const auto* change = std::get_if<OrderChangeCommanded>(&message)) {
+  } else if (const auto* change = get_if<OrderChangeCommanded>(&message)) {
     line.what = VenueSight::change;
     line.order = change->order.text();
   } else {

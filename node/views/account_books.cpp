@@ -253,7 +253,7 @@ AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue)
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body))
+      if (const auto* bar = get_if<BarObserved>(&event.body))
         see(known, MarkCaptured{bar->product, bar->close, "venue:bar-close", bar->closed_at, {}});
   });
   for (const auto& [product, mark] : marks) books.see(mark);

@@ -45,9 +45,9 @@ Time corrected_time(const std::vector<ClockCorrection>& corrections, const Entry
 bool ClockHistory::fold(const Entry& entry) {
   bool verified = false;
   for (const Event& event : entry.events) {
-    if (const auto* started = std::get_if<ShardStarted>(&event.body)) rules = started->rules;
-    if (const auto* checked = std::get_if<ClockChecked>(&event.body)) verified = is_verified(checked->verdict);
-    if (const auto* closed = std::get_if<PeriodClosed>(&event.body)) {
+    if (const auto* started = get_if<ShardStarted>(&event.body)) rules = started->rules;
+    if (const auto* checked = get_if<ClockChecked>(&event.body)) verified = is_verified(checked->verdict);
+    if (const auto* closed = get_if<PeriodClosed>(&event.body)) {
       sealed = closed->seal.last_entry;
       if (!applies_clock_corrections(rules))  // it was sealed without corrections
         for (ClockCorrection& correction : corrections) correction.first = sealed + 1;

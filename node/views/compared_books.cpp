@@ -14,11 +14,11 @@ namespace {
 
 // The time at which the broker saw an event. A corporate action or payment that is booked today may belong to a past period.
 Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& current_books) {
-  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event))
+  if (const auto* moved = get_if<InvestorLedgerUpdated>(&event))
     return moved->value_at.value_or(moved->reverses.value_or(entry.at));
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+  if (const auto* converted = get_if<PositionsConverted>(&event)) return converted->effective_at;
+  if (const auto* settled = get_if<PositionsSettled>(&event)) return settled->effective_at;
+  if (const auto* cash = get_if<CashAttributed>(&event)) {
     const auto known = current_books.facts.find(cash->fact);
     if (known != current_books.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
   }
@@ -33,12 +33,12 @@ class BrokerTrades {
 
   // Returns whether the event is a trade or changes one.
   bool apply(const Message& event) {
-    if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(dates_, *found);
-    if (const auto* fill = std::get_if<OrderFilled>(&event)) {
+    if (const auto* found = get_if<DriftDetected>(&event)) accounting::record_drift(dates_, *found);
+    if (const auto* fill = get_if<OrderFilled>(&event)) {
       fills_[{fill->order, fill->execution}] = *fill;
-    } else if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
+    } else if (const auto* corrected = get_if<FillCorrected>(&event)) {
       correct(*corrected);
-    } else if (const auto* drift = std::get_if<DriftResolved>(&event)) {
+    } else if (const auto* drift = get_if<DriftResolved>(&event)) {
       assign(*drift);
     } else {
       return false;
@@ -122,8 +122,8 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
     for (const Event& event : entry.events) {
       if (!trades.apply(event.body) && broker_time_of(event.body, entry, current_books) < period.to)
         at_period_end.fold(event.body);
-      if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
-      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
+      if (const auto* cash = get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
+      if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body))
         record_transfer(*moved, broker_time_of(event.body, entry, current_books), books.transfers);
     }
   });

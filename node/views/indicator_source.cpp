@@ -33,7 +33,7 @@ Offset IndicatorSource::advance(BarTape& tape, const Visit& visit) {
     changes.clear();
     last_offset_ = entry.offset;
     for (const Event& event : entry.events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body)) tables_.take(*bar, changes, entry.at);
+      if (const auto* bar = get_if<BarObserved>(&event.body)) tables_.take(*bar, changes, entry.at);
     for (const tables::Change& change : changes) {
       if (const auto* row = std::get_if<tables::IndicatorLatest>(&change.row); row && latest_only_)
         latest_rows_.insert_or_assign({row->symbol, row->timeframe, row->indicator}, *row);

@@ -37,7 +37,7 @@ const char* intent_cause_words(const IntentCreated& intent) {
 
 void add_traced_deposits(const Entry& entry, TracedDeposits& deposits) {
   for (const Event& event : entry.events)
-    if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body); moved && moved->reason == LedgerReason::deposit)
+    if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body); moved && moved->reason == LedgerReason::deposit)
       deposits[{moved->investor, moved->key}] = {entry.offset, moved->amount};
 }
 

@@ -20,7 +20,7 @@ std::optional<CreatedIntent> first_created(const Journal& journal, Symbol accoun
   for (; from < to && !found; ++from)
     for (const EntryPtr& entry : journal.read(account, offsets[from], 1))
       for (const Event& event : entry->events) {
-        const auto* created = std::get_if<IntentCreated>(&event.body);
+        const auto* created = get_if<IntentCreated>(&event.body);
         if (!created || created->intent.subscription != wanted.subscription) continue;
         if (!found || created->intent == wanted) found = {from, created->intent.number};
       }

@@ -261,16 +261,16 @@ std::string ledger_export(const Journal& journal, Symbol account, const std::opt
   for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
     at = std::max(at, corrected_time(books.clock.corrections, entry));
     for (const Event& event : entry.events) {
-      if (const auto* configured = std::get_if<AccountConfigured>(&event.body); configured && !file)
+      if (const auto* configured = get_if<AccountConfigured>(&event.body); configured && !file)
         currency = configured->currency;
-      if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+      if (const auto* paid = get_if<InvestorLedgerUpdated>(&event.body)) {
         investors.insert(paid->investor);
         if (!file) file.emplace(currency, only);
       }
-      if (const auto* cash = std::get_if<CashAttributed>(&event.body))
+      if (const auto* cash = get_if<CashAttributed>(&event.body))
         for (const CashRow& row : cash->rows) investors.insert(row.investor);
       if (file) write_event(*file, owners, at, event.body);
-      else if (const auto* added = std::get_if<SubscriptionUpdated>(&event.body))
+      else if (const auto* added = get_if<SubscriptionUpdated>(&event.body))
         owners.try_emplace(added->subscription, added->investor);
     }
   });

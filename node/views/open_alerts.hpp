@@ -50,8 +50,8 @@ class AlertGroups {
 
 // Folds one message of the account's journal into the open alerts.
 inline void fold_open_alerts(AlertGroups& open, const Message& message, Offset offset) {
-  if (const auto* acknowledged = std::get_if<AlertAcknowledged>(&message)) open.remove(*acknowledged);
-  const auto* alert = std::get_if<AlertTriggered>(&message);
+  if (const auto* acknowledged = get_if<AlertAcknowledged>(&message)) open.remove(*acknowledged);
+  const auto* alert = get_if<AlertTriggered>(&message);
   if (alert && alert->severity == Severity::critical) open.add(*alert, offset);
 }
 

@@ -45,7 +45,7 @@ std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> product
       const BarTape::Piece read = tape.read(at);
       for (const EntryPtr& entry : read.entries)
         for (const Event& event : entry->events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body);
+          if (const auto* bar = get_if<BarObserved>(&event.body);
               bar && entry->offset <= to && products.contains(bar->product) &&
               (!found.contains(bar->product) || found.at(bar->product).at <= bar->closed_at))
             found[bar->product] = {bar->product, bar->close, "venue:bar-close", bar->closed_at, {}};
@@ -95,7 +95,7 @@ std::vector<MarkCaptured> prices_in(const json::object& response) {
   std::vector<MarkCaptured> marks;
   for (const json::value& value : response.at("prices").as_array()) {
     const Message message = message_from_json(value);
-    if (const auto* mark = std::get_if<MarkCaptured>(&message)) marks.push_back(*mark);
+    if (const auto* mark = get_if<MarkCaptured>(&message)) marks.push_back(*mark);
   }
   return marks;
 }

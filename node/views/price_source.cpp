@@ -48,7 +48,7 @@ class PriceSource final : public TableSource {
       last_ = entry.offset;
       append(table_.advance_to(entry.at), visit);
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) append(table_.take(*bar), visit);
+        if (const auto* bar = get_if<BarObserved>(&event.body)) append(table_.take(*bar), visit);
     });
     return next_ - before;
   }

@@ -24,12 +24,12 @@ void note(Entities& entities, const Entry& entry) {
       AtRest& entity = entities[event.stream];
       entity.version = event.stream_sequence;
       entity.last_input = entry.causation;
-    } else if (const auto* restarted = std::get_if<EntityRestarted>(&event.body)) {
+    } else if (const auto* restarted = get_if<EntityRestarted>(&event.body)) {
       ++entities[restarted->entity].restarts;
-    } else if (const auto* stopped = std::get_if<EntityStopped>(&event.body)) {
+    } else if (const auto* stopped = get_if<EntityStopped>(&event.body)) {
       entities[stopped->entity].stopped = true;
       entities[stopped->entity].waiting = stopped->waiting.size();
-    } else if (const auto* resumed = std::get_if<EntityResumed>(&event.body)) {
+    } else if (const auto* resumed = get_if<EntityResumed>(&event.body)) {
       entities[resumed->entity].stopped = false;
       entities[resumed->entity].waiting = 0;
     }

@@ -14,7 +14,7 @@ struct SignalFold {
   static bool known() { return true; }
   static void fold(const Entry& entry, std::vector<RecordedSignal>& rows) {
     for (const Event& event : entry.events)
-      if (const auto* signal = std::get_if<SignalReceived>(&event.body)) rows.push_back({entry.offset, *signal});
+      if (const auto* signal = get_if<SignalReceived>(&event.body)) rows.push_back({entry.offset, *signal});
   }
 };
 

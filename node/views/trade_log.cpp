@@ -54,19 +54,19 @@ std::optional<statistics::TradeTotals> ClosedTrades::totals(Offset through) cons
 }
 
 void TradeLog::begin_event(const Message& event, const AccountBooks& books) {
-  const auto* fill = std::get_if<FillSplit>(&event);
+  const auto* fill = get_if<FillSplit>(&event);
   is_stop_fill_ = fill && fill->batch.kind == BatchKind::stop;
-  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* added = get_if<SubscriptionUpdated>(&event)) {
     followers_.try_emplace(added->subscription, Follower{added->source});
-  } else if (const auto* decided = std::get_if<StrategyIntent>(&event)) {
+  } else if (const auto* decided = get_if<StrategyIntent>(&event)) {
     last_rules_[{decided->strategy, decided->product}] = decided->rule;
-  } else if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->close != Quantity{}) {
+  } else if (const auto* intent = get_if<IntentCreated>(&event); intent && intent->close != Quantity{}) {
     record_exit_reason(*intent);
   } else if (intent) {
     last_rules_.erase({intent->source, intent->product});
-  } else if (const auto* cross = std::get_if<InternalNettingSettled>(&event); cross && cross->batch.kind == BatchKind::move) {
+  } else if (const auto* cross = get_if<InternalNettingSettled>(&event); cross && cross->batch.kind == BatchKind::move) {
     take_moved_share(*cross);
-  } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
+  } else if (const auto* converted = get_if<PositionsConverted>(&event)) {
     delivery_price_ = converted->price;
     if (books.products.contains(converted->into)) delivery_multiplier_ = multiplier_of(books.products.at(converted->into));
     if (converted->kind != FactKind::split || converted->new_shares <= 0 || converted->old_shares <= 0) return;

@@ -411,7 +411,7 @@ std::optional<Offset> TapeWriter::append(const Message& message, Time at) {
   thread_local Bytes payload;
   payload.clear();
   store_message(message, payload);
-  const Opaque* unknown = std::get_if<Opaque>(&message);
+  const Opaque* unknown = get_if<Opaque>(&message);
   const About& about = row_of(message).about;
   std::optional<Offset> taken;
   {

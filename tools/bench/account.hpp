@@ -19,14 +19,14 @@ inline const ProductId product("BTC-USD");
 class Wire {
  public:
   void perform(Node& node, const Event& event) {
-    if (const auto* request = std::get_if<VenueStateRequested>(&event.body)) {
+    if (const auto* request = get_if<VenueStateRequested>(&event.body)) {
       VenueStateReported state;
       state.request = request->request;
       state.complete = true;
       state.account = request->account;
       return node.submit(shard, {state}, "venue");
     }
-    const auto* order = std::get_if<OrderCommanded>(&event.body);
+    const auto* order = get_if<OrderCommanded>(&event.body);
     if (!order) return;
     arrived_at = seconds_now();
     ++orders;
@@ -134,7 +134,7 @@ class Account {
 
  private:
   void capture(const Message& input, std::vector<Message>& captured) {
-    const auto* signal = std::get_if<SendSignal>(&input);
+    const auto* signal = get_if<SendSignal>(&input);
     if (!signal) return;
     MarkCaptured mark{signal->product, Price::whole(100), "bench", node.time().now(), {}};
     MidPriceCaptured mid;

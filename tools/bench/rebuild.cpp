@@ -112,7 +112,7 @@ std::uint64_t rebuild_flat(const std::filesystem::path& file, std::vector<Positi
 // ---- journal ----
 
 void fold(std::vector<Position>& states, const Event& event) {
-  const auto* report = std::get_if<OrderFilled>(&event.body);
+  const auto* report = get_if<OrderFilled>(&event.body);
   if (!report) std::abort();
   const std::size_t index = event.stream.key.index();
   if (index >= states.size()) states.resize(index + streams);

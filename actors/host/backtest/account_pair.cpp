@@ -263,7 +263,7 @@ void AccountPair::appended(bool by_venue, const Entry& entry) {
   if (!recalls_) hooks_.sink(by_venue ? venue_name_ : account_name_, entry);
   for (const Event& event : entry.events) {
     same_close_.take(event.body);
-    const auto* deferred = std::get_if<EntryDeferred>(&event.body);
+    const auto* deferred = get_if<EntryDeferred>(&event.body);
     if (deferred && deferred->obstacle.text() == order_obstacle::market_closed) awaiting_open_.insert(deferred->product);
   }
   for (const Event& event : entry.events)
@@ -287,7 +287,7 @@ void AccountPair::deliver(Time now) {
 // As a node's link does it: what the venue's shard commits is released before its inlet answers that it took the order, so the
 // account hears what the venue says of it first.
 void AccountPair::to_venue(Message message, Time now) {
-  const auto* command = std::get_if<OrderCommanded>(&message);
+  const auto* command = get_if<OrderCommanded>(&message);
   std::optional<OrderSendReported> sent;
   if (command) {
     open_if_skipped(command->batch.product, now);

@@ -8,11 +8,11 @@
 namespace tally::backtest {
 
 void ActiveProducts::take(const Event& event) {
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event.body)) {
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event.body)) {
     std::vector<SubscriptionId>& subscribed = subscriptions_[updated->product];
     if (std::ranges::find(subscribed, updated->subscription) == subscribed.end()) subscribed.push_back(updated->subscription);
   }
-  const auto* defined = std::get_if<ProductDefined>(&event.body);
+  const auto* defined = get_if<ProductDefined>(&event.body);
   if (!defined || (defined->currency.empty() && defined->base_currency.empty() && !defined->contract)) return;
   for (const ProductId product : {defined->product, defined->rate_product, defined->conversion_pair})
     raise(product, Activity::permanent);
@@ -20,17 +20,17 @@ void ActiveProducts::take(const Event& event) {
 }
 
 bool ActiveProducts::prepare(const Message& input, DeterministicHost& account) {
-  if (const auto* signal = std::get_if<SendSignal>(&input)) {
+  if (const auto* signal = get_if<SendSignal>(&input)) {
     activate(signal->product);
     return true;
   }
-  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) {
+  if (const auto* deadline = get_if<DeadlineReached>(&input)) {
     drop_idle(account);
     const auto& [kind, key] = deadline->target;
     if (kind == EntityKind::signal || kind == EntityKind::netting_book) activate(ProductId(key));
     return true;
   }
-  if (const auto* booking = std::get_if<BookFact>(&input)) {
+  if (const auto* booking = get_if<BookFact>(&input)) {
     drop_idle(account);
     activate(booking->fact->product);
     raise(booking->fact->into, Activity::permanent);

@@ -349,7 +349,7 @@ void Engine::capture(const Message& input, std::vector<Message>& captured) {
   }
   ActiveProducts* const active = pair_.active_products();
   const bool active_suffice = active && active->prepare(input, pair_.account());
-  if (const auto* signal = std::get_if<SendSignal>(&input); signal && !hooks_.rate_of) {
+  if (const auto* signal = get_if<SendSignal>(&input); signal && !hooks_.rate_of) {
     show_newest(series_of(signal->product));
   } else if (active_suffice) {
     active->activate(priced_last_);  // the risk authority learns of a new day from the newest mark, whatever its product

@@ -13,13 +13,13 @@ namespace tally::backtest {
 class SameCloseGuard {
  public:
   void take(const Message& event) {
-    const auto* converted = std::get_if<PositionsConverted>(&event);
+    const auto* converted = get_if<PositionsConverted>(&event);
     if (converted && (converted->kind == FactKind::split || converted->kind == FactKind::spin_off))
       converted_at_[converted->product] = converted->effective_at;
   }
 
   void delay(Message& request) const {
-    auto* order = std::get_if<OrderCommanded>(&request);
+    auto* order = get_if<OrderCommanded>(&request);
     const auto converted = order ? converted_at_.find(order->batch.product) : converted_at_.end();
     if (order && converted != converted_at_.end() && converted->second == order->commanded_at)
       order->commanded_at = order->commanded_at + 1;

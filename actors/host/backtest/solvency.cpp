@@ -13,7 +13,7 @@ namespace tally::backtest {
 
 // Updates the cash and the positions from an event of the account.
 void Solvency::hear(const Event& event) {
-  if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
+  if (const auto* fill = get_if<FillSplit>(&event.body)) {
     ProductPosition& position = positions_[fill->batch.product];
     position.multiplier = multiplier_of(*fill);
     position.currency = fill->currency;
@@ -21,21 +21,21 @@ void Solvency::hear(const Event& event) {
     position.fill_price = fill->price;
     apply_trade(fill->batch.product, fill->quantity, fill->price, fill->fee);
     last_fill_ = std::max(last_fill_, fill->at);
-  } else if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+  } else if (const auto* paid = get_if<InvestorLedgerUpdated>(&event.body)) {
     cash_ += paid->amount;
     watch_outdated_ = true;
-  } else if (const auto* fact = std::get_if<VenueFactReported>(&event.body)) {
+  } else if (const auto* fact = get_if<VenueFactReported>(&event.body)) {
     apply_trade(fact->product, fact->quantity, fact->price, -fact->amount);
     liquidated_ = true;
-  } else if (const auto* defined = std::get_if<ProductDefined>(&event.body)) {
+  } else if (const auto* defined = get_if<ProductDefined>(&event.body)) {
     if (!defined->currency.empty()) positions_[defined->product].currency = defined->currency;
   } else if (liquidated_) {
     return;
-  } else if (const auto* cash = std::get_if<CashAttributed>(&event.body)) {
+  } else if (const auto* cash = get_if<CashAttributed>(&event.body)) {
     apply(*cash);
-  } else if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) {
+  } else if (const auto* converted = get_if<PositionsConverted>(&event.body)) {
     apply(*converted);
-  } else if (const auto* settled = std::get_if<PositionsSettled>(&event.body)) {
+  } else if (const auto* settled = get_if<PositionsSettled>(&event.body)) {
     apply(*settled);
   }
 }

@@ -23,7 +23,7 @@ std::vector<std::byte> comparable(Entry entry) {
   entry.term = 0;
   entry.recorded_at = {};
   for (Event& event : entry.events)
-    if (auto* stop = std::get_if<EntityStopped>(&event.body)) stop->attempt = 0;  // how often it was tried is the host's policy
+    if (auto* stop = get_if<EntityStopped>(&event.body)) stop->attempt = 0;  // how often it was tried is the host's policy
   std::vector<std::byte> bytes;
   store_entry(entry, bytes);
   return bytes;
@@ -83,7 +83,7 @@ void ReplaySession::decide_again(const Entry& input) {
   for (const Event& event : input.events) messages.push_back(event.body);
   ++inputs_;
   // A host that found a future time at its start may have set it back without recording the amount. A report could come first.
-  const auto* started = std::get_if<ShardStarted>(&messages.back());
+  const auto* started = get_if<ShardStarted>(&messages.back());
   const Time last = host_->core().state().now;
   if (input.offset > 1 && (started ? started->set_back_ns == 0 && input.at < last : boundary::is_future(last, input.at)))
     host_->turn_back(input.at, boundary::woken_instead(input.at));
@@ -110,7 +110,7 @@ void ReplaySession::fold_cascade(EntryPtr input) {
 void ReplaySession::note_rules(const Entry& input) {
   const auto start_of = [](const Entry& entry) -> const ShardStarted* {
     for (const Event& event : entry.events)
-      if (const auto* started = std::get_if<ShardStarted>(&event.body)) return started;
+      if (const auto* started = get_if<ShardStarted>(&event.body)) return started;
     return nullptr;
   };
   const ShardStarted* started = start_of(input);

@@ -233,7 +233,7 @@ void ShardActor::sequence(Submit input) {
   auto entry = std::make_shared<Entry>();
   std::vector<Message> captured;
   std::optional<Time> started_at;  // it decides whether the journal's time goes back
-  if (auto* started = std::get_if<ShardStarted>(&input.message); started && started->at == Time{}) {
+  if (auto* started = get_if<ShardStarted>(&input.message); started && started->at == Time{}) {
     date_start(*started);
     started_at = started->at;
   }

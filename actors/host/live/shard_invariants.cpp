@@ -24,8 +24,7 @@ bool ShardActor::take_findings() {
   std::vector<Message> findings = invariants_.take_findings(core_, options_.rules, std::max(now_, core_.state().now));
   if (findings.empty()) return false;
   for (const Message& finding : findings)
-    if (const auto* broken = std::get_if<InvariantBroken>(&finding))
-      spdlog::error("{}: {}", core_.shard().text(), text_of(*broken));
+    if (const auto* broken = get_if<InvariantBroken>(&finding)) spdlog::error("{}: {}", core_.shard().text(), text_of(*broken));
   Submit input = own_input(std::move(findings.front()), "supervisor");
   input.more.assign(std::make_move_iterator(findings.begin() + 1), std::make_move_iterator(findings.end()));
   sequence(std::move(input));

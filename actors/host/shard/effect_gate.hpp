@@ -16,7 +16,7 @@ inline Port port_of(const Event& event) {
   if (std::holds_alternative<OrderCommanded>(event.body) || std::holds_alternative<OrderCancelCommanded>(event.body) ||
       std::holds_alternative<OrderChangeCommanded>(event.body) || std::holds_alternative<VenueStateRequested>(event.body))
     return event.stream.kind == EntityKind::none ? Port::none : Port::venue;
-  if (const auto* decided = std::get_if<PlacementDecided>(&event.body))  // the first one travels with its order
+  if (const auto* decided = get_if<PlacementDecided>(&event.body))  // the first one travels with its order
     return decided->number > 1 ? Port::venue : Port::none;
   if (exchange &&
       (std::holds_alternative<ExecutionReported>(event.body) || std::holds_alternative<OrderChangeReported>(event.body) ||

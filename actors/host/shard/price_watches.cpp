@@ -431,10 +431,10 @@ void PriceWatches::add_current_prices(const EntityRef& entity, std::vector<Messa
 void PriceWatches::complete(const Message& input, std::vector<Message>& market_data) {
   if (!splits_.empty())
     for (Message& fact : market_data) {
-      if (auto* mark = std::get_if<MarkCaptured>(&fact)) adjust_for_split(*mark);
-      if (auto* mid = std::get_if<MidPriceCaptured>(&fact)) adjust_for_split(*mid);
+      if (auto* mark = get_if<MarkCaptured>(&fact)) adjust_for_split(*mark);
+      if (auto* mid = get_if<MidPriceCaptured>(&fact)) adjust_for_split(*mid);
     }
-  if (const auto* release = std::get_if<ReleaseCapital>(&input))
+  if (const auto* release = get_if<ReleaseCapital>(&input))
     add_current_prices({EntityKind::subscription, release->subscription.symbol()}, market_data);
   const auto is_mark = [](const Message& message) { return std::holds_alternative<MarkCaptured>(message); };
   if (std::holds_alternative<DepositFunds>(input) || std::any_of(market_data.begin(), market_data.end(), is_mark))
@@ -449,7 +449,7 @@ void PriceWatches::add_marks(const Watcher& recipient, std::vector<Message>& mar
   ++price_epoch_;
   boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> input_marks;
   for (const Message& message : market_data)
-    if (const auto* mark = std::get_if<MarkCaptured>(&message)) input_marks[mark->product] = mark;
+    if (const auto* mark = get_if<MarkCaptured>(&message)) input_marks[mark->product] = mark;
   const auto input_mark = [&](const Watched& held) -> const MarkCaptured* {
     const auto mark = input_marks.find(held.product);
     return mark == input_marks.end() ? nullptr : mark->second;

@@ -37,9 +37,9 @@ void replay_step(AnyCell& cell, std::span<const Offset> inputs, const Entry& res
   };
   Offset stopped_at = UINT64_MAX;
   for (auto event = result.events.begin(); event != result.events.end(); ++event) {
-    if (const auto* mark = std::get_if<QueuedInputTaken>(&event->body); mark && mark->entity == cell.ref())
+    if (const auto* mark = get_if<QueuedInputTaken>(&event->body); mark && mark->entity == cell.ref())
       advance(mark->input, event);
-    if (const auto* stop = std::get_if<EntityStopped>(&event->body); stop && stop->entity == cell.ref()) stopped_at = stop->input;
+    if (const auto* stop = get_if<EntityStopped>(&event->body); stop && stop->entity == cell.ref()) stopped_at = stop->input;
   }
   advance(stopped_at, result.events.end());
 }

@@ -6,7 +6,7 @@ namespace tally {
 
 const EntityStopped* stop_of(const Entry& entry, const EntityRef& entity) {
   for (const Event& event : entry.events)
-    if (const auto* stop = std::get_if<EntityStopped>(&event.body); stop && stop->entity == entity) return stop;
+    if (const auto* stop = get_if<EntityStopped>(&event.body); stop && stop->entity == entity) return stop;
   return nullptr;
 }
 
@@ -65,11 +65,11 @@ void Rebuilder::retake(Rebuilt& result, const EntryPtr& taken, const Entry& next
   AnyCell& cell = *result.cell;
   const EntityRef& entity = cell.ref();
   for (const Event& event : taken->events) {
-    if (const auto* quarantined = std::get_if<InputQuarantined>(&event.body); quarantined && quarantined->entity == entity) {
+    if (const auto* quarantined = get_if<InputQuarantined>(&event.body); quarantined && quarantined->entity == entity) {
       const bool folds = folds_aside_from_ != 0 && taken->offset > folds_aside_from_;
       if (!folds || !result.aside.insert(quarantined->input).second) std::erase(waiting.offsets, quarantined->input);
     }
-    if (const auto* resume = std::get_if<EntityResumed>(&event.body); resume && resume->entity == entity) waiting.stopped = false;
+    if (const auto* resume = get_if<EntityResumed>(&event.body); resume && resume->entity == entity) waiting.stopped = false;
   }
   routing_->deliveries_of(*taken, entity, deliveries_);
   if (!deliveries_.empty()) waiting.offsets.push_back(taken->offset);

@@ -11,14 +11,14 @@ namespace {
 std::vector<EntityRef> stopping_in(const Entry& entry) {
   std::vector<EntityRef> stopping;
   for (const Event& event : entry.events)
-    if (const auto* stop = std::get_if<EntityStopped>(&event.body)) stopping.push_back(stop->entity);
+    if (const auto* stop = get_if<EntityStopped>(&event.body)) stopping.push_back(stop->entity);
   return stopping;
 }
 
 // Whoever went on without it would be in another state than those who know it.
 void refuse_unknown(const Entry& entry) {
   for (const Event& event : entry.events)
-    if (const auto* unknown = std::get_if<Opaque>(&event.body))
+    if (const auto* unknown = get_if<Opaque>(&event.body))
       throw JournalError("journal entry " + std::to_string(entry.offset) +
                          " contains a message that this version does not support (type " + std::to_string(unknown->number) +
                          ", version " + std::to_string(unknown->version) + "). Install a newer version of Tallystick");

@@ -28,7 +28,7 @@ void ShardCore::sequence_input(Entry& entry, Time now) {
   entry.offset = state_.end + 1;
   entry.causation = 0;
   entry.correlation = entry.offset;
-  const auto* started = std::get_if<ShardStarted>(&entry.events.back().body);
+  const auto* started = get_if<ShardStarted>(&entry.events.back().body);
   if (started && started->set_back_ns > 0) state_.now = now;
   entry.at = state_.end == 0 ? now : std::max(now, state_.now);  // a backtest may begin before 1970
   fold(entry);
@@ -56,7 +56,7 @@ std::vector<std::pair<EntityRef, std::vector<Offset>>> ShardCore::resumed_by(con
   std::vector<std::pair<EntityRef, std::vector<Offset>>> resumed;
   if (state_.stopped.empty()) return resumed;
   for (const Event& event : entry.events) {
-    const auto* resume = std::get_if<EntityResumed>(&event.body);
+    const auto* resume = get_if<EntityResumed>(&event.body);
     if (!resume) continue;
     if (auto it = state_.stopped.find(resume->entity); it != state_.stopped.end()) {
       resumed.emplace_back(it->first, std::move(it->second));
@@ -89,22 +89,22 @@ void ShardCore::fold(const Entry& entry) {
   state_.correlation = entry.correlation;
   state_.now = entry.at;
   for (const Event& event : entry.events) {
-    if (const auto* set = std::get_if<DeadlineSet>(&event.body)) {
+    if (const auto* set = get_if<DeadlineSet>(&event.body)) {
       state_.deadlines.insert({set->at, set->target, set->name});
-    } else if (const auto* reached = std::get_if<DeadlineReached>(&event.body)) {
+    } else if (const auto* reached = get_if<DeadlineReached>(&event.body)) {
       state_.deadlines.erase({reached->at, reached->target, reached->name});
-    } else if (const auto* stop = std::get_if<EntityStopped>(&event.body)) {
+    } else if (const auto* stop = get_if<EntityStopped>(&event.body)) {
       state_.stopped[stop->entity] = stop->waiting;
-    } else if (const auto* resume = std::get_if<EntityResumed>(&event.body)) {
+    } else if (const auto* resume = get_if<EntityResumed>(&event.body)) {
       if (state_.stopped.contains(resume->entity)) state_.resumed_at = entry.at;
-    } else if (const auto* aside = std::get_if<InputQuarantined>(&event.body)) {
+    } else if (const auto* aside = get_if<InputQuarantined>(&event.body)) {
       if (state_.folds_aside_from != 0 && state_.aside.insert({aside->entity, aside->input}).second) continue;
       if (auto it = state_.stopped.find(aside->entity); it != state_.stopped.end()) std::erase(it->second, aside->input);
-    } else if (const auto* finding = std::get_if<InvariantBroken>(&event.body)) {
+    } else if (const auto* finding = get_if<InvariantBroken>(&event.body)) {
       for (const EntityRef& entity : finding->entities) state_.broken[entity] = finding->invariant;
-    } else if (const auto* restored = std::get_if<InvariantsRestored>(&event.body)) {
+    } else if (const auto* restored = get_if<InvariantsRestored>(&event.body)) {
       for (const EntityRef& entity : restored->entities) state_.broken.erase(entity);
-    } else if (const auto* started = std::get_if<ShardStarted>(&event.body)) {
+    } else if (const auto* started = get_if<ShardStarted>(&event.body)) {
       state_.rules = started->rules;
       if (started->set_back_ns > 0) state_.deadlines = corrected_deadlines(state_.deadlines, *started);
       if (state_.folds_aside_from == 0 && folds_aside(started->rules)) state_.folds_aside_from = entry.offset;

@@ -22,8 +22,7 @@ std::vector<DatedChange> dated_changes(const Message& event, Time recorded_at, c
       if (!change.base_currency.empty())
         add(step.at, change.base_currency, {}, notional(Price::whole(1), step.quantity, change.multiplier), {});
     };
-    if (const auto* drift = std::get_if<DriftResolved>(&event))
-      return void(std::ranges::for_each(steps_of(drifts, *drift), add_step));
+    if (const auto* drift = get_if<DriftResolved>(&event)) return void(std::ranges::for_each(steps_of(drifts, *drift), add_step));
     const Time at = change.effective_at == Time{} && !change.reversal ? recorded_at : change.effective_at;
     const std::optional<Time> pay_at = change.row ? pay_dates(change.fact) : std::nullopt;
     if (!pay_at) return add_step({at, change.quantity, change.cash});

@@ -90,10 +90,10 @@ AccountTables::Known AccountTables::known() const {
   known.splits = splits_;
   for (const auto& [at, trade] : waiting_) {
     Known::Late late{at, {}, {}, {}, {}};
-    if (const auto* split = std::get_if<FillSplit>(&trade)) late.split = *split;
-    if (const auto* cross = std::get_if<InternalNettingSettled>(&trade)) late.cross = *cross;
-    if (const auto* corrected = std::get_if<FillCorrected>(&trade)) late.corrected = *corrected;
-    if (const auto* drift = std::get_if<DriftResolved>(&trade)) late.drift = *drift;
+    if (const auto* split = get_if<FillSplit>(&trade)) late.split = *split;
+    if (const auto* cross = get_if<InternalNettingSettled>(&trade)) late.cross = *cross;
+    if (const auto* corrected = get_if<FillCorrected>(&trade)) late.corrected = *corrected;
+    if (const auto* drift = get_if<DriftResolved>(&trade)) late.drift = *drift;
     known.waiting.push_back(std::move(late));
   }
   return known;

@@ -15,8 +15,8 @@ bool may_change_lots(const LedgerChange& change) {
 }
 
 ClientOrderId order_filled_in(const Message& event) {
-  if (const auto* fill = std::get_if<FillSplit>(&event)) return fill->order;
-  const auto* corrected = std::get_if<FillCorrected>(&event);
+  if (const auto* fill = get_if<FillSplit>(&event)) return fill->order;
+  const auto* corrected = get_if<FillCorrected>(&event);
   return corrected ? corrected->order : ClientOrderId{};
 }
 

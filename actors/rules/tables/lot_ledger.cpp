@@ -36,7 +36,7 @@ bool is_trading_fact(FactKind kind) { return changes_trading_pnl(line_of_row(kin
 // Returns the event with its rows summed per investor, so that a trade between one investor's subscriptions realizes no P&L.
 template <class... WithRows>
 std::optional<Message> summed_by_investor(const Message& event) {
-  if (const auto* cash = std::get_if<CashAttributed>(&event); cash && !is_trading_fact(cash->kind)) return std::nullopt;
+  if (const auto* cash = get_if<CashAttributed>(&event); cash && !is_trading_fact(cash->kind)) return std::nullopt;
   std::optional<Message> summed;
   const auto sum_rows = [&](const auto* found) {
     if (!found) return;
@@ -48,7 +48,7 @@ std::optional<Message> summed_by_investor(const Message& event) {
     summed.emplace(std::move(body));
   };
   (sum_rows(std::get_if<WithRows>(&event)), ...);
-  if (auto* converted = summed ? std::get_if<PositionsConverted>(&*summed) : nullptr)
+  if (auto* converted = summed ? get_if<PositionsConverted>(&*summed) : nullptr)
     for (ConvertedRow& row : converted->rows) row.fee = {};
   return summed;
 }
@@ -57,9 +57,9 @@ std::optional<Message> summed_by_investor(const Message& event) {
 
 // Applies the event's ledger changes to the lots, and passes each change to `visit`.
 void LotLedger::fold(const Message& event, const Visit& visit) {
-  if (const auto* product = std::get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
+  if (const auto* product = get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
   // A subscription name belongs to the first investor who used it.
-  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
+  if (const auto* added = get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
   const std::optional<Message> summed = matching_ == LotMatching::tax
                                             ? summed_by_investor<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed,
                                                                  PositionsConverted, PositionsSettled>(event)
@@ -121,7 +121,7 @@ void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion&
   if (change.converted) change.multiplier = multiplier(change.product);
   if (change.reversal) return apply_reversal(change);
   Position& position = position_for(change);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->corrected_lot) {
+  if (const auto* converted = get_if<PositionsConverted>(&event); converted && converted->corrected_lot) {
     for (LotCheckpoint& kept : position.checkpoints.lot_checkpoints)
       convert_lots(kept.before, *converted, *change.converted, change.multiplier);
     return apply_conversion(*converted, change, conversion);

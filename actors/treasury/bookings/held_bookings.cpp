@@ -64,9 +64,8 @@ ChargeTrial try_charge(const TreasuryState& unguarded, const BookFact& command, 
   Treasury::decide(unguarded, command, moment, out);
   ChargeTrial trial;
   for (const Event& event : decided) {
-    if (const auto* denied = std::get_if<CommandDenied>(&event.body)) trial.denied = *denied;
-    if (const auto* recorded = std::get_if<FactRecorded>(&event.body); recorded && !trial.recorded)
-      trial.recorded = *recorded->fact;
+    if (const auto* denied = get_if<CommandDenied>(&event.body)) trial.denied = *denied;
+    if (const auto* recorded = get_if<FactRecorded>(&event.body); recorded && !trial.recorded) trial.recorded = *recorded->fact;
   }
   return trial;
 }

@@ -26,7 +26,7 @@ inline bool belongs_to_lost_fill(const AccountFact& fact) {
 
 // The share of a lost fill that `event` assigns or takes back, or null.
 inline const DriftResolved* lost_fill_share_in(const Message& event) {
-  const auto* share = std::get_if<DriftResolved>(&event);
+  const auto* share = get_if<DriftResolved>(&event);
   return share && share->is_lost_trade() && share->kind == DriftKind::position && share->subscription && share->investor
              ? share
              : nullptr;

@@ -149,7 +149,7 @@ void collect_late_changes(TreasuryDraft& draft, DatedChanges& late_changes, std:
     const Time recorded_at = std::holds_alternative<InternalNettingSettled>(event) ? draft.moment().since : draft.now();
     std::ranges::copy(accounting::dated_changes(event, recorded_at, facts.drift_dates, pay_date),
                       std::back_inserter(late_changes));
-    if (const auto* converted = std::get_if<PositionsConverted>(&event)) conversions.push_back(*converted);
+    if (const auto* converted = get_if<PositionsConverted>(&event)) conversions.push_back(*converted);
   }
 }
 
@@ -241,7 +241,7 @@ void recompute(const Booking* reversed, bool clock_set_back, TreasuryDraft& draf
   FeeReplayInputs fee_inputs{{}, reversed ? reversed->at : draft.now(), {}, reversed};
   std::optional<InvestorLedgerUpdated> backdated_transfer;
   for (const Message& event : draft.late_events)
-    if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event); moved && moved->value_at && !moved->reverses)
+    if (const auto* moved = get_if<InvestorLedgerUpdated>(&event); moved && moved->value_at && !moved->reverses)
       backdated_transfer = *moved;
   DatedChanges& late_changes = fee_inputs.changes;
   std::vector<PositionsConverted> conversions;

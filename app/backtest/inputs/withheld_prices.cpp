@@ -10,7 +10,7 @@ namespace tally::backtest {
 namespace {
 
 const DeadlineReached* deadline_in(const Message& input, EntityKind kind, std::string_view name) {
-  const auto* deadline = std::get_if<DeadlineReached>(&input);
+  const auto* deadline = get_if<DeadlineReached>(&input);
   return deadline && deadline->target.kind == kind && deadline->name == name ? deadline : nullptr;
 }
 

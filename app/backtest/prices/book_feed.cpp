@@ -88,7 +88,7 @@ SequencedBook::SequencedBook(Reading recording, bool negative_prices) : recordin
 
 std::optional<Message> SequencedBook::next() {
   while (auto message = recording_()) {
-    if (const auto* update = std::get_if<DepthUpdate>(&*message)) {
+    if (const auto* update = get_if<DepthUpdate>(&*message)) {
       const auto taken = feed_->take(*update);
       if (taken == market::DepthFeed::Taken::applied) return message;
       if (taken != market::DepthFeed::Taken::gap) continue;
@@ -98,7 +98,7 @@ std::optional<Message> SequencedBook::next() {
       nothing.received_at = update->at == Time{} ? update->received_at : update->at;
       return nothing;
     }
-    if (const auto* snapshot = std::get_if<DepthSnapshot>(&*message)) {
+    if (const auto* snapshot = get_if<DepthSnapshot>(&*message)) {
       if (feed_->take(*snapshot)) return whole_book(*snapshot);
       continue;
     }

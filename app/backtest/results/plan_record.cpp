@@ -9,10 +9,10 @@
 namespace tally::backtest {
 
 void PlanRecord::take(const Message& event, Time at) {
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event))
+  if (const auto* settled = get_if<WithdrawalSettled>(&event))
     if (settled->paid < settled->asked && settled->key.text().starts_with("scheduled-"))
       shortfalls_.emplace(settled->investor, *settled);
-  if (const auto* denied = std::get_if<RiskRejected>(&event); denied && !temporary_obstacle(denied->rule))
+  if (const auto* denied = get_if<RiskRejected>(&event); denied && !temporary_obstacle(denied->rule))
     denials_.try_emplace(denied->rule, at, at).first->second.second = at;
 }
 

@@ -74,8 +74,8 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
 
 // Of a strategy, or of a role that trades contracts.
 void Recorder::take_word(const Message& word) {
-  if (const auto* rejected = std::get_if<InstrumentRejected>(&word)) rolls_.take(*rejected);
-  const auto* intent = std::get_if<StrategyIntent>(&word);
+  if (const auto* rejected = get_if<InstrumentRejected>(&word)) rolls_.take(*rejected);
+  const auto* intent = get_if<StrategyIntent>(&word);
   if (!intent) return;
   if (intent->direction.value != 0)
     stop_ratios_[pair_of(intent->strategy, intent->product)] =
@@ -128,9 +128,9 @@ SignalSourceId Recorder::source_of(SubscriptionId subscription) const {
 
 // An opening is an entry of its own, in which the bar's quotes come first.
 void Recorder::note_opening(const Entry& of_venue) {
-  const auto* opened = of_venue.events.empty() ? nullptr : std::get_if<BarOpened>(&of_venue.events.back().body);
+  const auto* opened = of_venue.events.empty() ? nullptr : get_if<BarOpened>(&of_venue.events.back().body);
   if (!opened || config_.profile.venue.fills == FillModel::same_close) return;
-  const auto* quotes = std::get_if<BarQuoted>(&of_venue.events.front().body);
+  const auto* quotes = get_if<BarQuoted>(&of_venue.events.front().body);
   openings_[opened->product] = {matching::bar_opened_by(*opened), quotes ? std::optional(*quotes) : std::nullopt};
 }
 

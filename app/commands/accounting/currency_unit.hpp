@@ -16,7 +16,7 @@ inline Money currency_unit(const OpenedJournal& opened) {
   Money unit;
   for_each_entry(*opened.journal, opened.account, 1, last, [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* account = std::get_if<AccountConfigured>(&event.body)) unit = account->minimum_unit;
+      if (const auto* account = get_if<AccountConfigured>(&event.body)) unit = account->minimum_unit;
   });
   return unit;
 }

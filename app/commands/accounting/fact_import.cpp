@@ -53,11 +53,11 @@ void read_fact_outcome(const CommandAnswer& answer, PreviewedFact& previewed) {
     for (const Event& event : entry->events) {
       if (std::holds_alternative<BookingHeld>(event.body)) previewed.outcome = FactOutcome::approval;
       shares.take(event.body);
-      if (const auto* recorded = std::get_if<FactRecorded>(&event.body); recorded && previewed.outcome == FactOutcome::known)
+      if (const auto* recorded = get_if<FactRecorded>(&event.body); recorded && previewed.outcome == FactOutcome::known)
         previewed.outcome = recorded->status == FactStatus::scheduled ? FactOutcome::schedule
                             : recorded->status == FactStatus::booked  ? FactOutcome::book
                                                                       : FactOutcome::confirm;
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == previewed.key) {
+      if (const auto* denied = get_if<CommandDenied>(&event.body); denied && denied->key == previewed.key) {
         previewed.outcome = FactOutcome::denied;
         previewed.reason = std::string(denied->rule.text()) + ": " + denied->reason;
       }

@@ -129,7 +129,7 @@ void run(const CommandLine& line, const FeedAsked& asked) {
   around.stop = [&] { return stop.asked() || !tape.failure().empty() || (last_for && clock.now() - began >= *last_for); };
   around.publish = [&](const Message& message, Time now) {
     tape.append(message, now);  // what it refuses it counts, and marks
-    if (const auto* report = std::get_if<FeedReported>(&message)) alarm(*report);
+    if (const auto* report = get_if<FeedReported>(&message)) alarm(*report);
   };
   around.tick = [&](Time now) {
     if (every == 0 || now < next_line) return;

@@ -117,9 +117,9 @@ class BarsOfTicks {
     while (tape_->next()) {
       now_ = tape_->record().at;
       const Message message = message_of(tape_->record());
-      if (const auto* trade = std::get_if<TradeTick>(&message); trade && !quotes_ && trade->product == product_) add(*trade);
+      if (const auto* trade = get_if<TradeTick>(&message); trade && !quotes_ && trade->product == product_) add(*trade);
       // Venues that state no time of a quote: then it is ours.
-      if (const auto* quote = std::get_if<QuoteTick>(&message); quote && quotes_ && quote->product == product_) {
+      if (const auto* quote = get_if<QuoteTick>(&message); quote && quotes_ && quote->product == product_) {
         market::QuoteTick timed = *quote;
         if (timed.at == Time{}) timed.at = timed.received_at;
         add(timed);

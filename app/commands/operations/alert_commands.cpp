@@ -41,7 +41,7 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   const auto add_alerts_of = [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       if (!all) fold_open_alerts(alerts, event.body, entry.offset);
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry.offset);
+      if (const auto* alert = get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry.offset);
     }
   };
   using Groups = std::map<AlertGroups::Key, AlertGroup>;

@@ -158,7 +158,7 @@ void resume_at_once(const CommandLine& line, NodeAccess& node, const RequestRear
   const IdempotencyKey key("confirm-" + std::to_string(fingerprint_of(request.key.text())));
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* requested = std::get_if<RearmRequested>(&event.body))
+      if (const auto* requested = get_if<RearmRequested>(&event.body))
         return submit_and_print(line, node, ConfirmRearm{key, request.by, requested->request});
   throw CommandFailed(exit_failed, "nothing was resumed, because this --key was used before. Run the command without it.");
 }

@@ -44,8 +44,8 @@ json::object submit_signal_line(NodeAccess& node, const std::string& producer, c
   json::array intents, orders;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      if (const auto* intent = std::get_if<IntentCreated>(&event.body)) intents.emplace_back(text_of(intent->intent));
-      if (const auto* order = std::get_if<OrderCommanded>(&event.body)) orders.emplace_back(order->order.text());
+      if (const auto* intent = get_if<IntentCreated>(&event.body)) intents.emplace_back(text_of(intent->intent));
+      if (const auto* order = get_if<OrderCommanded>(&event.body)) orders.emplace_back(order->order.text());
     }
   const std::vector<std::string> remarks = remarks_on(answer);
   return {{"offset", answer.cascade.front()->offset},

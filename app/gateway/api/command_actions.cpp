@@ -130,23 +130,22 @@ CommandTold release_and_withdraw(const RequestContext& context, Symbol account, 
 // Authorizes and submits a command. Investors cannot release capital from their subscriptions, so their withdrawals always draw
 // on the subscriptions' idle cash as well.
 HttpAnswer submit(const RequestContext& context, Symbol account, Message command, bool takes_idle_cash = false) {
-  if (auto* cancel = std::get_if<CancelTransfer>(&command);
-      cancel && cancel->investor.empty() && context.who.role == Role::investor)
+  if (auto* cancel = get_if<CancelTransfer>(&command); cancel && cancel->investor.empty() && context.who.role == Role::investor)
     cancel->investor = InvestorId(context.who.of);
   refuse_unless_allowed(context, account, command);
   // Tokens cannot approve, because the requesting operator may have created the approver's token and kept a copy.
-  if (const auto* step = std::get_if<AdvanceTransfer>(&command);
+  if (const auto* step = get_if<AdvanceTransfer>(&command);
       step && step->action == TransferAction::approve && context.who.by_token)
     throw Forbidden("an API token cannot approve a request. Log in with your password, in the console or with POST /v1/login");
-  if (const auto* change = std::get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
+  if (const auto* change = get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
   if (std::holds_alternative<ClosePeriod>(command))
     throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
   // Mark the change as an investor's, whatever the request claims, so that the operator's limits on its terms apply.
   if (rights_of(context.who.role).changes != Reach::all) {
-    if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
-    if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
+    if (auto* change = get_if<ChangeSubscription>(&command)) change->by_investor = true;
+    if (auto* change = get_if<ChangeGroup>(&command)) change->by_investor = true;
   }
-  if (auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
+  if (auto* withdrawal = get_if<WithdrawFunds>(&command)) {
     if (context.who.role == Role::investor && withdrawal->payee.starts_with(paper_payee_prefix))
       throw BadRequest("$.payee: only an operator can fund another investor's deposit. Name a bank account");
     if (withdraws_as_investor(context, account)) withdrawal->by = OperatorId(context.who.of);
@@ -154,7 +153,7 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
       return json_response(release_and_withdraw(context, account, *withdrawal));
   }
   const CommandTold response = submit_command(context, account, command);
-  if (const auto* sent = std::get_if<SendSignal>(&command); sent && response.repeated) record_duplicate(context, account, *sent);
+  if (const auto* sent = get_if<SendSignal>(&command); sent && response.repeated) record_duplicate(context, account, *sent);
   return json_response(response);
 }
 

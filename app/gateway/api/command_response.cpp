@@ -57,7 +57,7 @@ std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   if (ignored_stop_ratio(answer)) remarks.insert(stop_ratio_ignored);
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* released = std::get_if<IntentReleased>(&event.body))
+      if (const auto* released = get_if<IntentReleased>(&event.body))
         if (std::ranges::any_of(denials_visible_to_providers, [&](Code code) { return released->rule == code; }))
           remarks.insert("denied " + std::string(released->rule.text()) + ": " + cause_of_rule(released->rule));
   return {remarks.begin(), remarks.end()};

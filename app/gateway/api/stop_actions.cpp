@@ -269,7 +269,7 @@ HttpAnswer rearm(RequestContext& context) {
   std::uint64_t confirmation_number = 0;
   for (const EntryPtr& entry : request_result.cascade)
     for (const Event& event : entry->events)
-      if (const auto* requested = std::get_if<RearmRequested>(&event.body)) confirmation_number = requested->request;
+      if (const auto* requested = get_if<RearmRequested>(&event.body)) confirmation_number = requested->request;
   if (confirmation_number == 0)
     return tally::json_response(
         RearmTold{text_of(request.scope), {"This idempotency key was already used, so the request was not applied again."}});

@@ -45,7 +45,7 @@ bool CandleSeries::read_next_batch(BarTape& tape) {
   if (!piece.entries.empty()) last_entry_ = piece.entries.back();
   for (const EntryPtr& entry : piece.entries)
     for (const Event& event : entry->events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body)) pending_bars_.push_back(*bar);
+      if (const auto* bar = get_if<BarObserved>(&event.body)) pending_bars_.push_back(*bar);
   return true;
 }
 

@@ -43,7 +43,7 @@ void visit_tape_bars(BarTape& tape, Offset next, const std::function<bool(const 
     next = piece.through + 1;
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && !visit(*bar)) return;
+        if (const auto* bar = get_if<BarObserved>(&event.body); bar && !visit(*bar)) return;
   }
 }
 

@@ -59,22 +59,22 @@ void AccountMetrics::update_cache(const Journal& journal, Symbol account) const 
 void AccountMetrics::fold_account(const Entry& entry) {
   books_.fold(entry);
   for (const Event& event : entry.events) {
-    if (const auto* account = std::get_if<AccountConfigured>(&event.body)) account_ = account->account.text();
-    if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) ++alerts_[std::string(alert->rule.text())];
+    if (const auto* account = get_if<AccountConfigured>(&event.body)) account_ = account->account.text();
+    if (const auto* alert = get_if<AlertTriggered>(&event.body)) ++alerts_[std::string(alert->rule.text())];
     fold_solvency(event.body);
-    if (const auto* split = std::get_if<PositionsConverted>(&event.body))
+    if (const auto* split = get_if<PositionsConverted>(&event.body))
       if (const auto seen = prices_.find(split->product); seen != prices_.end())
         seen->second.price = price_after_conversion(*split, seen->second.price, seen->second.at);
-    if (const auto* rejected = std::get_if<RiskRejected>(&event.body))
+    if (const auto* rejected = get_if<RiskRejected>(&event.body))
       rejected_[std::string(rejected->rule.text())] += rejected->intents.size();
   }
   for (const tables::Change& change : tables_.fold(entry)) take(change);
 }
 
 void AccountMetrics::fold_solvency(const Message& event) {
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event); completed && completed->cash)
     cash_missing_ = completed->cash->missing;
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) {
+  if (const auto* shortfall = get_if<ShortfallUpdated>(&event)) {
     if (shortfall->amount > Money{}) insolvent_.insert(shortfall->investor);
     else insolvent_.erase(shortfall->investor);
   }
@@ -86,7 +86,7 @@ void AccountMetrics::pass(Time now) {
 
 void AccountMetrics::fold_venue(const Entry& entry) {
   for (const Event& event : entry.events)
-    if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && !boundary::is_future(bar->closed_at, entry.recorded_at)) {
+    if (const auto* bar = get_if<BarObserved>(&event.body); bar && !boundary::is_future(bar->closed_at, entry.recorded_at)) {
       Time& newest = bars_[bar->product];
       newest = std::max(newest, bar->closed_at);
       see(bar->product, bar->close, bar->closed_at);

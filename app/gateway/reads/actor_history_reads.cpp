@@ -69,9 +69,9 @@ bool is_accrual(const LedgerChangeRow& change) {
 
 // Whether the message only accrues fees or interest, and so charges and pays nothing.
 bool is_accrual(const Message& message) {
-  if (const auto* cash = std::get_if<CashAttributed>(&message))
+  if (const auto* cash = get_if<CashAttributed>(&message))
     return cash->fact == 0 && std::ranges::all_of(cash->rows, [](const CashRow& row) { return row.cash == Money{}; });
-  if (const auto* fees = std::get_if<FeesAssessed>(&message))
+  if (const auto* fees = get_if<FeesAssessed>(&message))
     return std::ranges::all_of(fees->rows, [](const FeeBalance& row) { return row.charged == Money{}; });
   return holds_one_of<AccrualsRecorded, DayAccrued>(message);
 }

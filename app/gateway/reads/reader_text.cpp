@@ -43,12 +43,11 @@ namespace {
 std::optional<bool> may_see_message(const Principal& who, const Event& event) {
   if (sees_everything(who)) return true;
   // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
-  if (const auto* denied = std::get_if<CommandDenied>(&event.body))
+  if (const auto* denied = get_if<CommandDenied>(&event.body))
     if (denied->rule == rules::subscription_taken || denied->rule == rules::other_investor) return false;
-  if (const auto* held = std::get_if<PayoutHeld>(&event.body)) return may_see(who, {Role::investor, held->investor.text()});
-  if (const auto* cleared = std::get_if<PayoutCleared>(&event.body))
-    return may_see(who, {Role::investor, cleared->investor.text()});
-  if (const auto* updated = std::get_if<TransferUpdated>(&event.body)) return may_see_transfer(who, updated->transfer);
+  if (const auto* held = get_if<PayoutHeld>(&event.body)) return may_see(who, {Role::investor, held->investor.text()});
+  if (const auto* cleared = get_if<PayoutCleared>(&event.body)) return may_see(who, {Role::investor, cleared->investor.text()});
+  if (const auto* updated = get_if<TransferUpdated>(&event.body)) return may_see_transfer(who, updated->transfer);
   return std::nullopt;
 }
 
@@ -81,9 +80,9 @@ std::string redacted_reason(const Principal& who, RuleId rule, const std::string
 }
 
 Message redacted_for(const Principal& who, Message message) {
-  if (auto* period_close = std::get_if<ClosePeriod>(&message)) period_close->secret.clear();
+  if (auto* period_close = get_if<ClosePeriod>(&message)) period_close->secret.clear();
   if (sees_everything(who)) return message;
-  if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = redacted_for(who, std::move(updated->transfer));
+  if (auto* updated = get_if<TransferUpdated>(&message)) updated->transfer = redacted_for(who, std::move(updated->transfer));
   visit_message(
       [&](auto& body) {
         [[maybe_unused]] RuleId rule;

@@ -98,8 +98,7 @@ Keyed<SignalRow> signals(QueryContext& query) {
 IntentCreated intent_creation_event(const HistoryRequest& request, const IntentRow& intent) {
   const EntryPtr entry = request.context.node.read(request.account, intent.offset, 1).at(0);
   for (const Event& event : entry->events)
-    if (const auto* created = std::get_if<IntentCreated>(&event.body); created && created->intent == intent.intent)
-      return *created;
+    if (const auto* created = get_if<IntentCreated>(&event.body); created && created->intent == intent.intent) return *created;
   return {};
 }
 

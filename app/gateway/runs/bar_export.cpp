@@ -143,7 +143,7 @@ class BarExporter {
       next = piece.through + 1;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body)) add_bar(*bar);
+          if (const auto* bar = get_if<BarObserved>(&event.body)) add_bar(*bar);
     }
   }
 

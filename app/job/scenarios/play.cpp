@@ -40,7 +40,7 @@ void Play::open_account() {
 void Play::answer_state_requests() {
   std::deque<Message> rest;
   for (const Message& message : std::exchange(stage.to_venue, {}))
-    if (const auto* request = std::get_if<VenueStateRequested>(&message)) stage.submit(stage.venue.state(*request, stage.now));
+    if (const auto* request = get_if<VenueStateRequested>(&message)) stage.submit(stage.venue.state(*request, stage.now));
     else rest.push_back(message);
   for (Message& message : stage.to_venue) rest.push_back(std::move(message));
   stage.to_venue = std::move(rest);

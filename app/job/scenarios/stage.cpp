@@ -71,14 +71,14 @@ std::unique_ptr<DeterministicHost> Stage::make_host() {
 
 std::vector<Message> Stage::captured_for(const Message& message) const {
   std::vector<Message> captured;
-  if (const auto* signal = std::get_if<SendSignal>(&message)) capture(signal->product, captured);
-  if (const auto* withdraw = std::get_if<WithdrawFunds>(&message)) capture_marks(withdraw->investor, captured);
+  if (const auto* signal = get_if<SendSignal>(&message)) capture(signal->product, captured);
+  if (const auto* withdraw = get_if<WithdrawFunds>(&message)) capture_marks(withdraw->investor, captured);
   if (std::holds_alternative<BookFact>(message) || std::holds_alternative<ChargeFees>(message) ||
       std::holds_alternative<RebalanceInvestors>(message))
     capture_marks({}, captured);
   if (std::holds_alternative<ConvertCash>(message) || std::holds_alternative<EnterLate>(message))
     for (const auto& [product, at] : market) capture(product, captured);
-  const auto* deadline = std::get_if<DeadlineReached>(&message);
+  const auto* deadline = get_if<DeadlineReached>(&message);
   const EntityKind target = deadline ? deadline->target.kind : EntityKind::none;
   if (target == EntityKind::netting_book || target == EntityKind::signal) capture(ProductId(deadline->target.key), captured);
   if (target == EntityKind::investor) capture_marks(InvestorId(deadline->target.key), captured);

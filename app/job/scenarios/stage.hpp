@@ -61,7 +61,7 @@ class Stage {
     std::vector<M> found;
     for_each_entry(*journal_, shard_, 1, journal_->end(shard_), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+        if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
     });
     return found;
   }

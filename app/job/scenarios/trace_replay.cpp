@@ -20,7 +20,7 @@ void copy_falsified(const Journal& journal, Symbol shard, MemoryJournal& copy) {
   for_each_entry(journal, shard, 1, journal.end(shard), [&](const Entry& entry) {
     Entry changed = entry;
     for (Event& event : changed.events)
-      if (auto* fill = std::get_if<OrderFilled>(&event.body)) fill->last_price = Price::whole(99);
+      if (auto* fill = get_if<OrderFilled>(&event.body)) fill->last_price = Price::whole(99);
     copy.append(shard, changed);
   });
 }

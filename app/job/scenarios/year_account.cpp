@@ -93,8 +93,7 @@ void YearAccount::submit(Message command) {
   process_venue_requests();
   if (is_fact) orders_caused_by_facts += stage_.venue.orders().size() - orders;
   for_each_event(step_start_, [&](const Message& event) {
-    if (const auto* denied = std::get_if<CommandDenied>(&event))
-      play_.then("the command is not denied: " + denied->reason, false);
+    if (const auto* denied = get_if<CommandDenied>(&event)) play_.then("the command is not denied: " + denied->reason, false);
   });
 }
 
@@ -107,8 +106,8 @@ void YearAccount::process_venue_requests() {
   while (!stage_.to_venue.empty()) {
     const Message message = std::move(stage_.to_venue.front());
     stage_.to_venue.pop_front();
-    if (const auto* order = std::get_if<OrderCommanded>(&message)) fill(*order);
-    if (const auto* request = std::get_if<VenueStateRequested>(&message)) stage_.submit(stage_.venue.state(*request, stage_.now));
+    if (const auto* order = get_if<OrderCommanded>(&message)) fill(*order);
+    if (const auto* request = get_if<VenueStateRequested>(&message)) stage_.submit(stage_.venue.state(*request, stage_.now));
   }
 }
 
@@ -161,14 +160,14 @@ YearAccount::Amounts YearAccount::booked(FactKind kind, bool whole_year) const {
     if (amount != Money{}) amounts[std::string(investor.text())] += amount;
   };
   for_each_event(whole_year ? 1 : step_start_, [&](const Message& event) {
-    if (const auto* cash = std::get_if<CashAttributed>(&event))
+    if (const auto* cash = get_if<CashAttributed>(&event))
       for (const CashRow& row : cash->rows) {
         if (cash->kind == kind) add(row.investor, row.amount() - row.tax);
         if (kind == FactKind::withholding_tax) add(row.investor, row.tax);
       }
-    if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->kind == kind)
+    if (const auto* converted = get_if<PositionsConverted>(&event); converted && converted->kind == kind)
       for (const ConvertedRow& row : converted->rows) add(row.investor, row.cash + row.residual);
-    if (const auto* settled = std::get_if<PositionsSettled>(&event); settled && settled->kind == kind)
+    if (const auto* settled = get_if<PositionsSettled>(&event); settled && settled->kind == kind)
       for (const SettledRow& row : settled->rows) add(row.investor, row.cash + row.residual);
   });
   return amounts;

@@ -203,7 +203,7 @@ std::optional<Refusal> refusal(const Message& command, const Context& context) {
     if (!price || is_allowed_trade_price(*price, product, context)) return std::nullopt;
     return Refusal{impossible_price, std::string(product.text()), invalid_price_error(*price, product)};
   };
-  if (const auto* correction = std::get_if<CorrectFill>(&command)) {
+  if (const auto* correction = get_if<CorrectFill>(&command)) {
     const FillShares& fill = correction->fill;
     if (auto why = check_price(correction->price, fill.batch.product)) return why;
     if (!correction->price || !exceeds_supported_range(*correction->price, fill.quantity, fill.batch.product, context))
@@ -211,7 +211,7 @@ std::optional<Refusal> refusal(const Message& command, const Context& context) {
     return Refusal{impossible_amount, std::string(correction->execution.text()),
                    "the notional of " + abs(fill.quantity).text() + " at " + correction->price->text() + " is out of range"};
   }
-  if (const auto* drift = std::get_if<ResolveDrift>(&command))
+  if (const auto* drift = get_if<ResolveDrift>(&command))
     return check_price(drift->price, context.drifted && drift->price ? context.drifted(drift->drift) : ProductId{});
   return std::nullopt;
 }
@@ -250,19 +250,19 @@ ValidationResult validate(Message& input, const Context& context, Time now) {
       body.at = now;
     }
   };
-  if (auto* report = std::get_if<ExecutionReported>(&input))
+  if (auto* report = get_if<ExecutionReported>(&input))
     check_report(*report, std::string(report->execution.text()));
-  else if (auto* fact = std::get_if<VenueFactReported>(&input))
+  else if (auto* fact = get_if<VenueFactReported>(&input))
     check_report(*fact, std::string(fact->execution.text()));
-  else if (auto* trade = std::get_if<TradeReported>(&input))
+  else if (auto* trade = get_if<TradeReported>(&input))
     validate_reported_trade(*trade, check_report, result);
-  else if (auto* revision = std::get_if<TradeRevisionReported>(&input))
+  else if (auto* revision = get_if<TradeRevisionReported>(&input))
     check_report(*revision, std::string(revision->execution.text()));
-  else if (auto* change = std::get_if<OrderChangeReported>(&input))
+  else if (auto* change = get_if<OrderChangeReported>(&input))
     check_report(*change, std::string(change->order.text()));
-  else if (auto* instrument = std::get_if<InstrumentReported>(&input))
+  else if (auto* instrument = get_if<InstrumentReported>(&input))
     check_report(*instrument, std::string(instrument->product.text()));
-  else if (auto* state = std::get_if<VenueStateReported>(&input))
+  else if (auto* state = get_if<VenueStateReported>(&input))
     validate_venue_state(*state, context, now, result);
   return result;
 }

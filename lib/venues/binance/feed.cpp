@@ -305,8 +305,8 @@ void Feed::missing_failed(std::uint64_t request, unsigned status, std::int64_t r
 void Feed::go_on(std::size_t product, Waiting& stream, Time now, Output& out) {
   stream.request = 0;
   for (Content& content : std::exchange(stream.held, {})) {
-    if (auto* tick = std::get_if<TradeTick>(&content)) publish(product, *tick, now, out);
-    else if (auto* taken = std::get_if<MarketBar>(&content)) publish(product, *taken, now, out);
+    if (auto* tick = get_if<TradeTick>(&content)) publish(product, *tick, now, out);
+    else if (auto* taken = get_if<MarketBar>(&content)) publish(product, *taken, now, out);
   }
 }
 

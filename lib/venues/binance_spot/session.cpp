@@ -583,8 +583,7 @@ void Session::report_trade(const TradeSeen& trade, const std::string& client_id,
   if (!own)
     if (const auto recorded = desk_.find(client_id)) order = recorded->command.order;
   Message report = trade_report(trade, order, markets_[market], settings_.currency, account_);
-  if (auto* with_fee = std::get_if<TradeReported>(&report))
-    with_fee->fee_product = product_of_asset(with_fee->fee_asset, markets_);
+  if (auto* with_fee = get_if<TradeReported>(&report)) with_fee->fee_product = product_of_asset(with_fee->fee_asset, markets_);
   if (!orders_.traded(trade, report, now, output) && is_new) output.say.emplace_back(report);
 }
 

@@ -31,9 +31,9 @@ constexpr const char* cluster_upgrade_needed_error =
     "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
 
 std::vector<ProductId> products_named_in(const Message& command) {
-  if (const auto* add = std::get_if<AddSubscription>(&command)) return {add->product};
-  if (const auto* group = std::get_if<AddGroup>(&command)) return group->products;
-  if (const auto* group = std::get_if<ChangeGroup>(&command)) return group->products;
+  if (const auto* add = get_if<AddSubscription>(&command)) return {add->product};
+  if (const auto* group = get_if<AddGroup>(&command)) return group->products;
+  if (const auto* group = get_if<ChangeGroup>(&command)) return group->products;
   return {};
 }
 
@@ -57,7 +57,7 @@ std::string check_command_without_journal(const Message& command, const Admissio
 
 std::string check_command_against_state(Message& command, AdmissionContext& context) {
   if (!context.journal) return "";
-  if (auto* correction = std::get_if<CorrectFill>(&command)) {
+  if (auto* correction = get_if<CorrectFill>(&command)) {
     if (!complete_correction(*correction, *context.journal, context.account))
       return "FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history";
     note_uncorrected_part(*correction, context);
@@ -90,11 +90,11 @@ void add_price_warning(const ResolveDrift& command, AdmissionContext& context) {
 // Each form has its own index of ids, so after a failover the same fee could otherwise be booked in both. Reading the state is
 // slow, so the fee of a known fill is not checked.
 bool is_fee_recorded_in_other_form(const Message& report, AdmissionContext& context) {
-  if (const auto* fact = std::get_if<FactReported>(&report))
+  if (const auto* fact = get_if<FactReported>(&report))
     return (fact->fact->kind == FactKind::broker_fee || fact->fact->kind == FactKind::account_charge) &&
            fact->fact->trade.empty() &&
            context.reading().state<Reconciliation>(context.account).facts.find({{}, IdempotencyKey(fact->id.text())});
-  const auto* drift = std::get_if<VenueFactReported>(&report);
+  const auto* drift = get_if<VenueFactReported>(&report);
   return drift && drift->cause.starts_with(foreign_fee_cause) &&
          context.reading().state<Treasury>(context.account).facts.keys.find(fingerprint_of(drift->execution.text()));
 }
@@ -138,7 +138,7 @@ boundary::Context AdmissionContext::boundary_context() {
 }
 
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context) {
-  auto* fact = std::get_if<BookFact>(&command);
+  auto* fact = get_if<BookFact>(&command);
   if (fact) *fact = BookFact{fact->key, fact->by, fact->fact};
   if (context.can_record(DeclarePayment{})) make_keys_opaque(command);  // older rules would not recognize a retry
   if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
@@ -157,18 +157,18 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
     return AdmissionRefusal{cluster_upgrade_needed_error};
   if (fact) complete_fact(*fact, context);
   if (fact) add_fact_warnings(*fact->fact, context);
-  if (const auto* assignment = std::get_if<ResolveDrift>(&command)) add_price_warning(*assignment, context);
+  if (const auto* assignment = get_if<ResolveDrift>(&command)) add_price_warning(*assignment, context);
   if (!context.can_record(command)) return AdmissionRefusal{cluster_upgrade_needed_error};
   return std::nullopt;
 }
 
 bool admit_report(Message& report, AdmissionContext& context) {
   if (context.journal && is_fee_recorded_in_other_form(report, context)) return false;
-  if (const auto* reported = std::get_if<FactReported>(&report)) {
+  if (const auto* reported = get_if<FactReported>(&report)) {
     BookFact command{IdempotencyKey(reported->id.text()), venue_as_operator, reported->fact, {}, true};
     complete_fact(command, context);
     report = std::move(command);
-  } else if (const auto* revision = std::get_if<TradeRevisionReported>(&report)) {
+  } else if (const auto* revision = get_if<TradeRevisionReported>(&report)) {
     std::optional<CorrectFill> correction = correction_of(*revision, *context.journal, context.account);
     if (!correction) return false;
     note_uncorrected_part(*correction, context);
@@ -180,11 +180,11 @@ bool admit_report(Message& report, AdmissionContext& context) {
 }
 
 void note_history_read(Message& command, const AdmissionContext& context) {
-  if (auto* fact = std::get_if<BookFact>(&command)) fact->read_through = context.end;
+  if (auto* fact = get_if<BookFact>(&command)) fact->read_through = context.end;
 }
 
 void readmit(Message& command, AdmissionContext& context) {
-  auto* fact = std::get_if<BookFact>(&command);
+  auto* fact = get_if<BookFact>(&command);
   if (!fact || fact->read_through == 0) return;
   if (has_past_changed(*fact, context)) complete_fact(*fact, context);
   fact->read_through = 0;

@@ -39,28 +39,28 @@ void complete_command(Message& command, AdmissionContext& context) {
   const Symbol account = context.account;
   SubscriptionNames uncached;
   SubscriptionNames& names = context.names ? *context.names : uncached;
-  if (auto* add = std::get_if<AddSubscription>(&command)) add->name_taken = names.is_taken(journal, account, *add);
-  if (auto* group = std::get_if<AddGroup>(&command)) complete_group(*group, journal, account, names);
-  if (auto* group = std::get_if<ChangeGroup>(&command)) complete_group(*group, journal, account, names);
-  if (auto* amendment = std::get_if<AmendBooks>(&command)) write_fee_period(*amendment, context);
-  if (auto* flatten = std::get_if<FlattenPositions>(&command)) {
+  if (auto* add = get_if<AddSubscription>(&command)) add->name_taken = names.is_taken(journal, account, *add);
+  if (auto* group = get_if<AddGroup>(&command)) complete_group(*group, journal, account, names);
+  if (auto* group = get_if<ChangeGroup>(&command)) complete_group(*group, journal, account, names);
+  if (auto* amendment = get_if<AmendBooks>(&command)) write_fee_period(*amendment, context);
+  if (auto* flatten = get_if<FlattenPositions>(&command)) {
     const RiskState& risk = context.reading().state<RiskAuthority>(account);
     flatten->subscriptions = subscriptions_in(risk, flatten->scope);
     if (was_recorded(risk, *flatten)) flatten->subscriptions.clear();
   }
-  if (auto* resolve = std::get_if<ResolveDrift>(&command); resolve && resolve->pro_rata && resolve->shares.empty()) {
+  if (auto* resolve = get_if<ResolveDrift>(&command); resolve && resolve->pro_rata && resolve->shares.empty()) {
     resolve->shares = pro_rata(*resolve, context);
     resolve->among.reset();
   }
-  if (auto* conversion = std::get_if<ConvertCash>(&command); conversion && context.market)
+  if (auto* conversion = get_if<ConvertCash>(&command); conversion && context.market)
     conversion->rate = context.market->rate(context.reading().state<Subscription>(conversion->subscription.symbol()).product);
 }
 
 // The treasury checks its own commands against stopped entities. The commands here must be refused earlier, because admission
 // completes them from the current books.
 std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& context) {
-  const auto* change = std::get_if<ChangeSubscription>(&command);
-  const auto* booking = std::get_if<BookFact>(&command);
+  const auto* change = get_if<ChangeSubscription>(&command);
+  const auto* booking = get_if<BookFact>(&command);
   const bool imports = std::holds_alternative<ImportBalances>(command);
   if (!booking && !imports && (!change || !change->product)) return "";
   const auto& stopped = context.reading().core().stopped;
@@ -103,12 +103,12 @@ std::string refusal_of_contract_change(const Message& command, const Journal& jo
 }
 
 void express_for_older_nodes(Message& command, const Journal& journal, Symbol account) {
-  if (auto* change = std::get_if<ChangeSubscription>(&command)) complete_for_older_nodes(*change, journal, account);
-  if (auto* add = std::get_if<AddSubscription>(&command)) add->name_taken = false;  // the subscription entity denies it instead
-  if (auto* correction = std::get_if<CorrectFill>(&command)) correction->kept = {};
-  if (auto* signal = std::get_if<SendSignal>(&command)) signal->roll = false;
-  if (auto* state = std::get_if<VenueStateReported>(&command)) state->unverified = false;
-  if (auto* limits = std::get_if<ChangeLimits>(&command); limits && !unknown_limit_field(*limits)) {
+  if (auto* change = get_if<ChangeSubscription>(&command)) complete_for_older_nodes(*change, journal, account);
+  if (auto* add = get_if<AddSubscription>(&command)) add->name_taken = false;  // the subscription entity denies it instead
+  if (auto* correction = get_if<CorrectFill>(&command)) correction->kept = {};
+  if (auto* signal = get_if<SendSignal>(&command)) signal->roll = false;
+  if (auto* state = get_if<VenueStateReported>(&command)) state->unverified = false;
+  if (auto* limits = get_if<ChangeLimits>(&command); limits && !unknown_limit_field(*limits)) {
     limits->limits = merged_limits(ShardReading(journal, account).state<RiskAuthority>(account).limits, *limits);
     limits->only.clear();
   }

@@ -25,7 +25,7 @@ void read_venue_closes(const CostPeriod& period, AdmissionContext& context,
     if (is_venue_shard(shard))
       for_each_entry(journal, shard, journal.offset_at(shard, from), journal.committed(shard), [&](const Entry& entry) {
         for (const Event& event : entry.events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body)) on_mark({bar->product, bar->closed_at, bar->close});
+          if (const auto* bar = get_if<BarObserved>(&event.body)) on_mark({bar->product, bar->closed_at, bar->close});
       });
 }
 

@@ -31,11 +31,11 @@ class DriftPartCollector {
 
   void take(const Entry& entry, const Message& event) {
     positions_.take(entry, event);
-    if (const auto* detected = std::get_if<DriftDetected>(&event)) on_drift_detected(entry, *detected);
-    if (const auto* resolved = std::get_if<DriftResolved>(&event)) on_drift_assigned(*resolved);
-    if (const auto* report = std::get_if<ReportMismatched>(&event); report && report->rule == unknown_order)
+    if (const auto* detected = get_if<DriftDetected>(&event)) on_drift_detected(entry, *detected);
+    if (const auto* resolved = get_if<DriftResolved>(&event)) on_drift_assigned(*resolved);
+    if (const auto* report = get_if<ReportMismatched>(&event); report && report->rule == unknown_order)
       unknown_trades_.insert(report->execution);
-    if (const auto* undo = std::get_if<BookingReversed>(&event); undo && undo->drift && undo->drift->kind == DriftKind::cash)
+    if (const auto* undo = get_if<BookingReversed>(&event); undo && undo->drift && undo->drift->kind == DriftKind::cash)
       undone_cash_drifts_[entry.offset] = undo->booking.number;
   }
 

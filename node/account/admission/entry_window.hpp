@@ -8,7 +8,7 @@ namespace tally {
 // An external signal's window comes from the profile, and overrides the sender's value. `expiry_ns` is zero if the profile sets
 // no expiry.
 inline void write_entry_window(Message& command, Time now, std::int64_t expiry_ns) {
-  auto* signal = std::get_if<SendSignal>(&command);
+  auto* signal = get_if<SendSignal>(&command);
   if (!signal) return;
   signal->window.reset();
   if (expiry_ns > 0 && signal->direction.value != 0) signal->window = EntryWindow{now, now + expiry_ns};
@@ -16,7 +16,7 @@ inline void write_entry_window(Message& command, Time now, std::int64_t expiry_n
 
 // Removes the window for a cluster in which some nodes do not support it. An expired signal becomes flat, so that it only exits.
 inline void remove_entry_window(Message& message, Time now) {
-  auto* signal = std::get_if<SendSignal>(&message);
+  auto* signal = get_if<SendSignal>(&message);
   if (!signal || !signal->window) return;
   if (now > signal->window->until) {
     signal->direction = {};

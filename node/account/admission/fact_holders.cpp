@@ -38,7 +38,7 @@ bool awaits_owners(const ReportMismatched& fill, AdmissionContext& context) {
 void write_lost_fill_owners(BookFact& command, const Entry& reported, AdmissionContext& context) {
   const AccountFact& fact = *command.fact;
   for (const Event& report : reported.events) {
-    const auto* fill = std::get_if<ReportMismatched>(&report.body);
+    const auto* fill = get_if<ReportMismatched>(&report.body);
     if (!fill || fill->execution != fact.trade || fill->product != fact.product || fill->at > context.now) continue;
     const auto add_owners_from = [&](const Entry& entry) {
       for (const Event& event : entry.events)
@@ -117,7 +117,7 @@ bool has_past_changed(const BookFact& command, const AdmissionContext& context) 
   for_each_entry(*context.journal, context.account, command.read_through + 1, context.journal->end(context.account),
                  [&](const Entry& entry) {
                    for (const Event& event : entry.events)
-                     if (const auto* unknown = std::get_if<ReportMismatched>(&event.body))
+                     if (const auto* unknown = get_if<ReportMismatched>(&event.body))
                        changed = changed || (belongs_to_fill(fact) && unknown->execution == fact.trade);
                    for (const Event& event : entry.events)
                      for_each_ledger_change(event.body, [&](const LedgerChange& change) {

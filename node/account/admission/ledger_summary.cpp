@@ -23,16 +23,16 @@ namespace {
 constexpr Offset summary_stride = kept_fold::worth_keeping;
 
 void track_splits_and_booking_dates(DatedLedger& ledger, const Message& event) {
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) note_split(ledger.splits, *converted);
-  if (const auto* recorded = std::get_if<FactRecorded>(&event);
+  if (const auto* converted = get_if<PositionsConverted>(&event)) note_split(ledger.splits, *converted);
+  if (const auto* recorded = get_if<FactRecorded>(&event);
       recorded && ledger.pay_dates[recorded->number] != accounting::paid_when_booked)
     ledger.pay_dates[recorded->number] = recorded->fact->pay_at;
-  if (const auto* allocated = std::get_if<FactAllocated>(&event); allocated && allocated->accrued)
+  if (const auto* allocated = get_if<FactAllocated>(&event); allocated && allocated->accrued)
     ledger.pay_dates[allocated->fact] = accounting::paid_when_booked;
-  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == ledger.day_end)
+  if (const auto* awaited = get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == ledger.day_end)
     ledger.waiting.insert(ledger.day_end);
-  if (const auto* accrued = std::get_if<DayAccrued>(&event)) ledger.waiting.erase(accrued->day_end);
-  if (const auto* set = std::get_if<DeadlineSet>(&event);
+  if (const auto* accrued = get_if<DayAccrued>(&event)) ledger.waiting.erase(accrued->day_end);
+  if (const auto* set = get_if<DeadlineSet>(&event);
       set && set->target.kind == EntityKind::treasury && set->name == treasury_deadline::day_end)
     ledger.day_end = set->at;
 }

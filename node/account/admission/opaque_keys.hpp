@@ -11,14 +11,14 @@ inline void make_keys_opaque(Message& command) {
   const auto escape = [](auto* payment) {
     if (payment) payment->key = opaque_key(payment->key);
   };
-  escape(std::get_if<DepositFunds>(&command));
-  escape(std::get_if<WithdrawFunds>(&command));
-  escape(std::get_if<AmendBooks>(&command));
-  escape(std::get_if<FollowPlan>(&command));
-  if (auto* kept = std::get_if<KeepCash>(&command); kept && decode_key(kept->deposit).transfer == 0)
+  escape(get_if<DepositFunds>(&command));
+  escape(get_if<WithdrawFunds>(&command));
+  escape(get_if<AmendBooks>(&command));
+  escape(get_if<FollowPlan>(&command));
+  if (auto* kept = get_if<KeepCash>(&command); kept && decode_key(kept->deposit).transfer == 0)
     kept->deposit = opaque_key(kept->deposit);
-  if (auto* declared = std::get_if<DeclarePayment>(&command)) escape(&declared->payment);
-  if (auto* table = std::get_if<RecordDeposits>(&command))
+  if (auto* declared = get_if<DeclarePayment>(&command)) escape(&declared->payment);
+  if (auto* table = get_if<RecordDeposits>(&command))
     for (Payment& row : table->rows) escape(&row);
 }
 

@@ -55,7 +55,7 @@ std::string refusal_by_holdings(const ImportBalances& table, const char* remedy,
 }
 
 Boxed<ImportBalances> import_approved_by(const Message& command, AdmissionContext& context) {
-  const auto* step = std::get_if<AdvanceTransfer>(&command);
+  const auto* step = get_if<AdvanceTransfer>(&command);
   if (!step || step->action != TransferAction::approve) return {};
   const Transfer* transfer = context.reading().state<Transfers>(context.account).find(step->transfer);
   if (!transfer || transfer->kind != TransferKind::opening) return {};
@@ -121,7 +121,7 @@ std::string check_margin_import_prices(const ReconciliationState& reconciliation
 }
 
 std::string check_balance_import(const Message& command, AdmissionContext& context) {
-  if (const auto* table = std::get_if<ImportBalances>(&command)) {
+  if (const auto* table = get_if<ImportBalances>(&command)) {
     if (known_opening_digest(context.reading().state<Treasury>(context.account), table->key)) return "";  // a retry
     return refusal_by_holdings(*table, "correct the table. With allow_difference, the difference remains a drift", context);
   }

@@ -27,9 +27,9 @@ std::vector<FactHolder> PositionHistory::holders_at(Time at) const {
 }
 
 void LedgerPositions::apply(const Message& event) {
-  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners.try_emplace(added->subscription, added->investor);
-  if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(drifts, *found);
-  if (const auto* resolved = std::get_if<DriftResolved>(&event)) accounting::record_drift(drifts, *resolved);
+  if (const auto* added = get_if<SubscriptionUpdated>(&event)) owners.try_emplace(added->subscription, added->investor);
+  if (const auto* found = get_if<DriftDetected>(&event)) accounting::record_drift(drifts, *found);
+  if (const auto* resolved = get_if<DriftResolved>(&event)) accounting::record_drift(drifts, *resolved);
   for_each_ledger_change(event, [this](const LedgerChange& change) {
     if (!change.moves_position()) return;
     auto& held = positions[change.product];
@@ -71,7 +71,7 @@ PositionHistory position_history(AdmissionContext& context, ProductId product, T
       trail.take(entry, event->body);
       for_each_mark(event->body, std::cref(on_mark));
       // Marks journaled after a split are already split-adjusted.
-      const auto* split = std::get_if<PositionsConverted>(&event->body);
+      const auto* split = get_if<PositionsConverted>(&event->body);
       if (split && split->kind == FactKind::split && split->product == product && history.mark &&
           history.mark->at <= split->effective_at)
         history.mark.reset();
@@ -87,9 +87,9 @@ void for_each_mark(const Message& event, const std::function<void(const PeriodMa
     if (mark.price != Price{} || mark.at != Time{})
       visit({mark.product, mark.at, mark.price, mark.rate ? mark.rate->price : Price{}});
   };
-  if (const auto* captured = std::get_if<MarkCaptured>(&event)) visit_if_set(*captured);
-  if (const auto* reached = std::get_if<PriceReached>(&event)) visit_if_set(*reached);
-  if (const auto* close = std::get_if<ClosingMarksRecorded>(&event)) std::ranges::for_each(close->marks, visit_if_set);
+  if (const auto* captured = get_if<MarkCaptured>(&event)) visit_if_set(*captured);
+  if (const auto* reached = get_if<PriceReached>(&event)) visit_if_set(*reached);
+  if (const auto* close = get_if<ClosingMarksRecorded>(&event)) std::ranges::for_each(close->marks, visit_if_set);
 }
 
 }  // namespace tally

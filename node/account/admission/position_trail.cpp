@@ -14,25 +14,25 @@ constexpr Offset backward_read_batch_size = 1'024;  // entries read at once
 }  // namespace
 
 void PositionTrail::take(const Entry& entry, const Message& event) {
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {  // before rules version 6, this event lacked the fill's time
+  if (const auto* corrected = get_if<FillCorrected>(&event)) {  // before rules version 6, this event lacked the fill's time
     if (!corrected->price && !corrected->rows.empty()) busted_.emplace(corrected->order, corrected->execution);
     return;
   }
-  if (const auto* found = std::get_if<DriftDetected>(&event)) {
+  if (const auto* found = get_if<DriftDetected>(&event)) {
     if (auto assignment = assigned_.extract(found->drift)) {
       assignment.mapped().when.first = found->origin ? found->origin->first_at : found->at;
       changes_.push_back(std::move(assignment.mapped()));
     }
     return;
   }
-  const auto* fill = std::get_if<FillSplit>(&event);
+  const auto* fill = get_if<FillSplit>(&event);
   if (fill && fill->batch.product != product_) return;
   if (fill && !trades_.contains(fill->execution))
     for_each_ledger_change(event, [this](const LedgerChange& part) {
       if (part.quantity != Quantity{}) trades_[part.execution].push_back({part.subscription, part.quantity});
     });
   if (fill && busted_.contains({fill->order, fill->execution})) return;
-  const auto* drift = std::get_if<DriftResolved>(&event);
+  const auto* drift = get_if<DriftResolved>(&event);
   const bool is_undated = drift && drift->reverses == 0 && !drifts_.assigned.contains(drift->drift);
   for (const auto& change : accounting::dated_changes(event, entry.at, drifts_, [](std::uint64_t) { return std::nullopt; })) {
     if (change.product != product_ || change.quantity == Quantity{}) continue;

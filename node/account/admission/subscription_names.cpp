@@ -12,7 +12,7 @@ bool SubscriptionNames::is_taken(const Journal& journal, Symbol account, Investo
   const auto fold = [](Owners& owners, const Entry& entry) {
     owners.through = entry.offset;
     for (const Event& event : entry.events)
-      if (const auto* added = std::get_if<SubscriptionUpdated>(&event.body))
+      if (const auto* added = get_if<SubscriptionUpdated>(&event.body))
         owners.investors.try_emplace(added->subscription, added->investor);
   };
   std::lock_guard lock(mutex_);

@@ -19,11 +19,9 @@ struct TradeIndex {
   void apply(const Entry& entry) {
     through = entry.offset;
     for (const Event& event : entry.events) {
-      if (const auto* filled = std::get_if<OrderFilled>(&event.body))
-        entries.emplace_back(execution_hash(filled->execution), through);
-      if (const auto* split = std::get_if<FillSplit>(&event.body))
-        entries.emplace_back(execution_hash(split->execution), through);
-      if (const auto* unknown = std::get_if<ReportMismatched>(&event.body))
+      if (const auto* filled = get_if<OrderFilled>(&event.body)) entries.emplace_back(execution_hash(filled->execution), through);
+      if (const auto* split = get_if<FillSplit>(&event.body)) entries.emplace_back(execution_hash(split->execution), through);
+      if (const auto* unknown = get_if<ReportMismatched>(&event.body))
         entries.emplace_back(execution_hash(unknown->execution), through);
     }
   }

@@ -63,15 +63,14 @@ std::string worth_in_doubt(const Journal& journal, Symbol account, const Withdra
 
 std::string refusal_by_valuation(Message& command, AdmissionContext& context) {
   const auto condition = [&] { return context.venue ? context.venue() : VenueCondition{}; };
-  if (const auto* charge = std::get_if<ChargeFees>(&command))
-    return check_fee_charge_prices(*charge, condition().unpriced, context);
+  if (const auto* charge = get_if<ChargeFees>(&command)) return check_fee_charge_prices(*charge, condition().unpriced, context);
   Boxed<WithdrawFunds> withdrawal;
-  if (const auto* requested = std::get_if<WithdrawFunds>(&command)) withdrawal = *requested;
-  if (const auto* closing = std::get_if<CloseInvestor>(&command)) {
+  if (const auto* requested = get_if<WithdrawFunds>(&command)) withdrawal = *requested;
+  if (const auto* closing = get_if<CloseInvestor>(&command)) {
     withdrawal.emplace().key = closing->key;
     withdrawal->investor = closing->investor;
   }
-  if (auto* step = std::get_if<AdvanceTransfer>(&command)) {
+  if (auto* step = get_if<AdvanceTransfer>(&command)) {
     const Transfer* transfer = context.reading().state<Transfers>(context.account).find(step->transfer);
     if (transfer && transfer->status == TransferStatus::requested) withdrawal = transfer->command.withdrawal;
     step->prices_for = withdrawal ? withdrawal->investor : InvestorId{};

@@ -37,9 +37,9 @@ void fold_bundle_version(BundleLog& log, const BundleRecorded& record, Time at) 
 // A version that awaits approval shares its idempotency key with the command that needs the approval.
 void fold_bundle_approval(BundleLog& log, const Message& event) {
   BundleRecorded& record = log.versions.back().record;
-  if (const auto* denied = std::get_if<CommandDenied>(&event); denied && denied->key == record.key && record.transfer == 0)
+  if (const auto* denied = get_if<CommandDenied>(&event); denied && denied->key == record.key && record.transfer == 0)
     log.approval = TransferStatus::failed;
-  const auto* step = std::get_if<TransferUpdated>(&event);
+  const auto* step = get_if<TransferUpdated>(&event);
   if (!step || step->transfer.key != record.key || !step->transfer.investor.empty()) return;
   record.transfer = step->transfer.number;
   record.approved_by = step->transfer.approved_by;
@@ -62,7 +62,7 @@ std::string stored_content(const Journal& journal, Symbol account, const BundleL
     for (const Offset offset : offsets->second)
       for (const EntryPtr& entry : journal.read(account, offset, 1))
         for (const Event& event : entry->events)
-          if (const auto* piece = std::get_if<BundleContentStored>(&event.body); piece && piece->hash == file.hash)
+          if (const auto* piece = get_if<BundleContentStored>(&event.body); piece && piece->hash == file.hash)
             content += from_base64(piece->base64);
   if (content_hash(content) != file.hash)
     throw Damaged("the journal's copy of " + file.name + " is incomplete. Run tally journal verify");
@@ -89,22 +89,22 @@ void BundleLog::fold(const Entry& entry) {
   if (is_from_profile) configured_at = entry.recorded_at;
   for (const Event& event : entry.events) {
     if (requested()) fold_bundle_approval(*this, event.body);
-    if (const auto* record = std::get_if<BundleRecorded>(&event.body)) {
+    if (const auto* record = get_if<BundleRecorded>(&event.body)) {
       fold_bundle_version(*this, *record, entry.recorded_at);
-    } else if (const auto* piece = std::get_if<BundleContentStored>(&event.body)) {
+    } else if (const auto* piece = get_if<BundleContentStored>(&event.body)) {
       if (piece->position == 0) contents[piece->hash].clear();  // an earlier attempt may have been interrupted
       contents[piece->hash].push_back(entry.offset);
-    } else if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&event.body)) {
+    } else if (const auto* adopted = get_if<StrategyVersionAdopted>(&event.body)) {
       fold_strategy_version(strategies.try_emplace(adopted->strategy, LoggedStrategy{{}, entry.recorded_at}).first->second,
                             *adopted);
-    } else if (const auto* intent = std::get_if<StrategyIntent>(&event.body); intent && strategies.contains(intent->strategy)) {
+    } else if (const auto* intent = get_if<StrategyIntent>(&event.body); intent && strategies.contains(intent->strategy)) {
       strategies[intent->strategy].held[intent->role] = intent->direction;
-    } else if (const auto* model = std::get_if<ModelAdopted>(&event.body)) {
+    } else if (const auto* model = get_if<ModelAdopted>(&event.body)) {
       std::vector<std::string>& files = models[model->model];
       std::erase(files, model_file_name(model->hash.text()));
       files.push_back(model_file_name(model->hash.text()));
       if (files.size() > models_max) files.erase(files.begin());
-    } else if (const auto* product = std::get_if<ProductDefined>(&event.body); product && is_from_profile) {
+    } else if (const auto* product = get_if<ProductDefined>(&event.body); product && is_from_profile) {
       products_added_at.try_emplace(product->product, entry.recorded_at);
     }
   }

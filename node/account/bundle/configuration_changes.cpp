@@ -81,9 +81,9 @@ bool waits_for_approval(const Message& command, const std::vector<Entry>& trial)
   bool waits = false;
   for (const Entry& entry : trial)
     for (const Event& event : entry.events) {
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == key_of(command))
+      if (const auto* denied = get_if<CommandDenied>(&event.body); denied && denied->key == key_of(command))
         throw Denied(fmt::format("{}: {}", denied->rule.text(), denied->reason));
-      if (const auto* step = std::get_if<TransferUpdated>(&event.body); step && step->transfer.key == key_of(command))
+      if (const auto* step = get_if<TransferUpdated>(&event.body); step && step->transfer.key == key_of(command))
         waits = step->transfer.status == TransferStatus::requested;
     }
   return waits;
@@ -277,9 +277,9 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
     const auto sign = [&](auto* request) {
       if (request) std::tie(request->key, request->by) = std::tie(record.key, record.by);
     };
-    sign(std::get_if<SetFeeTerms>(&command));
-    sign(std::get_if<SetInstructions>(&command));
-    sign(std::get_if<SetTransferPolicy>(&command));
+    sign(get_if<SetFeeTerms>(&command));
+    sign(get_if<SetInstructions>(&command));
+    sign(get_if<SetTransferPolicy>(&command));
     needs_approval = std::move(command);
   }
   if (!copy) return {};

@@ -78,17 +78,17 @@ EffectiveSettings effective_settings(const Profile& profile) {
 }
 
 void assume_command(EffectiveSettings& settings, const Message& command) {
-  if (const auto* limits = std::get_if<ChangeLimits>(&command))
+  if (const auto* limits = get_if<ChangeLimits>(&command))
     enter_limits(settings, limits->limits, limits->equity_limits, limits->picker_key.value_or(PickerKey::account));
-  if (const auto* budgets = std::get_if<ChangeBudgets>(&command)) {
+  if (const auto* budgets = get_if<ChangeBudgets>(&command)) {
     if (budgets->on) settings["budgets.enforce"] = fmt::to_string(*budgets->on);
     for (const BudgetChange& budget : budgets->budgets)
       if (budget.weight) enter_budget(settings, budget.source, *budget.weight);
   }
-  if (const auto* fees = std::get_if<SetFeeTerms>(&command))
+  if (const auto* fees = get_if<SetFeeTerms>(&command))
     for (const FeeTerms& terms : fees->terms) enter_fee(settings, terms);
-  if (const auto* change = std::get_if<SetInstructions>(&command)) enter_protection(settings, *change);
-  if (const auto* transfers = std::get_if<SetTransferPolicy>(&command)) enter_transfer_policy(settings, transfers->policy);
+  if (const auto* change = get_if<SetInstructions>(&command)) enter_protection(settings, *change);
+  if (const auto* transfers = get_if<SetTransferPolicy>(&command)) enter_transfer_policy(settings, transfers->policy);
 }
 
 std::vector<BundleChange> setting_changes(const EffectiveSettings& before, const EffectiveSettings& after) {

@@ -37,12 +37,12 @@ void FeedBars::take(const Message& message, Time received_at, Out& out) {
     const auto it = products_.find(said.product);
     if (it != products_.end()) take(it->second, said, out);
   };
-  if (const auto* bar = std::get_if<MarketBar>(&message)) of(*bar);
-  else if (const auto* trade = std::get_if<TradeTick>(&message)) of(*trade);
-  else if (const auto* quote = std::get_if<QuoteTick>(&message)) of(*quote);
-  else if (const auto* update = std::get_if<DepthUpdate>(&message)) of(*update);
-  else if (const auto* snapshot = std::get_if<DepthSnapshot>(&message)) of(*snapshot);
-  else if (const auto* report = std::get_if<FeedReported>(&message)) take(*report, out);
+  if (const auto* bar = get_if<MarketBar>(&message)) of(*bar);
+  else if (const auto* trade = get_if<TradeTick>(&message)) of(*trade);
+  else if (const auto* quote = get_if<QuoteTick>(&message)) of(*quote);
+  else if (const auto* update = get_if<DepthUpdate>(&message)) of(*update);
+  else if (const auto* snapshot = get_if<DepthSnapshot>(&message)) of(*snapshot);
+  else if (const auto* report = get_if<FeedReported>(&message)) take(*report, out);
   pass(received_at, out);
 }
 

@@ -63,7 +63,7 @@ FeedOutlet::Known FeedOutlet::known_elsewhere(const std::vector<ProductId>& prod
     if (place && place->tape == own) known.record = std::max(known.record, place->offset);
     const bool of_feed = place && (place->tape == own || place->tape.ends_with('/' + feed_));
     for (const Event& event : entry.events) {
-      const auto* bar = std::get_if<BarObserved>(&event.body);
+      const auto* bar = get_if<BarObserved>(&event.body);
       if (!bar) continue;
       Time& newest = known.closes.try_emplace(bar->product, bar->closed_at).first->second;
       newest = std::max(newest, bar->closed_at);

@@ -37,10 +37,10 @@ TapeSymbol find_tape_symbol(const std::filesystem::path& tape, const std::string
     shortest = std::min(shortest, length_ns);
   };
   visit_tape(tape, [&](const Message& message) {
-    if (const auto* bar = std::get_if<MarketBar>(&message); bar && bar->final)
+    if (const auto* bar = get_if<MarketBar>(&message); bar && bar->final)
       note_resolution(bar->product, bar->closed_at - bar->opened_at);
-    if (const auto* trade = std::get_if<TradeTick>(&message)) note_resolution(trade->product, 0);
-    if (const auto* quote = std::get_if<QuoteTick>(&message)) note_resolution(quote->product, 0);
+    if (const auto* trade = get_if<TradeTick>(&message)) note_resolution(trade->product, 0);
+    if (const auto* quote = get_if<QuoteTick>(&message)) note_resolution(quote->product, 0);
   });
   if (resolutions.empty()) throw TextFileError("the tape " + tape.string() + " has no bars, trades or quotes");
   std::string listed;

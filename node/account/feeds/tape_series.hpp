@@ -59,11 +59,11 @@ class TapeSeries {
         feed_(market::TickFeed::stale_after_default_ns, negative_prices) {}
 
   void add_record(const Message& message) {
-    if (const auto* bar = std::get_if<MarketBar>(&message); bar && bar->product == symbol_) add_record(*bar);
-    if (const auto* trade = std::get_if<TradeTick>(&message); trade && trade->product == symbol_ && feed_.take(*trade))
+    if (const auto* bar = get_if<MarketBar>(&message); bar && bar->product == symbol_) add_record(*bar);
+    if (const auto* trade = get_if<TradeTick>(&message); trade && trade->product == symbol_ && feed_.take(*trade))
       ticks(BarOf::trades).add(trade->at, trade->price, trade->size);
-    if (const auto* quote = std::get_if<QuoteTick>(&message); quote && quote->product == symbol_) add_record(*quote);
-    const auto* report = std::get_if<FeedReported>(&message);
+    if (const auto* quote = get_if<QuoteTick>(&message); quote && quote->product == symbol_) add_record(*quote);
+    const auto* report = get_if<FeedReported>(&message);
     if (!report || (!report->product.empty() && report->product != symbol_)) return;
     if (report->event == FeedEvent::started || report->event == FeedEvent::disconnected) feed_.restart();
   }

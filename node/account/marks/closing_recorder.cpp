@@ -128,7 +128,7 @@ bool ClosingRecorder::read_bars() {
       if (tape.generation() != generation_ || piece.through < next_tape_offset_) return false;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events) {
-          const auto* bar = std::get_if<BarObserved>(&event.body);
+          const auto* bar = get_if<BarObserved>(&event.body);
           if (!bar || boundary::is_future(bar->closed_at, entry->recorded_at)) continue;
           first_bars_.try_emplace(bar->product, bar->closed_at);
           closes_->take(*bar);

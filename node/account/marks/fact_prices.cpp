@@ -72,8 +72,8 @@ void price_scheduled_fact(const MarkPorts& ports, const DeadlineReached& deadlin
 
 void fetch_fact_prices(const MarkPorts& ports, const Message& input) {
   if (!ports.venue_is_remote()) return;
-  if (const auto* reported = std::get_if<FactReported>(&input)) price_reported_fact(ports, *reported);
-  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) price_scheduled_fact(ports, *deadline);
+  if (const auto* reported = get_if<FactReported>(&input)) price_reported_fact(ports, *reported);
+  if (const auto* deadline = get_if<DeadlineReached>(&input)) price_scheduled_fact(ports, *deadline);
 }
 
 }  // namespace tally

@@ -39,22 +39,22 @@ std::set<ProductId> marked_products(const TreasuryState& treasury) {
 }
 
 ProductId product_traded_in(const Message& event) {
-  if (const auto* fill = std::get_if<FillSplit>(&event)) return fill->batch.product;
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return cross->batch.product;
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) return corrected->product;
-  if (const auto* resolved = std::get_if<DriftResolved>(&event)) return resolved->product;
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->product;
-  const auto* converted = std::get_if<PositionsConverted>(&event);
+  if (const auto* fill = get_if<FillSplit>(&event)) return fill->batch.product;
+  if (const auto* cross = get_if<InternalNettingSettled>(&event)) return cross->batch.product;
+  if (const auto* corrected = get_if<FillCorrected>(&event)) return corrected->product;
+  if (const auto* resolved = get_if<DriftResolved>(&event)) return resolved->product;
+  if (const auto* settled = get_if<PositionsSettled>(&event)) return settled->product;
+  const auto* converted = get_if<PositionsConverted>(&event);
   if (converted && converted->reversal) return converted->product;
   return converted ? converted->into : ProductId{};
 }
 
 // Whether an operator has changed the cash that the broker should have. A new payout has not been sent yet, so it does not count.
 bool is_manual_booking(const Event& event) {
-  if (const auto* fact = std::get_if<FactRecorded>(&event.body)) return !fact->by.empty() && fact->by != venue_as_operator;
-  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
+  if (const auto* fact = get_if<FactRecorded>(&event.body)) return !fact->by.empty() && fact->by != venue_as_operator;
+  if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body))
     return moved->reason == LedgerReason::deposit || moved->reverses || moved->value_at;
-  const auto* step = std::get_if<TransferUpdated>(&event.body);
+  const auto* step = get_if<TransferUpdated>(&event.body);
   return step && !step->by.empty() &&
          (step->transfer.status == TransferStatus::confirmed ||
           (step->transfer.kind == TransferKind::deposit && step->transfer.status == TransferStatus::cancelled));
@@ -74,11 +74,11 @@ void add_products_awaiting_exit(const Investor::State& investor, ProductId exite
 // Whether the input depends on the prices of the shard's price watches, which a quote for a valuation does not reach.
 bool needs_watched_prices(const Message& input, ShardReading& reading, const TreasuryState& treasury) {
   const auto is_exposed = [](const Subscription::State& state) { return state.position != Quantity{} || state.foreign; };
-  if (const auto* release = std::get_if<ReleaseCapital>(&input)) {
+  if (const auto* release = get_if<ReleaseCapital>(&input)) {
     const auto& state = reading.state<Subscription>(release->subscription.symbol());
     return is_exposed(state) && state.loss_limit;
   }
-  if (const auto* change = std::get_if<ChangeSubscription>(&input)) {
+  if (const auto* change = get_if<ChangeSubscription>(&input)) {
     const auto& state = reading.state<Subscription>(change->subscription.symbol());
     // Lowering a limit must not trigger the old one.
     return is_exposed(state) && change->loss_limit && (!state.loss_limit || *change->loss_limit > state.loss_limit->level);
@@ -133,7 +133,7 @@ void LiveMarks::capture_quotes(const Message& input, std::vector<Message>& captu
 // late bar can arrive then.
 void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
   capture_quotes(input, captured);
-  const auto* deadline = std::get_if<DeadlineReached>(&input);
+  const auto* deadline = get_if<DeadlineReached>(&input);
   if (!deadline || deadline->target.kind != EntityKind::treasury || deadline->name != treasury_deadline::day_end) return;
   const ClosingMarksAwaited awaited{deadline->at};
   const bool receives_bars = ports_.venue_is_remote() || !ports_.profile.feeds.empty();
@@ -148,9 +148,9 @@ void LiveMarks::on_committed(const Entry& entry) {
   std::set<ProductId> denied, resized;
   for (const Event& event : entry.events) {
     on_event(event.body);
-    if (const auto* deferred = std::get_if<EntryDeferred>(&event.body); deferred && is_price_related_denial(deferred->obstacle))
+    if (const auto* deferred = get_if<EntryDeferred>(&event.body); deferred && is_price_related_denial(deferred->obstacle))
       denied.insert(deferred->product);
-    if (const auto* request = std::get_if<ResizeRequested>(&event.body))
+    if (const auto* request = get_if<ResizeRequested>(&event.body))
       for (const ResizeRow& row : request->rows) resized.insert(row.product);
   }
   if (!resized.empty() && resized.size() <= resize_quotes_max)
@@ -169,21 +169,21 @@ void LiveMarks::on_event(const Message& event) {
   if (std::holds_alternative<BrokerTermsReported>(event)) trades_at_broker_ = true;
   if (std::holds_alternative<RequestReconciliation>(event) || std::holds_alternative<ReconciliationCompleted>(event))
     cash_check_queued_ = false;
-  if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && needs_new_quote(*deferred))
+  if (const auto* deferred = get_if<EntryDeferred>(&event); deferred && needs_new_quote(*deferred))
     return quotes_.refresh({deferred->product}, PriceNeed::entry_size_cap);
-  if (const auto* limits = std::get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
+  if (const auto* limits = get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
   if (std::holds_alternative<InstrumentReported>(event)) return quotes_.expire_hours();
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event)) {
     if (completed->cash) balance_reported_ = true;
     quotes_.on_reconciled();
     return closing_recorder_.set_reconciling(false);
   }
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) quotes_.on_corporate_action(*converted);
-  if (const auto* request = std::get_if<RequestReconciliation>(&event); request && request->cause == "reconnect") {
+  if (const auto* converted = get_if<PositionsConverted>(&event)) quotes_.on_corporate_action(*converted);
+  if (const auto* request = get_if<RequestReconciliation>(&event); request && request->cause == "reconnect") {
     closing_recorder_.set_reconciling(true);
     return quotes_.expire_hours();
   }
-  if (const auto* set = std::get_if<DeadlineSet>(&event)) {
+  if (const auto* set = get_if<DeadlineSet>(&event)) {
     if (set->target.kind == EntityKind::netting_book && set->name.starts_with("mid:"))
       quotes_.refresh({ProductId(set->target.key)}, PriceNeed::cross);
     if (set->target.kind != EntityKind::risk_authority) return;
@@ -191,13 +191,13 @@ void LiveMarks::on_event(const Message& event) {
       quotes_.refresh({jumped}, PriceNeed::immediate);
     return;
   }
-  if (const auto* alert = std::get_if<AlertTriggered>(&event);
+  if (const auto* alert = get_if<AlertTriggered>(&event);
       alert && (alert->rule == Code::PRICE_UNCONFIRMED || alert->rule == Code::CLOSE_OUT_WAITING ||
                 (alert->rule == Code::EQUITY_LOW && alert->severity != Severity::info)))
     return ports_.record(RequestReconciliation{fresh_key(), price_jump_cause}, nullptr);
   const ProductId traded = product_traded_in(event);
-  const auto* slot = std::get_if<SlotUpdated>(&event);
-  const auto* assigned = std::get_if<SlotAssigned>(&event);
+  const auto* slot = get_if<SlotUpdated>(&event);
+  const auto* assigned = get_if<SlotAssigned>(&event);
   if (traded.empty() && !slot && !assigned) return;
   const std::lock_guard lock(mutex_);
   if (!traded.empty()) {
@@ -230,20 +230,20 @@ std::vector<ProductId> LiveMarks::held_products(ProductId first) {
 }
 
 void LiveMarks::prepare(const Message& input) {
-  if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
+  if (const auto* signal = get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
   if (holds_one_of<ReleaseCapital, ChangeSubscription, ResolveDrift, AdvanceTransfer>(input)) update_watches(input);
-  if (const auto* late = std::get_if<EnterLate>(&input)) {
+  if (const auto* late = get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
     if (const auto found = subscribers.find(late->subscription); found != subscribers.end()) prepare_entry(found->second.product);
-  } else if (const auto* opening = std::get_if<ImportBalances>(&input)) {
+  } else if (const auto* opening = get_if<ImportBalances>(&input)) {
     std::set<ProductId> products;
     for (const OpeningRow& row : opening->rows)
       if (ports_.market.mark(row.product)) products.insert(row.product);
     quotes_.refresh({products.begin(), products.end()}, PriceNeed::valuation, valuation_price_timeout);
-  } else if (const auto* trade = std::get_if<TradeReported>(&input)) {
+  } else if (const auto* trade = get_if<TradeReported>(&input)) {
     prepare_fill(trade->trade.product);
-  } else if (const auto* report = std::get_if<ExecutionReported>(&input); report && report->last_quantity != Quantity{}) {
+  } else if (const auto* report = get_if<ExecutionReported>(&input); report && report->last_quantity != Quantity{}) {
     prepare_fill(report->product);
   } else if (holds_one_of<FactReported, DeadlineReached>(input)) {
     fetch_fact_prices(ports_, input);

@@ -64,7 +64,7 @@ class PastCloseSearch {
       if (piece.through < next) break;
       for (const EntryPtr& entry : piece.entries)
         for (const Event& event : entry->events)
-          if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && consider_bar(*bar)) return true;
+          if (const auto* bar = get_if<BarObserved>(&event.body); bar && consider_bar(*bar)) return true;
       next = piece.through + 1;
     }
     return false;

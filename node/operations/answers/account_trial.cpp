@@ -32,8 +32,7 @@ Time account_time(const Where& where, Time newest_entry, std::span<const MarkCap
 std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* step = std::get_if<TransferUpdated>(&event.body);
-          step && step->transfer.status == TransferStatus::requested)
+      if (const auto* step = get_if<TransferUpdated>(&event.body); step && step->transfer.status == TransferStatus::requested)
         return AdvanceTransfer{IdempotencyKey("preview-approval"), OperatorId("preview-approver"), step->transfer.number};
   return std::nullopt;
 }
@@ -53,7 +52,7 @@ std::vector<Phrase> drift_assignment_lines(const CommandAnswer& answer) {
   std::vector<Phrase> lines;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
+      if (const auto* drift = get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
         lines.push_back(drift_assignment_line(*drift));
   if (lines.empty()) lines.emplace_back("No balance changes");
   return lines;

@@ -219,15 +219,15 @@ std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
       const Message& body = event.body;
-      if (const auto* recorded = std::get_if<FactRecorded>(&body)) facts[recorded->number] = recorded;
-      if (const auto* allocation = std::get_if<FactAllocated>(&body)) allocated.insert(allocation->fact);
-      if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
-      if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
-      if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
-      if (const auto* amended = std::get_if<BooksAmended>(&body)) lines.emplace_back("Booked " + amended->title);
-      if (const auto* group = std::get_if<GroupUpdated>(&body))
+      if (const auto* recorded = get_if<FactRecorded>(&body)) facts[recorded->number] = recorded;
+      if (const auto* allocation = get_if<FactAllocated>(&body)) allocated.insert(allocation->fact);
+      if (const auto* updated = get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
+      if (const auto* assessed = get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
+      if (const auto* reversed = get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
+      if (const auto* amended = get_if<BooksAmended>(&body)) lines.emplace_back("Booked " + amended->title);
+      if (const auto* group = get_if<GroupUpdated>(&body))
         lines.push_back(holds_one_of<AddGroup, ChangeGroup>(command) ? group_line(*group) : as_detail(group_line(*group)));
-      if (const auto* set = std::get_if<FeeTermsSet>(&body))
+      if (const auto* set = get_if<FeeTermsSet>(&body))
         for (const FeeTerms& terms : set->terms)
           lines.emplace_back((set->value_at ? "From that date on: " : "From now on: ") + fee_terms_text(terms));
     }
@@ -249,7 +249,7 @@ std::vector<Phrase> accounting_lines(const Message& command, const CommandAnswer
     lines.push_back("This is already recorded, so nothing was changed" + in_terminal(". See tally fact list"));
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body))
+      if (const auto* alert = get_if<AlertTriggered>(&event.body))
         lines.push_back(as_warning(in_terminal(phrase("Alert {}: ", alert->rule)) + alert->text));
   return lines;
 }

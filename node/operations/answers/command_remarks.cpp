@@ -17,7 +17,7 @@ namespace tally {
 namespace {
 
 bool is_requested_transfer(const Event& event) {
-  const auto* updated = std::get_if<TransferUpdated>(&event.body);
+  const auto* updated = get_if<TransferUpdated>(&event.body);
   return updated && !updated->transfer.is_automatic();
 }
 
@@ -27,9 +27,9 @@ std::set<IntentId> intents_awaiting_risk_check(const CommandAnswer& answer) {
   if (!any_event({answer.cascade.front()}, is_a<SendSignal>) || !waits_in(answer).empty()) return waiting;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      if (const auto* created = std::get_if<IntentCreated>(&event.body)) waiting.insert(created->intent);
-      if (const auto* released = std::get_if<IntentReleased>(&event.body)) waiting.erase(released->intent);
-      if (const auto* batch = std::get_if<NettingBatchFormed>(&event.body))
+      if (const auto* created = get_if<IntentCreated>(&event.body)) waiting.insert(created->intent);
+      if (const auto* released = get_if<IntentReleased>(&event.body)) waiting.erase(released->intent);
+      if (const auto* batch = get_if<NettingBatchFormed>(&event.body))
         for (const auto& row : batch->rows) waiting.erase(row.intent);
     }
   return waiting;
@@ -41,12 +41,12 @@ bool exit_outlives_denied_entry(const CommandAnswer& answer) {
   std::set<BatchId> denied, approved;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      if (const auto* created = std::get_if<IntentCreated>(&event.body); created && created->close != Quantity{})
+      if (const auto* created = get_if<IntentCreated>(&event.body); created && created->close != Quantity{})
         exits.insert(created->intent);
-      if (const auto* denial = std::get_if<RiskRejected>(&event.body))
+      if (const auto* denial = get_if<RiskRejected>(&event.body))
         if (std::ranges::any_of(denial->intents, [&](const IntentId& intent) { return exits.contains(intent); }))
           denied.insert(denial->batch);
-      if (const auto* approval = std::get_if<RiskApproved>(&event.body)) approved.insert(approval->batch);
+      if (const auto* approval = get_if<RiskApproved>(&event.body)) approved.insert(approval->batch);
     }
   return std::ranges::any_of(denied, [&](const BatchId& batch) { return approved.contains(batch); });
 }
@@ -61,9 +61,9 @@ void add_cancelled_entries(const CommandAnswer& answer, std::vector<Phrase>& rem
   };
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      if (const auto* pending = std::get_if<PendingEntryCancelled>(&event.body))
+      if (const auto* pending = get_if<PendingEntryCancelled>(&event.body))
         add("cancelled the pending entry of ", pending->subscription, pending->product);
-      if (const auto* open = std::get_if<IntentCancelRequested>(&event.body); open && open->withdrawal_at)
+      if (const auto* open = get_if<IntentCancelRequested>(&event.body); open && open->withdrawal_at)
         add("asked to cancel the unfilled entry of ", open->intent.subscription, open->product);
     }
   if (count > listed_max)
@@ -86,7 +86,7 @@ Phrase settlement_remark(const WithdrawalSettled& settled, bool is_transfer, boo
 
 bool ignored_stop_ratio(const CommandAnswer& answer) {
   const auto is_flat_with_bad_ratio = [](const Event& event) {
-    const auto* signal = std::get_if<SendSignal>(&event.body);
+    const auto* signal = get_if<SendSignal>(&event.body);
     return signal && signal->direction.value == 0 && !is_stop_loss_ratio(signal->stop_loss_ratio);
   };
   return any_event(answer.cascade, is_flat_with_bad_ratio) && any_event(answer.cascade, is_a<SignalReceived>);
@@ -103,33 +103,33 @@ std::vector<Phrase> remark_phrases(const CommandAnswer& answer) {
   const bool is_transfer = any_event(answer.cascade, is_requested_transfer);
   const auto withdrawal_prefix = [&](const auto& withdrawal) {  // empty for the command's own withdrawal
     for (const Event& event : answer.cascade.front()->events)
-      if (const auto* own = std::get_if<WithdrawFunds>(&event.body); own && own->key == withdrawal.key) return Phrase();
+      if (const auto* own = get_if<WithdrawFunds>(&event.body); own && own->key == withdrawal.key) return Phrase();
     return in_terminal(phrase("withdrawal for {}: ", withdrawal.investor));
   };
   for (const EntryPtr& entry : answer.cascade) {
     denials.fold(*entry);
     for (const Event& event : entry->events) {
-      if (const auto* requested = std::get_if<WithdrawalRequested>(&event.body)) collecting = *requested;
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body)) command_denial_rules.insert(denied->rule);
-      if (const auto* cancel = std::get_if<WithdrawalCancelled>(&event.body)) cancelled.insert(cancel->withdrawal);
-      if (const auto* held = std::get_if<PayoutHeld>(&event.body); held && held->action != PayoutHoldAction::deny) {
+      if (const auto* requested = get_if<WithdrawalRequested>(&event.body)) collecting = *requested;
+      if (const auto* denied = get_if<CommandDenied>(&event.body)) command_denial_rules.insert(denied->rule);
+      if (const auto* cancel = get_if<WithdrawalCancelled>(&event.body)) cancelled.insert(cancel->withdrawal);
+      if (const auto* held = get_if<PayoutHeld>(&event.body); held && held->action != PayoutHoldAction::deny) {
         waiting_payouts.insert_or_assign(held->investor, *held);
         collecting.reset();
       }
-      if (const auto* cleared = std::get_if<PayoutCleared>(&event.body)) {
+      if (const auto* cleared = get_if<PayoutCleared>(&event.body)) {
         waiting_payouts.erase(cleared->investor);
         held_back[cleared->investor] = cleared->held_back;
       }
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body);
+      if (const auto* alert = get_if<AlertTriggered>(&event.body);
           alert && (alert->rule == Code::DEPOSIT_DUPLICATE || alert->rule == Code::WITHDRAWAL_DUPLICATE))
         remarks.push_back(as_warning(alert->text));
-      if (const auto* released = std::get_if<ReserveReleased>(&event.body))
+      if (const auto* released = get_if<ReserveReleased>(&event.body))
         remarks.emplace_back("released a reserve of " + money_for_people(released->amount));
-      if (const auto* cash = std::get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)
+      if (const auto* cash = get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)
         for (const CashRow& row : cash->rows)
           remarks.push_back(
               phrase("{} {} {}", row.investor, row.amount() < Money{} ? "bears" : "receives", money_text(abs(row.amount()))));
-      const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
+      const auto* settled = get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();
       waiting_payouts.erase(settled->investor);

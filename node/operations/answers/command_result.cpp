@@ -53,9 +53,9 @@ void append_later_events(std::vector<EntryPtr>& entries, const Journal& journal,
   const auto key_without_type = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
   const IdempotencyKey key = key_of(message);
   const auto is_unrelated = [&](const Event& event) {
-    const auto* cancelled = std::get_if<WithdrawalCancelled>(&event.body);
+    const auto* cancelled = get_if<WithdrawalCancelled>(&event.body);
     if (cancelled && cancelled->withdrawal == key && cancelled->investor == whose_money(message)) return false;
-    const auto* updated = std::get_if<TransferUpdated>(&event.body);
+    const auto* updated = get_if<TransferUpdated>(&event.body);
     if (updated && updated->transfer.key == key && updated->investor == whose_money(message)) return false;
     return event.stream.kind == EntityKind::none || key_of(event.body) != key ||
            row_of(event.body).about.key != row_of(message).about.key || key_without_type(event.body) != key_without_type(message);
@@ -71,10 +71,10 @@ void drop_resumed_entities(std::vector<EntryPtr>& entries, const Journal& journa
   std::set<EntityRef> resumed;
   for_each_entry_pointer(journal, account, entries.back()->offset + 1, before - 1, [&](const EntryPtr& entry) {
     for (const Event& event : entry->events)
-      if (const auto* resumption = std::get_if<EntityResumed>(&event.body)) resumed.insert(resumption->entity);
+      if (const auto* resumption = get_if<EntityResumed>(&event.body)) resumed.insert(resumption->entity);
   });
   const auto has_resumed = [&](const Event& event) {
-    const auto* stopped = std::get_if<EntityStopped>(&event.body);
+    const auto* stopped = get_if<EntityStopped>(&event.body);
     return stopped && resumed.contains(stopped->entity);
   };
   for (EntryPtr& entry : entries)
@@ -88,8 +88,8 @@ std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol acc
   const std::string key = idempotency_key(message);
   const auto is_same_command = [&](const Event& event) {
     if (event.body.index() != message.index() || idempotency_key(event.body) != key) return false;
-    if (const auto* withdrawal = std::get_if<WithdrawFunds>(&event.body)) return !is_left_unattended(*withdrawal);
-    const auto* signal = std::get_if<SendSignal>(&message);  // signal keys are also scoped by product
+    if (const auto* withdrawal = get_if<WithdrawFunds>(&event.body)) return !is_left_unattended(*withdrawal);
+    const auto* signal = get_if<SendSignal>(&message);  // signal keys are also scoped by product
     return !signal || signal->product == std::get<SendSignal>(event.body).product;
   };
   std::vector<EntryPtr> undecided;  // the oldest submission that had no immediate result
@@ -109,7 +109,7 @@ std::vector<EntryPtr> original_result_entries(const Journal& journal, Symbol acc
       });
       if (denial_in(cascade, key_of(message))) continue;  // the key was reused with different content
       const auto stopped_by_command = [&](const Event& event) {
-        const auto* stopped = std::get_if<EntityStopped>(&event.body);
+        const auto* stopped = get_if<EntityStopped>(&event.body);
         return stopped && stopped->input == cascade.front()->offset;
       };
       if (cascade.size() > 1 && !any_event(cascade, stopped_by_command)) {
@@ -134,21 +134,21 @@ void await_payout_result(std::vector<EntryPtr>& entries, NodeAccess& node) try {
   constexpr std::chrono::seconds timeout{5};
   std::optional<PayoutRequested> payout_request;
   const auto is_payout_result = [&](const Message& event) {
-    if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !payout_request)
+    if (const auto* request = get_if<PayoutRequested>(&event); request && request->raised && !payout_request)
       payout_request = *request;
     const auto is_same_investor = [&](const auto* step) {
       return payout_request && step && step->investor == payout_request->investor;
     };
-    const auto* held = std::get_if<PayoutHeld>(&event);
+    const auto* held = get_if<PayoutHeld>(&event);
     return (is_same_investor(held) && held->rule != Code::RECONCILIATION_PENDING && held->rule != Code::FEES_PENDING) ||
-           is_same_investor(std::get_if<WithdrawalSettled>(&event)) || is_same_investor(std::get_if<WithdrawalRequested>(&event));
+           is_same_investor(get_if<WithdrawalSettled>(&event)) || is_same_investor(get_if<WithdrawalRequested>(&event));
   };
   if (any_event(entries, [&](const Event& event) { return is_payout_result(event.body); }) || !payout_request) return;
   const Offset from = entries.back()->offset + 1;
   if (!await_event(node, from, timeout, is_payout_result)) return;
   // If a transfer tracks the withdrawal, its update is in the journal entry after the payment.
   const auto is_transfer_step = [&](const Message& event) {
-    const auto* updated = std::get_if<TransferUpdated>(&event);
+    const auto* updated = get_if<TransferUpdated>(&event);
     return updated && updated->transfer.key == payout_request->key;
   };
   if (any_event(entries, is_a<TransferUpdated>)) await_event(node, from, std::chrono::milliseconds(500), is_transfer_step);
@@ -166,7 +166,7 @@ void await_payout_result(std::vector<EntryPtr>& entries, NodeAccess& node) try {
 void track_waiting_payout(std::vector<EntryPtr>& entries, NodeAccess& node, const WithdrawFunds& withdrawal,
                           const std::string& producer) try {
   const auto is_payout_delayed = [&](const Event& event) {
-    const auto* cleared = std::get_if<PayoutCleared>(&event.body);
+    const auto* cleared = get_if<PayoutCleared>(&event.body);
     return (is_a<PayoutHeld>(event) || (cleared && cleared->sales_only)) && key_of(event.body) == withdrawal.key;
   };
   const auto needs_no_transfer = [&](const Event& event) {
@@ -195,7 +195,7 @@ bool is_new_reversal(NodeAccess& node, const SendSignal& signal) {
 CommandAnswer submit_with_exit_fallback(NodeAccess& node, const Message& message, const std::string& producer) try {
   return node.submit(message, producer);
 } catch (const Refused& refusal) {
-  const auto* signal = std::get_if<SendSignal>(&message);
+  const auto* signal = get_if<SendSignal>(&message);
   const std::string reason = refusal.what();
   if (!signal || reason.find("DISK_RESERVE:") == std::string::npos || !is_new_reversal(node, *signal)) throw;
   const SendSignal exit{fresh_key(), signal->source, signal->product, {}, {}};
@@ -209,7 +209,7 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
   std::vector<Waiting> waits = answer.waits;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* stopped = std::get_if<EntityStopped>(&event.body)) waits.push_back({stopped->entity, stopped->input});
+      if (const auto* stopped = get_if<EntityStopped>(&event.body)) waits.push_back({stopped->entity, stopped->input});
   return waits;
 }
 
@@ -221,7 +221,7 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
     return submit_once(node, *second_payment, producer);
   if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
     await_payout_result(result.answer.cascade, node);
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
+  if (const auto* withdrawal = get_if<WithdrawFunds>(&message))
     track_waiting_payout(result.answer.cascade, node, *withdrawal, producer);
   const std::vector<EntryPtr>& cascade = result.answer.cascade;
   const bool repeats_request = cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>);
@@ -244,8 +244,7 @@ void require_booked(const CommandAnswer& answer, const Message& message) {
     throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* denied = std::get_if<CommandDenied>(&event.body);
-          denied && std::holds_alternative<AdvanceTransfer>(message))
+      if (const auto* denied = get_if<CommandDenied>(&event.body); denied && std::holds_alternative<AdvanceTransfer>(message))
         throw Denied("the request was approved, but is no longer valid. It was denied " + std::string(denied->rule.text()) +
                      ": " + denied->reason);
   for (const Waiting& waiting : waits_in(answer))

@@ -13,9 +13,8 @@ inline std::optional<InvestmentPlan> plan_recorded_under(AccountDryRun& trial, c
   if (!trial.reading().state<Treasury>(trial.account()).bookings.keys.find(fingerprint_of(key.text()))) return plan;
   for_each_entry_backwards(trial.journal(), trial.account(), trial.journal().committed(trial.account()), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* set = std::get_if<PlanSet>(&event.body); set && set->key == key) plan = set->plan;
-      if (const auto* held = std::get_if<BookingHeld>(&event.body); held && held->key == key && held->plan)
-        plan = held->plan->plan;
+      if (const auto* set = get_if<PlanSet>(&event.body); set && set->key == key) plan = set->plan;
+      if (const auto* held = get_if<BookingHeld>(&event.body); held && held->key == key && held->plan) plan = held->plan->plan;
     }
     return !plan;
   });

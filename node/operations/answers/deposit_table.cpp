@@ -100,7 +100,7 @@ void book_deposit_table(NodeAccess& node, const RecordDeposits& command, const s
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
       table.booked = table.booked || std::holds_alternative<BooksAmended>(event.body);
-      if (const auto* step = std::get_if<TransferUpdated>(&event.body); step && step->transfer.awaits_approval())
+      if (const auto* step = get_if<TransferUpdated>(&event.body); step && step->transfer.awaits_approval())
         table.transfer = step->transfer.number;
     }
   if (!table.booked && table.transfer == 0)

@@ -19,13 +19,13 @@ namespace {
 // Applies an event to `result`. Returns true once the investor is closed.
 bool apply_investor_closing_event(const Message& event, InvestorClosingResult& result) {
   const auto is_same_investor = [&](const auto* step) { return step && step->investor == result.investor; };
-  if (is_same_investor(std::get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
-  if (is_same_investor(std::get_if<InvestorClosingStarted>(&event))) result.pending = "positions are still open";
-  if (const auto* held = std::get_if<PayoutHeld>(&event); is_same_investor(held)) result.pending = held->reason;
-  if (const auto* cancelled = std::get_if<WithdrawalCancelled>(&event);
+  if (is_same_investor(get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
+  if (is_same_investor(get_if<InvestorClosingStarted>(&event))) result.pending = "positions are still open";
+  if (const auto* held = get_if<PayoutHeld>(&event); is_same_investor(held)) result.pending = held->reason;
+  if (const auto* cancelled = get_if<WithdrawalCancelled>(&event);
       is_same_investor(cancelled) && cancelled->withdrawal == result.key)
     throw Denied("the payout was cancelled, so the investor is not closed. Close them again with a new key");
-  const auto* closed = std::get_if<InvestorClosed>(&event);
+  const auto* closed = get_if<InvestorClosed>(&event);
   if (!is_same_investor(closed)) return false;
   result.pending.clear();
   result.paid = closed->paid;
@@ -49,9 +49,8 @@ AutomaticPayout last_automatic_payout(NodeAccess& node, const CloseInvestor& com
   AutomaticPayout payout;
   for_each_entry(*node.journal(), node.account(), 1, last, [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* due = std::get_if<LeaverPayoutDue>(&event.body); due && due->investor == command.investor)
-        payout = {due->key};
-      const auto* other = std::get_if<CloseInvestor>(&event.body);
+      if (const auto* due = get_if<LeaverPayoutDue>(&event.body); due && due->investor == command.investor) payout = {due->key};
+      const auto* other = get_if<CloseInvestor>(&event.body);
       if (other && other->investor == command.investor && other->key != command.key) payout.is_reported = true;
     }
   });
@@ -107,7 +106,7 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
         return true;
       });
     await_event(node, from, {}, [&](const Message& event) {
-      const auto* updated = std::get_if<TransferUpdated>(&event);
+      const auto* updated = get_if<TransferUpdated>(&event);
       if (updated && updated->investor == command.investor && updated->transfer.key == payout_key)
         result.transfer = updated->transfer.number;
       return result.transfer != 0;

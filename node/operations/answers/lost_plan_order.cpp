@@ -190,7 +190,7 @@ class LostDecision {
     Out<Investor::Events> out({Investor::kind, moment.self}, sequence, events);
     PlanStep(state, due_, row, moment, out).run();
     for (const Event& event : events)
-      if (const auto* request = std::get_if<ResizeRequested>(&event.body))
+      if (const auto* request = get_if<ResizeRequested>(&event.body))
         for (const KeptPosition& kept : request->kept)
           if (kept.subscription == holder.subscription) return holder.lots - order_.lots_in(kept.size);
     return 0;

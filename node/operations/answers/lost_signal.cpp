@@ -104,7 +104,7 @@ std::optional<Ratio> recorded_stop_ratio(const LostOrder& order, const SourceDir
   std::optional<SourceDirection> last;
   for_each_entry_backwards(order.context, [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* signal = std::get_if<SignalReceived>(&event.body);
+      if (const auto* signal = get_if<SignalReceived>(&event.body);
           signal && entry.at <= order.at && signal->source == open.source && signal->product == open.product)
         last = signalled_direction(*signal);
     return !last;

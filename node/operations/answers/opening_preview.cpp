@@ -121,7 +121,7 @@ void book_opening(NodeAccess& node, const ImportBalances& command, const std::st
   require_booked(result.answer, command);
   for (const EntryPtr& entry : result.answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* imported = std::get_if<BalancesImported>(&event.body)) preview.investors = imported->rows;
+      if (const auto* imported = get_if<BalancesImported>(&event.body)) preview.investors = imported->rows;
   try {
     finish_balance_import(node, command.key, producer, preview);
   } catch (const Unreachable& unreachable) {

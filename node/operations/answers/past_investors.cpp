@@ -37,10 +37,10 @@ void take_out_later_fees(PastInvestors& past, Time at) {
 }
 
 void note_later_change(PastInvestors& past, const Message& event) {
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) past.changed_later.try_emplace(updated->subscription);
-  if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) past.changed_later[allotted->subscription] += allotted->amount;
-  if (const auto* released = std::get_if<CapitalReleased>(&event)) past.changed_later[released->subscription] -= released->amount;
-  if (const auto* signal = std::get_if<SignalReceived>(&event)) past.later_signals.push_back(signalled_direction(*signal));
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) past.changed_later.try_emplace(updated->subscription);
+  if (const auto* allotted = get_if<CapitalAllotted>(&event)) past.changed_later[allotted->subscription] += allotted->amount;
+  if (const auto* released = get_if<CapitalReleased>(&event)) past.changed_later[released->subscription] -= released->amount;
+  if (const auto* signal = get_if<SignalReceived>(&event)) past.later_signals.push_back(signalled_direction(*signal));
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ PastInvestors past_investors(Time at, AdmissionContext& context) {
     for (const Event& event : entry.events) {
       for_each_mark(event.body, std::cref(see));
       if (entry.at > at) note_later_change(past, event.body);
-      const auto* drift = std::get_if<DriftResolved>(&event.body);
+      const auto* drift = get_if<DriftResolved>(&event.body);
       for_each_ledger_change(event.body, [&](const LedgerChange& change) {
         const Time effective_at = drift ? drift->trade_time() : change.effective_at == Time{} ? entry.at : change.effective_at;
         if (effective_at <= at || !change.base_currency.empty() || (change.row && is_fee(change.kind))) return;

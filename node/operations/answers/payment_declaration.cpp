@@ -58,14 +58,14 @@ std::optional<CommandAnswer> declare(NodeAccess& node, Message& command, Declare
 }  // namespace
 
 std::optional<Payment> payment_in(const Message& command) {
-  if (const auto* deposit = std::get_if<DepositFunds>(&command)) return Payment{deposit->key, deposit->investor, deposit->amount};
-  if (const auto* step = std::get_if<AdvanceTransfer>(&command); step && step->action == TransferAction::confirm)
+  if (const auto* deposit = get_if<DepositFunds>(&command)) return Payment{deposit->key, deposit->investor, deposit->amount};
+  if (const auto* step = get_if<AdvanceTransfer>(&command); step && step->action == TransferAction::confirm)
     return Payment{.key = step->key,
                    .investor = {},
                    .amount = step->amount.value_or(Money{}),
                    .kind = PaymentType::confirmation,
                    .transfer = step->transfer};
-  const auto* dated = std::get_if<AmendBooks>(&command);
+  const auto* dated = get_if<AmendBooks>(&command);
   return dated ? dated_payment(*dated) : std::nullopt;
 }
 

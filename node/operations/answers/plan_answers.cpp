@@ -231,7 +231,7 @@ std::vector<PlanPart> parts_of_investor(AccountDryRun& trial, InvestorId investo
 }
 
 bool may_concern_plans(const Message& command) {
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command)) return withdrawal->immediate;
+  if (const auto* withdrawal = get_if<WithdrawFunds>(&command)) return withdrawal->immediate;
   return holds_one_of<SetPlan, FollowPlan, KeepCash, RebalanceInvestors, DepositFunds, AmendBooks, AdvanceTransfer,
                       AddSubscription, AllotCapital, ReinvestIncome, CollectFees>(command);
 }
@@ -240,16 +240,15 @@ std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const 
   using Described =
       events<PlanSet, PlanFollowed, CashKept, ReinvestmentChosen, InvestmentDue, InvestorLedgerUpdated, TransferUpdated>;
   std::vector<Phrase> lines;
-  const auto* following = std::get_if<FollowPlan>(&command);
+  const auto* following = get_if<FollowPlan>(&command);
   const PlanSentence sentence{reading, account, following && following->deposit};
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       visit_one_of(Described{}, event.body, [&](const auto& body) { lines.push_back(sentence(body)); });
-  if (const auto* added = std::get_if<AddSubscription>(&command))
-    lines.push_back(as_warning(unusual_terms_sentence(reading, *added)));
-  if (const auto* allotted = std::get_if<AllotCapital>(&command))
+  if (const auto* added = get_if<AddSubscription>(&command)) lines.push_back(as_warning(unusual_terms_sentence(reading, *added)));
+  if (const auto* allotted = get_if<AllotCapital>(&command))
     lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
+  if (const auto* withdrawal = get_if<WithdrawFunds>(&command))
     lines.push_back(as_detail(later_sales_sentence(reading, sentence.treasury, *withdrawal)));
   std::erase_if(lines, [](const Phrase& line) { return line.empty(); });
   lines.erase(std::ranges::unique(lines).begin(), lines.end());

@@ -21,7 +21,7 @@ std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, cons
   require_booked(answer, request);
   std::optional<ReconciliationCompleted> result;
   await_event(node, answer.cascade.front()->offset, timeout, [&](const Message& event) {
-    if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) result = *completed;
+    if (const auto* completed = get_if<ReconciliationCompleted>(&event)) result = *completed;
     return result.has_value();
   });
   return result;

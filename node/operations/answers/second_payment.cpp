@@ -28,8 +28,8 @@ bool balance_shows_second_payment(NodeAccess& node, const Message& command, cons
   const TreasuryState& treasury = reading.state<Treasury>(node.account());
   const std::optional<CashDoubt>& doubt = treasury.proof.doubt;
   if (!doubt || doubt->range.match != BalanceMatch::one || awaited_cash_check(treasury, check.requested_after)) return false;
-  if (const auto* deposit = std::get_if<DepositFunds>(&command)) return deposit->amount == treasury.cash_check.surplus;
-  if (const auto* dated = std::get_if<AmendBooks>(&command)) return dated->amount == treasury.cash_check.surplus;
+  if (const auto* deposit = get_if<DepositFunds>(&command)) return deposit->amount == treasury.cash_check.surplus;
+  if (const auto* dated = get_if<AmendBooks>(&command)) return dated->amount == treasury.cash_check.surplus;
   const std::vector<PendingTransfer>& pending = doubt->range.pending;
   const auto announced = std::ranges::find(pending, std::get<AdvanceTransfer>(command).transfer, &PendingTransfer::number);
   return announced != pending.end() && announced->moved && std::ranges::none_of(pending, [&](const PendingTransfer& other) {

@@ -134,7 +134,7 @@ struct Sentence {
 void add_overdraft_lines(const CommandAnswer& answer, NodeAccess& node, Lines& lines) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
+      const auto* moved = get_if<InvestorLedgerUpdated>(&event.body);
       if (!moved || (moved->reason != LedgerReason::deposit && !moved->rebooked) || moved->amount >= Money{}) continue;
       try {
         const auto journal = node.journal();
@@ -188,13 +188,13 @@ std::string money_sentence(const InvestorStatement& investor, const std::string&
 }
 
 std::optional<InvestorId> whose_money(const Message& message) {
-  if (const auto* deposit = std::get_if<DepositFunds>(&message)) return deposit->investor;
-  if (const auto* joined = std::get_if<FollowPlan>(&message); joined && joined->deposit) return joined->investor;
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) return withdrawal->investor;
-  if (const auto* cancel = std::get_if<CancelWithdrawal>(&message)) return cancel->investor;
-  if (const auto* added = std::get_if<AddSubscription>(&message)) return added->investor;
-  if (const auto* allotted = std::get_if<AllotCapital>(&message)) return allotted->investor;
-  if (const auto* released = std::get_if<ReleaseCapital>(&message)) return released->investor;
+  if (const auto* deposit = get_if<DepositFunds>(&message)) return deposit->investor;
+  if (const auto* joined = get_if<FollowPlan>(&message); joined && joined->deposit) return joined->investor;
+  if (const auto* withdrawal = get_if<WithdrawFunds>(&message)) return withdrawal->investor;
+  if (const auto* cancel = get_if<CancelWithdrawal>(&message)) return cancel->investor;
+  if (const auto* added = get_if<AddSubscription>(&message)) return added->investor;
+  if (const auto* allotted = get_if<AllotCapital>(&message)) return allotted->investor;
+  if (const auto* released = get_if<ReleaseCapital>(&message)) return released->investor;
   return std::nullopt;
 }
 
@@ -224,7 +224,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
   std::optional<InvestorId> investor = whose_money(message);
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
-      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
+      if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body);
           moved && (moved->reverses || moved->value_at || std::holds_alternative<AdvanceTransfer>(message)))
         investor = moved->investor;
   if (investor)

@@ -23,14 +23,14 @@ void update_watched_order(StoppedOrders& orders, const ClientOrderId& id, Modify
 }
 
 void apply_to_watched(StoppedOrders& orders, const Message& message) {
-  if (const auto* fill = std::get_if<OrderFilled>(&message))
+  if (const auto* fill = get_if<OrderFilled>(&message))
     update_watched_order(orders, fill->order, [&](StoppedOrder& order) {
       order.filled = fill->cumulative_quantity;
       if (fill->leaves_quantity == Quantity{}) order.outcome = "filled";
     });
-  else if (const auto* canceled = std::get_if<OrderCanceled>(&message))
+  else if (const auto* canceled = get_if<OrderCanceled>(&message))
     update_watched_order(orders, canceled->order, [](StoppedOrder& order) { order.outcome = "cancelled"; });
-  else if (const auto* rejected = std::get_if<OrderRejected>(&message))
+  else if (const auto* rejected = get_if<OrderRejected>(&message))
     update_watched_order(orders, rejected->order, [](StoppedOrder& order) { order.outcome = "never worked"; });
 }
 
@@ -50,11 +50,11 @@ void note_dust(ClosedPositions& positions, const IntentReleased& released) {
 }
 
 void apply_to_watched(ClosedPositions& positions, const Message& message) {
-  if (const auto* split = std::get_if<FillSplit>(&message))
+  if (const auto* split = get_if<FillSplit>(&message))
     apply_allocated_fills(positions, split->rows);
-  else if (const auto* cross = std::get_if<InternalNettingSettled>(&message))
+  else if (const auto* cross = get_if<InternalNettingSettled>(&message))
     apply_allocated_fills(positions, cross->rows);
-  else if (const auto* released = std::get_if<IntentReleased>(&message); released && given_back::is_dust(released->rule))
+  else if (const auto* released = get_if<IntentReleased>(&message); released && given_back::is_dust(released->rule))
     note_dust(positions, *released);
 }
 
@@ -96,9 +96,9 @@ StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std:
   std::optional<TradingScope> halted;
   for (const EntryPtr& entry : cascade)
     for (const Event& event : entry->events) {
-      if (const auto* halt = std::get_if<HaltTrading>(&event.body)) halted = halt->scope;
-      if (const auto* request = std::get_if<CancelRequested>(&event.body)) batches.insert(request->batch);
-      if (const auto* command = std::get_if<OrderCancelCommanded>(&event.body)) cancels_sent.insert(command->order);
+      if (const auto* halt = get_if<HaltTrading>(&event.body)) halted = halt->scope;
+      if (const auto* request = get_if<CancelRequested>(&event.body)) batches.insert(request->batch);
+      if (const auto* command = get_if<OrderCancelCommanded>(&event.body)) cancels_sent.insert(command->order);
     }
   StoppedOrders found;
   const auto add_order = [&](const ClientOrderId& id, const Order& order) {

@@ -71,7 +71,7 @@ ClosedPositions positions_held(ShardReading& reading, Symbol account, const Trad
 Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
   Flattened flattened{std::move(held), remarks_on(answer), !waits_in(answer).empty()};
   for (const Event& event : answer.cascade.front()->events) {
-    const auto* command = std::get_if<FlattenPositions>(&event.body);
+    const auto* command = get_if<FlattenPositions>(&event.body);
     if (!command || !command->subscriptions.empty()) continue;
     // A retry reaches no subscription. It reports on the positions that are still closing, not on those opened since.
     if (std::erase_if(flattened.positions, [](const auto& position) { return !position.second.closing; }) > 0)
@@ -79,7 +79,7 @@ Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
   }
   for (const EntryPtr& entry : answer.cascade)  // use the positions at the time when the command was processed
     for (const Event& event : entry->events)
-      if (const auto* handled = std::get_if<SignalForcedFlatHandled>(&event.body); handled && handled->position != Quantity{}) {
+      if (const auto* handled = get_if<SignalForcedFlatHandled>(&event.body); handled && handled->position != Quantity{}) {
         ClosedPosition& position = flattened.positions[handled->subscription];
         position.held = position.left = handled->position;
       }

@@ -184,7 +184,7 @@ void PaperAccount::open(ProductId product, Time now) {
 void PaperAccount::command(Message message, Time now) {
   AdmissionContext context{.account = account_.symbol(), .now = now, .minimum_unit = state_.minimum_unit};
   // A fact of this instant may have been undated, and then includes the trades of this instant.
-  if (const auto* booking = std::get_if<BookFact>(&message); booking && booking->fact->effective_at < now)
+  if (const auto* booking = get_if<BookFact>(&message); booking && booking->fact->effective_at < now)
     context.positions = [this](ProductId product) { return history_of(product); };
   if (!admit(message, context)) pair_.submit(std::move(message), now, paper_producer);
 }
@@ -222,21 +222,21 @@ void PaperAccount::follow(const FactRecorded& live, Time now) {
 
 void PaperAccount::hear(const Entry& entry) {
   for (const Event& event : entry.events) {
-    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body); paid && paid->reason == LedgerReason::deposit)
+    if (const auto* paid = get_if<InvestorLedgerUpdated>(&event.body); paid && paid->reason == LedgerReason::deposit)
       state_.paid_in += paid->amount;
-    if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
+    if (const auto* fill = get_if<FillSplit>(&event.body)) {
       const auto rate = view_.rate(fill->batch.product);
       state_.fees += rate ? in_account_currency(fill->fee, rate->price) : fill->fee;
       ++state_.fills;
     }
-    if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) recorded_fact_ = recorded->number;
+    if (const auto* recorded = get_if<FactRecorded>(&event.body)) recorded_fact_ = recorded->number;
     lots_.fold(event.body, [&](const LedgerChange& change) { book(event.body, change, entry.at); });
   }
 }
 
 // Delivered shares count in the equity, but are no trade of the strategy.
 void PaperAccount::book(const Message& event, const LedgerChange& change, Time now) {
-  const auto* converted = std::get_if<PositionsConverted>(&event);
+  const auto* converted = get_if<PositionsConverted>(&event);
   if (change.fact != 0 && change.kind != FactKind::borrow_fee &&
       restate_paper_days(state_.days, converted ? converted->product : change.product, change))
     state_.restated = true;
@@ -245,7 +245,7 @@ void PaperAccount::book(const Message& event, const LedgerChange& change, Time n
   if (moves.size() >= paper_moves_max) merge_old_moves(moves);
   moves.push_back({change.effective_at == Time{} ? now : change.effective_at, change.subscription, change.quantity});
   if (change.converted || change.subscription.text() != change.product.text()) return;
-  const auto* fill = std::get_if<FillSplit>(&event);
+  const auto* fill = get_if<FillSplit>(&event);
   match(change, fill ? fill->order : ClientOrderId{});
 }
 

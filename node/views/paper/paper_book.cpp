@@ -70,19 +70,19 @@ void PaperBook::pass(Time now, std::vector<tables::Change>& out) {
 void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out) {
   pass(entry.at, out);
   for (const Event& event : entry.events) {
-    if (const auto* started = std::get_if<ShardStarted>(&event.body)) {
+    if (const auto* started = get_if<ShardStarted>(&event.body)) {
       market_.venue_started = *started;
       for (const auto& [strategy, account] : accounts_) account->define(*started, entry.at);
     }
-    if (const auto* venue = std::get_if<VenueConfigured>(&event.body)) {
+    if (const auto* venue = get_if<VenueConfigured>(&event.body)) {
       market_.venue = *venue;
       for (const auto& [strategy, account] : accounts_) account->define(*venue, entry.at);
     }
-    if (const auto* models = std::get_if<VenueModelsConfigured>(&event.body)) {
+    if (const auto* models = get_if<VenueModelsConfigured>(&event.body)) {
       market_.venue_models = *models;
       for (const auto& [strategy, account] : accounts_) account->define(*models, entry.at);
     }
-    if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
+    if (const auto* bar = get_if<BarObserved>(&event.body)) {
       if (const auto last = last_.find(bar->product); last != last_.end() && bar->closed_at < last->second.closed_at) continue;
       last_[bar->product] = *bar;
       for (const auto& [strategy, account] : accounts_) account->show(*bar);
@@ -94,18 +94,18 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
 void PaperBook::take_account(const Entry& entry, std::vector<tables::Change>& out) {
   pass(entry.at, out);
   for (const Event& event : entry.events) {
-    if (const auto* started = std::get_if<ShardStarted>(&event.body); started && paper_rules(*started) != market_.rules) {
+    if (const auto* started = get_if<ShardStarted>(&event.body); started && paper_rules(*started) != market_.rules) {
       market_.rules = paper_rules(*started);
       for (const auto& [strategy, account] : accounts_) account->adopt_rules(market_.rules, entry.at);
     }
-    if (const auto* configured = std::get_if<AccountConfigured>(&event.body)) market_.account = *configured;
-    if (const auto* product = std::get_if<ProductDefined>(&event.body)) {
+    if (const auto* configured = get_if<AccountConfigured>(&event.body)) market_.account = *configured;
+    if (const auto* product = get_if<ProductDefined>(&event.body)) {
       market_.products[product->product] = *product;
       for (const auto& [strategy, account] : accounts_) account->define(*product, entry.at);
     }
-    if (const auto* fact = std::get_if<FactRecorded>(&event.body))
+    if (const auto* fact = get_if<FactRecorded>(&event.body))
       for (const auto& [strategy, account] : accounts_) account->follow(*fact, entry.at);
-    const auto* signal = std::get_if<SignalReceived>(&event.body);
+    const auto* signal = get_if<SignalReceived>(&event.body);
     if (!signal) continue;
     auto& account = accounts_[signal->source];
     if (!account) {

@@ -31,14 +31,13 @@ class AccrualWindow {
   // Whether this event of the current entry is an accrual or fill that belongs to the day.
   bool belongs_to_day(const Message& event) {
     if (takes_fills_ && accept_fill(event)) return true;
-    if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
-      awaits_marks_ = true;
-    if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == day_end_) awaits_marks_ = false;
-    if (const auto* ledger = std::get_if<AccrualsRecorded>(&event); ledger && !ledger->days.empty())
+    if (const auto* awaited = get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_) awaits_marks_ = true;
+    if (const auto* accrued = get_if<DayAccrued>(&event); accrued && accrued->day_end == day_end_) awaits_marks_ = false;
+    if (const auto* ledger = get_if<AccrualsRecorded>(&event); ledger && !ledger->days.empty())
       is_recorded_ = is_recorded_ || ledger->days.back().end == day_end_;
-    if (const auto* cash = std::get_if<CashAttributed>(&event))
+    if (const auto* cash = get_if<CashAttributed>(&event))
       return !in_correction_ && cash->fact == 0 && cash->effective_at <= day_end_;
-    const auto* assessed = std::get_if<FeesAssessed>(&event);
+    const auto* assessed = get_if<FeesAssessed>(&event);
     return assessed && assessed->occasion == FeeOccasion::day_end && assessed->effective_at <= day_end_;
   }
 

@@ -63,7 +63,7 @@ PeriodPerformance performance_between(std::string period, const BoundaryValuatio
 }  // namespace
 
 void EquityHistory::apply_day_end_accrual(const Message& event) {
-  const auto* cash = std::get_if<CashAttributed>(&event);
+  const auto* cash = get_if<CashAttributed>(&event);
   for (AccrualWindow& window : accruing_) {
     if (!window.belongs_to_day(event)) continue;
     EquitySample& day_end = *samples_.find(window.day_end());

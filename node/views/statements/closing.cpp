@@ -179,7 +179,7 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
   const auto rules =
       folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
         for (const Event& event : entry.events)
-          if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
+          if (const auto* started = get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
   if (seals_sixth_layout(rules)) return statement_layout;
   if (seals_fifth_layout(rules)) return 5;

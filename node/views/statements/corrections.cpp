@@ -21,19 +21,19 @@ std::string booking_label(BookingKind kind) {
 }
 
 std::optional<RecordedCorrection> correction_in(const Message& event) {
-  if (const auto* reversed = std::get_if<BookingReversed>(&event))
+  if (const auto* reversed = get_if<BookingReversed>(&event))
     return RecordedCorrection{booking_label(reversed->booking.kind) + " reversed", reversed->reason, reversed->investor};
-  if (const auto* amended = std::get_if<BooksAmended>(&event))
+  if (const auto* amended = get_if<BooksAmended>(&event))
     return RecordedCorrection{
         booking_label(amended->kind) + " corrected",
         amended->reason.empty() && amended->kind == BookingKind::fee ? "New terms apply from an earlier date" : amended->reason,
         amended->investor};
-  if (const auto* fill = std::get_if<FillCorrected>(&event))
+  if (const auto* fill = get_if<FillCorrected>(&event))
     return RecordedCorrection{"Trade in " + std::string(fill->product.text()) + (fill->price ? " corrected" : " cancelled"),
                               fill->reason};
-  if (const auto* drift = std::get_if<DriftResolved>(&event))
+  if (const auto* drift = get_if<DriftResolved>(&event))
     return RecordedCorrection{booking_label(BookingKind::drift) + (drift->reverses == 0 ? "" : " reversed"), drift->reason};
-  if (const auto* loss = std::get_if<ShortfallWrittenOff>(&event))
+  if (const auto* loss = get_if<ShortfallWrittenOff>(&event))
     return RecordedCorrection{loss->amount < Money{} ? "Write-off reversed" : "Shortfall written off", loss->reason};
   return std::nullopt;
 }
@@ -50,9 +50,8 @@ void CorrectionLog::record(const Entry& entry, Time at) {
   std::vector<RecordedCorrection> found;
   const FactRecorded* reversed = nullptr;
   for (const Event& event : entry.events) {
-    if (const auto* command = std::get_if<ReverseFact>(&event.body))
-      reversal_reasons_.emplace(command->key.text(), command->reason);
-    if (const auto* fact = std::get_if<FactRecorded>(&event.body); fact && fact->status == FactStatus::reversed) reversed = fact;
+    if (const auto* command = get_if<ReverseFact>(&event.body)) reversal_reasons_.emplace(command->key.text(), command->reason);
+    if (const auto* fact = get_if<FactRecorded>(&event.body); fact && fact->status == FactStatus::reversed) reversed = fact;
     if (auto correction = correction_in(event.body)) found.push_back(*std::move(correction));
   }
   if (reversed) {

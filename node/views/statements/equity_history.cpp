@@ -21,7 +21,7 @@ Time last_bar_time(BarTape* tape) {
   if (end > 0)
     read_tape(*tape, end - std::min(end - 1, last_bar_search_entries), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) last = std::max(last, bar->closed_at);
+        if (const auto* bar = get_if<BarObserved>(&event.body)) last = std::max(last, bar->closed_at);
     });
   return last;
 }
@@ -53,7 +53,7 @@ bool EquityHistory::is_outdated(const ReportSource& source) {
   for_each_entry(*source.journal, source.account, clock_read_ + 1, end, [&](const Entry& entry) {
     newer.fold(entry);
     for (const Event& event : entry.events)
-      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body)) note_value_date(dates, *moved, entry.offset);
+      if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body)) note_value_date(dates, *moved, entry.offset);
   });
   if (newer.corrections != clock_history_.corrections || dates != value_dates_) return true;
   clock_history_ = std::move(newer);
@@ -146,7 +146,7 @@ void EquityHistory::sample_until(Time at) {
 }
 
 void EquityHistory::fold(const Message& event) {
-  if (const auto* product = std::get_if<ProductDefined>(&event); product && !books_.products.contains(product->product))
+  if (const auto* product = get_if<ProductDefined>(&event); product && !books_.products.contains(product->product))
     products_.push_back(product->product);
   books_.fold(event);
   late_.begin(event, books_.offset);
@@ -155,26 +155,26 @@ void EquityHistory::fold(const Message& event) {
   late_.finish(all_.front().period);
   update_source_books(event);
   apply_day_end_accrual(event);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
+  if (const auto* flow = get_if<InvestorLedgerUpdated>(&event)) {
     late_.record_valuation_prices(now_);
     add_flow(book_of(flow->investor), *flow);
     add_flow(all_.front(), *flow);
-  } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
+  } else if (const auto* reached = get_if<PriceReached>(&event)) {
     books_.record({reached->product, reached->price, reached->source, reached->at, {}});
-  } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
+  } else if (const auto* assessed = get_if<FeesAssessed>(&event)) {
     for (const FeeBalance& row : assessed->rows)
       if (Book& book = book_of(row.investor); book.period.add_assessment(row, assessed->occasion, now_))
         assessed_flows_.push_back(&book);
-  } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
+  } else if (const auto* shortfall = get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     Book& book = book_of(shortfall->investor);
     compact_old_flows(book);
     late_.record_valuation_prices(now_);
     book.period.add_shortfall(now_, books_.offset, shortfall->amount);
-  } else if (const auto* closed = std::get_if<InvestorClosed>(&event)) {
+  } else if (const auto* closed = get_if<InvestorClosed>(&event)) {
     book_of(closed->investor).period.close(*closed);
-  } else if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) {
+  } else if (const auto* version = get_if<StrategyVersionAdopted>(&event)) {
     strategies_[version->strategy] = *version;
-  } else if (const auto* sealed = std::get_if<PeriodClosed>(&event)) {
+  } else if (const auto* sealed = get_if<PeriodClosed>(&event)) {
     close_month(sealed->seal);
   } else if (std::holds_alternative<AccountConfigured>(event)) {
     samples_.set_zone(account_zone(books_));

@@ -54,14 +54,13 @@ Time fees_estimated_until(const LateAmountsState& state, const Message& event, c
   if (state.assessments.empty()) return Time{INT64_MAX};
   if (earned.reverses) return Time{INT64_MIN};  // PeriodBook::fact_parts includes the estimates
   Time effective = earned.from;
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+  if (const auto* cash = get_if<CashAttributed>(&event)) {
     effective = cash->effective_at;
     if (effective == cash->at && earned.entry == entry) return effective;
     if (state.facts.contains(cash->fact) && state.facts.at(cash->fact).accrued)
       effective = effective + -1;  // within its last day
   }
-  if (const auto* drift = std::get_if<DriftResolved>(&event))
-    effective = accounting::steps_of(state.drift_dates, *drift).front().at;
+  if (const auto* drift = get_if<DriftResolved>(&event)) effective = accounting::steps_of(state.drift_dates, *drift).front().at;
   return earned.from < effective ? effective : Time{INT64_MIN};
 }
 
@@ -110,28 +109,28 @@ void LateAmounts::begin(const Message& event, Offset entry) {
   event_ = &event;
   entry_ = entry;
   entry_has_amendment_ = entry_has_amendment_ || std::holds_alternative<BooksAmended>(event);
-  if (const auto* reversed = std::get_if<BookingReversed>(&event)) {
+  if (const auto* reversed = get_if<BookingReversed>(&event)) {
     state_.mistake_at = reversed->booked_at;
     state_.reversed_at = reversed->at;
-  } else if (const auto* found = std::get_if<DriftDetected>(&event)) {
+  } else if (const auto* found = get_if<DriftDetected>(&event)) {
     accounting::record_drift(state_.drift_dates, *found);
     if (found->kind == DriftKind::position) state_.disputable.insert(found->product);
-  } else if (const auto* resolved = std::get_if<DriftResolved>(&event)) {
+  } else if (const auto* resolved = get_if<DriftResolved>(&event)) {
     accounting::record_drift(state_.drift_dates, *resolved);
-  } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
+  } else if (const auto* shortfall = get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     state_.debtors[shortfall->investor].short_since = shortfall->at;
-  } else if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) {
+  } else if (const auto* written = get_if<ShortfallWrittenOff>(&event)) {
     debtor_ = written->investor;
     DebtorDates& dates = state_.debtors.try_emplace(debtor_, DebtorDates{written->at}).first->second;
     if (written->amount > Money{}) dates.written_off.clear();
-  } else if (const auto* allocated = std::get_if<FactAllocated>(&event)) {
+  } else if (const auto* allocated = get_if<FactAllocated>(&event)) {
     if (allocated->accrued && state_.accrued_until != Time{INT64_MIN})
       if (first_booking(state_.facts, allocated->fact, {entry}).entry != 0) state_.facts.at(allocated->fact).accrued = true;
-  } else if (const auto* days = std::get_if<AccrualsRecorded>(&event)) {
+  } else if (const auto* days = get_if<AccrualsRecorded>(&event)) {
     record_accrued_days(*days);
-  } else if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) {
+  } else if (const auto* basis = get_if<FeeBasisRecorded>(&event)) {
     restate_corrected_fees(*basis);
-  } else if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split) {
+  } else if (const auto* split = get_if<PositionsConverted>(&event); split && split->kind == FactKind::split) {
     before_split_ = state_.prices[split->product];
     state_.prices[split->product].convert(*split, entry);
   }
@@ -150,14 +149,14 @@ void LateAmounts::record_accrued_days(const AccrualsRecorded& recorded) {
 
 // Whether the event corrects past days' interest or borrow fees. If so, the treasury has also restated the fees of those days.
 bool LateAmounts::corrects_accrued_days() const {
-  const auto* cash = std::get_if<CashAttributed>(event_);
+  const auto* cash = get_if<CashAttributed>(event_);
   return reaccrued_from_ && cash && (cash->kind == FactKind::interest || cash->kind == FactKind::borrow_fee);
 }
 
 // A day's accruals are booked after its end, but belong before a cash flow that is backdated to that instant. The valuation at
 // that flow already includes an estimate of the performance fee.
 void LateAmounts::add_daily_accrual(const CashRow& row, PeriodBook& book) const {
-  const auto* cash = std::get_if<CashAttributed>(event_);
+  const auto* cash = get_if<CashAttributed>(event_);
   if (!cash || cash->fact != 0 || (cash->kind == FactKind::performance_fee && book.performance_fee.rate != Ratio{})) return;
   for (auto flow = book.flows.rbegin(); flow != book.flows.rend() && flow->at >= cash->effective_at; ++flow)
     if (flow->at == cash->effective_at && flow->amount == Money{} && flow->role == FlowRole::totals_only)
@@ -217,7 +216,7 @@ std::vector<LateGain> LateAmounts::apply_change(const LedgerChange& change, Mult
     state_.prices[change.product].start_with(change.price);
   }
   if (change.cause == ChangeCause::position_fact) state_.disputable.insert(change.product);
-  if (const auto* drift = std::get_if<DriftResolved>(event_)) return restate_drift(*drift, std::move(amounts), investor);
+  if (const auto* drift = get_if<DriftResolved>(event_)) return restate_drift(*drift, std::move(amounts), investor);
   const auto earned = earning_time(change);
   if (!earned) return {};
   amounts.earned = *earned;
@@ -330,7 +329,7 @@ LateGain LateAmounts::restate(const Amounts& amounts, bool belongs_to_subscripti
 // In the account's currency.
 Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
   // Until the parent has a price from after the spin-off, its old price still includes the spun-off value.
-  if (const auto* spun = std::get_if<PositionsConverted>(event_); spun && spun->kind == FactKind::spin_off)
+  if (const auto* spun = get_if<PositionsConverted>(event_); spun && spun->kind == FactKind::spin_off)
     if (past_price(state_.prices, books_.facts.at(spun->fact).fact->product, at).quoted_at <= spun->effective_at + 1) return {};
   PeriodMark mark{amounts.product, at, past_price(state_.prices, amounts.product, at).price,
                   past_price(state_.rates, amounts.currency, at).price};
@@ -340,7 +339,7 @@ Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
 }
 
 void LateAmounts::finish(PeriodBook& account) {
-  if (const auto* cash = std::get_if<CashAttributed>(event_))
+  if (const auto* cash = get_if<CashAttributed>(event_))
     for (const CashRow& row : cash->rows) add_daily_accrual(row, account);
   for (const Amounts& sum : account_totals_) account.restate(sum.earned, [&](Time at) { return value_at(sum, at); });
   account_totals_.clear();

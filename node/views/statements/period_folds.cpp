@@ -52,7 +52,7 @@ bool posts_in_arrears(const Entry& entry) {
   bool posts = false;
   for (const Event& event : entry.events) {
     if (std::holds_alternative<BookingReversed>(event.body) || std::holds_alternative<BooksAmended>(event.body)) return false;
-    const auto* recorded = std::get_if<FactRecorded>(&event.body);
+    const auto* recorded = get_if<FactRecorded>(&event.body);
     if (!recorded) continue;
     const FactKind kind = recorded->fact->kind;
     posts = kind == FactKind::interest || kind == FactKind::borrow_fee || is_holding_income(kind) ||
@@ -79,13 +79,13 @@ void PeriodLedger::fold(const Message& event) {
   if (!is_first_layout()) late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(account_);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return apply_flow(*flow);
-  if (const auto* reached = std::get_if<PriceReached>(&event))
+  if (const auto* flow = get_if<InvestorLedgerUpdated>(&event)) return apply_flow(*flow);
+  if (const auto* reached = get_if<PriceReached>(&event))
     return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return apply_assessment(*assessed);
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) return apply_shortfall(*shortfall);
-  if (const auto* closed = std::get_if<InvestorClosed>(&event)) return investors_[closed->investor].close(*closed);
-  if (const auto* imported = std::get_if<BalancesImported>(&event)) import_key_ = imported->key;
+  if (const auto* assessed = get_if<FeesAssessed>(&event)) return apply_assessment(*assessed);
+  if (const auto* shortfall = get_if<ShortfallUpdated>(&event)) return apply_shortfall(*shortfall);
+  if (const auto* closed = get_if<InvestorClosed>(&event)) return investors_[closed->investor].close(*closed);
+  if (const auto* imported = get_if<BalancesImported>(&event)) import_key_ = imported->key;
 }
 
 void PeriodLedger::apply_shortfall(const ShortfallUpdated& shortfall) {

@@ -100,7 +100,7 @@ ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& clo
   if (closed.command > 0)
     for (const EntryPtr& entry : source.journal->read(source.account, closed.command, 1))
       for (const Event& event : entry->events)
-        if (const auto* command = std::get_if<ClosePeriod>(&event.body); command && command->seal == closed.closed.seal)
+        if (const auto* command = get_if<ClosePeriod>(&event.body); command && command->seal == closed.closed.seal)
           return *command;
   throw Damaged("the command that closed " + closed.closed.seal.period + " is not in the journal. Run `tally journal verify`");
 }
@@ -189,7 +189,7 @@ void PeriodLedger::read_later_bookings() {
       const Message& event = entry.events[i].body;
       if (applied_early_.contains({entry.offset, i})) continue;
       if (std::holds_alternative<FactRecorded>(event)) books_.fold(event);
-      if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && investors_.contains(flow->investor))
+      if (const auto* flow = get_if<InvestorLedgerUpdated>(&event); flow && investors_.contains(flow->investor))
         for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->restate_flow(*flow);
       late_.begin(event, entry.offset);
       for_each_ledger_change(event, record_late_change);

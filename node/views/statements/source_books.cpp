@@ -87,13 +87,13 @@ void EquityHistory::apply_source_change(const LedgerChange& change, Multiplier m
 
 // Tracks new subscriptions and capital movements, and records the event's cash flows in the sources' books.
 void EquityHistory::update_source_books(const Message& event) {
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
     const auto [index, added] = source_index_.try_emplace(updated->source, all_.size());
     if (added) open_book();
     followers_[updated->subscription] = {updated->investor, index->second};
-  } else if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) {
+  } else if (const auto* allotted = get_if<CapitalAllotted>(&event)) {
     move_capital(allotted->investor, allotted->subscription, allotted->amount);
-  } else if (const auto* released = std::get_if<CapitalReleased>(&event)) {
+  } else if (const auto* released = get_if<CapitalReleased>(&event)) {
     move_capital(released->investor, released->subscription, -released->amount);
   }
   if (!source_flows_.empty() && now_ != sampled_through_)

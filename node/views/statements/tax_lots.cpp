@@ -46,14 +46,14 @@ class TaxYear {
   // A fill counts at its corrected price, and a busted fill is skipped. The correction event then contributes only its fee
   // change.
   void apply_with_corrections(const Message& event) {
-    if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_cost_of_closed_lots(*lot);
-    if (const auto* correction = std::get_if<FillCorrected>(&event)) {
+    if (const auto* lot = get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_cost_of_closed_lots(*lot);
+    if (const auto* correction = get_if<FillCorrected>(&event)) {
       if (!latest_books_.corrections.at({correction->order, correction->execution})) return;
       FillCorrected fees = *correction;
       for (CorrectedRow& row : fees.rows) row.quantity = {};
       return lots_.fold(fees);
     }
-    const auto* fill = std::get_if<FillSplit>(&event);
+    const auto* fill = get_if<FillSplit>(&event);
     const auto price = fill ? latest_books_.corrections.find({fill->order, fill->execution}) : latest_books_.corrections.end();
     if (price == latest_books_.corrections.end()) return lots_.fold(event);
     if (!price->second) return;
@@ -227,13 +227,13 @@ Entry with_one_owner(Entry entry) {
       if (!found) return;
       for (auto& row : found->rows) row.investor = owner;
     };
-    take_over_rows(std::get_if<FillSplit>(&event.body));
-    take_over_rows(std::get_if<InternalNettingSettled>(&event.body));
-    take_over_rows(std::get_if<FillCorrected>(&event.body));
-    take_over_rows(std::get_if<CashAttributed>(&event.body));
-    take_over_rows(std::get_if<PositionsConverted>(&event.body));
-    take_over_rows(std::get_if<PositionsSettled>(&event.body));
-    if (auto* drift = std::get_if<DriftResolved>(&event.body)) drift->investor = owner;
+    take_over_rows(get_if<FillSplit>(&event.body));
+    take_over_rows(get_if<InternalNettingSettled>(&event.body));
+    take_over_rows(get_if<FillCorrected>(&event.body));
+    take_over_rows(get_if<CashAttributed>(&event.body));
+    take_over_rows(get_if<PositionsConverted>(&event.body));
+    take_over_rows(get_if<PositionsSettled>(&event.body));
+    if (auto* drift = get_if<DriftResolved>(&event.body)) drift->investor = owner;
   }
   return entry;
 }

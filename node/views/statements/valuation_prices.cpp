@@ -11,7 +11,7 @@ namespace tally {
 namespace {
 
 const PositionsConverted* split_in(const Message& event) {
-  const auto* converted = std::get_if<PositionsConverted>(&event);
+  const auto* converted = get_if<PositionsConverted>(&event);
   return converted && converted->kind == FactKind::split && converted->new_shares != converted->old_shares ? converted : nullptr;
 }
 
@@ -107,8 +107,8 @@ bool ValuationPrices::read_chunk(PriceProgress& progress) {
       progress.tape_bar_at = std::max(progress.tape_bar_at, close.at);
     };
     for (const Event& event : entry->events) {
-      if (const auto* bar = std::get_if<BarObserved>(&event.body)) add(bar->product, {bar->close, bar->closed_at});
-      if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) add(mark->product, {mark->price, mark->at});
+      if (const auto* bar = get_if<BarObserved>(&event.body)) add(bar->product, {bar->close, bar->closed_at});
+      if (const auto* mark = get_if<MarkCaptured>(&event.body)) add(mark->product, {mark->price, mark->at});
     }
   }
   return true;

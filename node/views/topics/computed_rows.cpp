@@ -30,7 +30,7 @@ ComputedRows::ComputedRows(const TopicFilter& wanted, const std::vector<Indicato
 std::vector<Message> ComputedRows::take(const Message& event) {
   std::vector<Message> rows;
   kind_topics_.clear();
-  if (const auto* bar = std::get_if<BarObserved>(&event); bar && indicators_) {
+  if (const auto* bar = get_if<BarObserved>(&event); bar && indicators_) {
     std::vector<tables::Change> changes;
     indicators_->take(*bar, changes);
     for (const tables::Change& change : changes)
@@ -40,12 +40,12 @@ std::vector<Message> ComputedRows::take(const Message& event) {
       }
   }
   if (!pnl_) return rows;
-  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* added = get_if<SubscriptionUpdated>(&event)) {
     add_holding({added->subscription, added->investor, added->source, added->product, {}, {}});
     follow_roll(holding_index_.at(added->subscription), *added);
   }
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) convert_marks(*converted);
-  if (const auto* mark = std::get_if<MarkCaptured>(&event)) update_mark(mark->product, mark->price, mark->at, rows);
+  if (const auto* converted = get_if<PositionsConverted>(&event)) convert_marks(*converted);
+  if (const auto* mark = get_if<MarkCaptured>(&event)) update_mark(mark->product, mark->price, mark->at, rows);
   lots_.fold(event, [&](const LedgerChange& change) { book(event, change, rows); });
   return rows;
 }

@@ -41,7 +41,7 @@ void fill_intent_row(const Event& event, Offset offset, const StrategyIntent& in
 }  // namespace
 
 std::optional<IntentRows::EncodedEntry> IntentRows::row_of(const Entry& entry) {
-  const auto* intent = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
+  const auto* intent = entry.events.size() == 1 ? get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
   if (!intent || !fits_intent_row(entry, *intent)) return std::nullopt;
   std::vector<CachedTemplate>& candidates =
       templates_[std::uint64_t{intent->product.symbol().index()} << 2 | (intent->direction.value & 3)];
