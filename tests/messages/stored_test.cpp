@@ -162,7 +162,7 @@ TEST_CASE("A type or version that is unknown is kept byte for byte") {
   for (const auto& [number, version] :
        {std::pair<std::uint16_t, std::uint16_t>{60'000, 1}, {OrderFilled::about.number, newer}, {9, 1}}) {
     const Message message = read_message(number, version, bytes);
-    const auto* opaque = std::get_if<Opaque>(&message);
+    const auto* opaque = get_if<Opaque>(&message);
     REQUIRE(opaque);
     CHECK(opaque->number == number);
     CHECK(opaque->version == version);

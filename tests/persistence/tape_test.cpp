@@ -165,7 +165,7 @@ TEST_CASE("What a full queue refuses is counted, and stands as a gap in front of
   TapeReader reader(directory.path() / "t");
   std::vector<std::uint64_t> gaps;
   while (reader.next())
-    if (const Message message = message_of(reader.record()); const auto* report = std::get_if<FeedReported>(&message)) {
+    if (const Message message = message_of(reader.record()); const auto* report = get_if<FeedReported>(&message)) {
       CHECK(report->event == FeedEvent::dropped);
       CHECK(report->detail == "the tape's queue was full");
       gaps.push_back(report->count);

@@ -251,7 +251,7 @@ void History::correct_a_fill() {
   std::vector<FillSplit> fills;
   for_each_entry(rig.journal(), rig.shard(), 1, rig.journal().end(rig.shard()), [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* fill = std::get_if<FillSplit>(&event.body)) fills.push_back(*fill);
+      if (const auto* fill = get_if<FillSplit>(&event.body)) fills.push_back(*fill);
   });
   if (fills.empty()) return;
   const FillSplit& fill = random_.one_of(fills);
@@ -272,19 +272,19 @@ void History::venue_takes() {
   if (rig.to_venue.empty()) return;
   const Message message = rig.to_venue.front();
   rig.to_venue.pop_front();
-  if (const auto* order = std::get_if<OrderCommanded>(&message)) {
+  if (const auto* order = get_if<OrderCommanded>(&message)) {
     const std::int64_t luck = random_.below(100);
     const SendOutcome outcome = luck < 90 ? SendOutcome::sent : luck < 94 ? SendOutcome::refused_locally : SendOutcome::ambiguous;
     if (outcome == SendOutcome::sent || (outcome == SendOutcome::ambiguous && random_.chance(50))) rig.venue.take(*order);
     if (!random_.chance(3)) rig.submit(OrderSendReported{order->order, outcome, ""});
-  } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&message)) {
+  } else if (const auto* cancel = get_if<OrderCancelCommanded>(&message)) {
     const auto it = rig.venue.orders().find(cancel->order);
     if (it == rig.venue.orders().end()) return;
     reports_.push_back(it->second.open && random_.chance(80) ? rig.venue.cancel(cancel->order, rig.now)
                                                              : rig.venue.keep(cancel->order, rig.now));
-  } else if (const auto* change = std::get_if<OrderChangeCommanded>(&message)) {
+  } else if (const auto* change = get_if<OrderChangeCommanded>(&message)) {
     answer_change(*change, random_.chance(70));
-  } else if (const auto* request = std::get_if<VenueStateRequested>(&message)) {
+  } else if (const auto* request = get_if<VenueStateRequested>(&message)) {
     answer_state_request(*request, random_.chance(85));
   }
 }
@@ -324,8 +324,8 @@ Message History::fill(const ClientOrderId& id, Quantity quantity, Price price, c
 Money History::balance() {
   for_each_entry(rig.journal(), rig.shard(), seen_ + 1, rig.journal().end(rig.shard()), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body)) traded_ += moved->amount;
-      if (const auto* corrected = std::get_if<FillCorrected>(&event.body)) traded_ += corrected->cash;
+      if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body)) traded_ += moved->amount;
+      if (const auto* corrected = get_if<FillCorrected>(&event.body)) traded_ += corrected->cash;
     }
   });
   seen_ = rig.journal().end(rig.shard());
@@ -466,14 +466,14 @@ void History::settle() {
     if (round == 1) rig.restart();
     for (; !rig.to_venue.empty(); rig.to_venue.pop_front()) {
       const Message message = rig.to_venue.front();
-      if (const auto* order = std::get_if<OrderCommanded>(&message)) {
+      if (const auto* order = get_if<OrderCommanded>(&message)) {
         rig.venue.take(*order);
         rig.submit(OrderSendReported{order->order, SendOutcome::sent, ""});
-      } else if (const auto* request = std::get_if<VenueStateRequested>(&message)) {
+      } else if (const auto* request = get_if<VenueStateRequested>(&message)) {
         answer_state_request(*request, true);
-      } else if (const auto* change = std::get_if<OrderChangeCommanded>(&message)) {
+      } else if (const auto* change = get_if<OrderChangeCommanded>(&message)) {
         answer_change(*change, true);
-      } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&message)) {
+      } else if (const auto* cancel = get_if<OrderCancelCommanded>(&message)) {
         const auto it = rig.venue.orders().find(cancel->order);
         if (it != rig.venue.orders().end() && it->second.open) reports_.push_back(rig.venue.cancel(cancel->order, rig.now));
       }
@@ -495,7 +495,7 @@ void History::settle() {
   do {
     rig.submit(RequestReconciliation{fresh_key(), "operator"});
     for (; !rig.to_venue.empty(); rig.to_venue.pop_front())
-      if (const auto* request = std::get_if<VenueStateRequested>(&rig.to_venue.front())) answer_state_request(*request, true);
+      if (const auto* request = get_if<VenueStateRequested>(&rig.to_venue.front())) answer_state_request(*request, true);
   } while (confirm_transfers());
 }
 

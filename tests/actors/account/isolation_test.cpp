@@ -39,7 +39,7 @@ bool answered(const Stage& rig, const IdempotencyKey& key) {
 void fill_everything(History& history) {
   Stage& rig = history.rig;
   for (; !rig.to_venue.empty(); rig.to_venue.pop_front()) {
-    const auto* order = std::get_if<OrderCommanded>(&rig.to_venue.front());
+    const auto* order = get_if<OrderCommanded>(&rig.to_venue.front());
     if (!order) continue;
     CHECK(order->batch.kind == BatchKind::withdrawal);
     const OrderCommanded command = *order;

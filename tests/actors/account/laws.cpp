@@ -26,13 +26,13 @@ std::string at(const std::string& law, std::string_view what, const std::string&
 
 void Laws::read(const Entry& entry) {
   for (const Event& event : entry.events) {
-    if (const auto* product = std::get_if<ProductDefined>(&event.body)) multipliers_[product->product] = product->multiplier;
-    if (const auto* updated = std::get_if<SubscriptionUpdated>(&event.body)) subscriptions_.insert(updated->subscription);
-    if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+    if (const auto* product = get_if<ProductDefined>(&event.body)) multipliers_[product->product] = product->multiplier;
+    if (const auto* updated = get_if<SubscriptionUpdated>(&event.body)) subscriptions_.insert(updated->subscription);
+    if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body)) {
       investors_.insert(moved->investor);
       paid_in_ += moved->amount;
     }
-    if (const auto* fill = std::get_if<OrderFilled>(&event.body)) {
+    if (const auto* fill = get_if<OrderFilled>(&event.body)) {
       const Quantity signed_quantity = fill->change();
       const ProductId product = fill->batch.product;
       traded_ -= notional(fill->last_price, signed_quantity, multipliers_.at(product)) + fill->fee;
@@ -41,13 +41,13 @@ void Laws::read(const Entry& entry) {
       if (!executions_.insert(fill->execution).second)
         fault_ = "execution " + std::string(fill->execution.text()) + " filled twice";
     }
-    if (const auto* cross = std::get_if<InternalNettingSettled>(&event.body)) {
+    if (const auto* cross = get_if<InternalNettingSettled>(&event.body)) {
       ++crosses_;
       Money sum;
       for (const SplitRow& row : cross->rows) sum += row.cash + row.residual + row.fee;
       if (sum != Money{}) fault_ = "a cross made " + sum.text();
     }
-    if (const auto* corrected = std::get_if<FillCorrected>(&event.body)) {
+    if (const auto* corrected = get_if<FillCorrected>(&event.body)) {
       ++corrections_;
       const Money was = notional(corrected->was, corrected->quantity, corrected->multiplier);
       const Money is =
@@ -55,7 +55,7 @@ void Laws::read(const Entry& entry) {
       traded_ += was - is;
       if (!corrected->price) filled_[corrected->product] -= corrected->quantity;
     }
-    if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned) {
+    if (const auto* drift = get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned) {
       if (drift->subscription && !drift->investor) untold_.insert(*drift->subscription);
       if (drift->kind == DriftKind::cash) traded_ += drift->amount;
       if (drift->kind != DriftKind::position) continue;

@@ -143,13 +143,13 @@ class PooledAccount {
 
  private:
   void perform(const Message& effect) {
-    if (const auto* order = std::get_if<OrderCommanded>(&effect)) {
+    if (const auto* order = get_if<OrderCommanded>(&effect)) {
       rig.venue.take(*order);
       rig.submit(OrderSendReported{order->order, SendOutcome::sent, ""});
       rig.submit(rig.venue.accept(order->order, rig.now));
-    } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&effect)) {
+    } else if (const auto* cancel = get_if<OrderCancelCommanded>(&effect)) {
       rig.submit(rig.venue.cancel(cancel->order, rig.now));
-    } else if (const auto* request = std::get_if<VenueStateRequested>(&effect); request && broker_responds) {
+    } else if (const auto* request = get_if<VenueStateRequested>(&effect); request && broker_responds) {
       VenueStateReported state = rig.venue.state(*request, rig.now);
       state.cash = balance;
       rig.submit(state);

@@ -122,9 +122,9 @@ class ProtectedAccount {
     if (rig.to_venue.empty()) return false;
     const Message request = std::move(rig.to_venue.front());
     rig.to_venue.pop_front();
-    if (const auto* order = std::get_if<OrderCommanded>(&request)) place(*order);
-    if (const auto* state = std::get_if<VenueStateRequested>(&request)) reports.emplace_back(rig.venue.state(*state, rig.now));
-    const auto* cancel = std::get_if<OrderCancelCommanded>(&request);
+    if (const auto* order = get_if<OrderCommanded>(&request)) place(*order);
+    if (const auto* state = get_if<VenueStateRequested>(&request)) reports.emplace_back(rig.venue.state(*state, rig.now));
+    const auto* cancel = get_if<OrderCancelCommanded>(&request);
     if (cancel && !ignores_cancels && accepted_.contains(cancel->order) &&
         rig.venue.orders().at(cancel->order).leaves() > Quantity{})
       reports.emplace_back(rig.venue.cancel(cancel->order, rig.now));
@@ -232,16 +232,16 @@ class ProtectedAccount {
 
   void check(const Message& event) {
     was_in_doubt_ = was_in_doubt_ || std::holds_alternative<OrderStalled>(event) || std::holds_alternative<OrderInDoubt>(event);
-    if (const auto* stopped = std::get_if<EntityStopped>(&event)) FAIL(text_of(stopped->entity) << " has stopped");
-    if (const auto* intent = std::get_if<IntentCreated>(&event))
+    if (const auto* stopped = get_if<EntityStopped>(&event)) FAIL(text_of(stopped->entity) << " has stopped");
+    if (const auto* intent = get_if<IntentCreated>(&event))
       targets_[intent->intent] = intent->open == Quantity{} ? Quantity{} : intent->target;
-    if (const auto* plan = std::get_if<StopOrderPlanned>(&event)) plans_[plan->batch] = {plan->rows, {}};
-    if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) book(cross->rows);
-    if (const auto* fill = std::get_if<FillSplit>(&event)) {
+    if (const auto* plan = get_if<StopOrderPlanned>(&event)) plans_[plan->batch] = {plan->rows, {}};
+    if (const auto* cross = get_if<InternalNettingSettled>(&event)) book(cross->rows);
+    if (const auto* fill = get_if<FillSplit>(&event)) {
       book(fill->rows);
       if (fill->batch.kind == BatchKind::stop) check_allocation(*fill);
     }
-    if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->product == product)
+    if (const auto* converted = get_if<PositionsConverted>(&event); converted && converted->product == product)
       for (const ConvertedRow& row : converted->rows) {
         held_[row.subscription] = row.after;
         converted_ += row.after - row.before;

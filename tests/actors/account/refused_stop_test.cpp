@@ -170,7 +170,7 @@ TEST_CASE_METHOD(LongWithStop, "Two stop orders are not merged if the second was
   join("a3", 50);
   input(signal_of("a", 1));
   const auto sends_stop = [&] {
-    const auto* order = rig.to_venue.empty() ? nullptr : std::get_if<OrderCommanded>(&rig.to_venue.front());
+    const auto* order = rig.to_venue.empty() ? nullptr : get_if<OrderCommanded>(&rig.to_venue.front());
     return order && order->batch.kind == BatchKind::stop;
   };
   for (int steps = 0; !sends_stop(); ++steps) {

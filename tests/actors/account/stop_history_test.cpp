@@ -58,7 +58,7 @@ class StopHistory : public ProtectedAccount {
       const auto& fill = std::get<ExecutionReported>(reports[i]);
       if (fill.leaves_quantity > Quantity{}) ++seen_["partial fill"];
       for (const Message& request : rig.to_venue)
-        if (const auto* cancel = std::get_if<OrderCancelCommanded>(&request); cancel && cancel->order == fill.order)
+        if (const auto* cancel = get_if<OrderCancelCommanded>(&request); cancel && cancel->order == fill.order)
           ++seen_["trigger during a cancel"];
     }
     show_price();
@@ -190,18 +190,18 @@ class StopHistory : public ProtectedAccount {
     std::map<std::pair<SignalSourceId, int>, Time> stopped;
     for_each_entry(rig.journal(), rig.shard(), 1, rig.journal().end(rig.shard()), [&](const Entry& entry) {
       for (const Event& event : entry.events) {
-        if (const auto* sent = std::get_if<SendSignal>(&event.body); sent && sent->direction.value != 0)
+        if (const auto* sent = get_if<SendSignal>(&event.body); sent && sent->direction.value != 0)
           opened[sent->source] = entry.at;
-        if (const auto* late = std::get_if<EnterLate>(&event.body))
+        if (const auto* late = get_if<EnterLate>(&event.body))
           opened[SignalSourceId(late->subscription.text().substr(0, 1))] = entry.at;
-        if (const auto* stop = std::get_if<StopTriggered>(&event.body)) {
+        if (const auto* stop = get_if<StopTriggered>(&event.body)) {
           stopped[{stop->source, stop->direction.value}] = stop->at;
           if (!stop->batch) ++seen_["watched trigger"];
         }
-        if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) ++seen_[std::string(alert->rule.text())];
-        if (const auto* stalled = std::get_if<OrderStalled>(&event.body); stalled && stalled->batch.kind == BatchKind::stop)
+        if (const auto* alert = get_if<AlertTriggered>(&event.body)) ++seen_[std::string(alert->rule.text())];
+        if (const auto* stalled = get_if<OrderStalled>(&event.body); stalled && stalled->batch.kind == BatchKind::stop)
           ++seen_["stalled cancel"];
-        const auto* batch = std::get_if<NettingBatchFormed>(&event.body);
+        const auto* batch = get_if<NettingBatchFormed>(&event.body);
         if (!batch) continue;
         for (const BatchRow& row : batch->rows)
           if (opened[row.source] < stopped[{row.source, sign(row.open)}])

@@ -34,13 +34,13 @@ class HaltedEntryChecker {
 
   void read(const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* signal = std::get_if<SignalReceived>(&event.body)) signals_[signal->key] = entry.offset;
-      if (const auto* created = std::get_if<IntentCreated>(&event.body))
+      if (const auto* signal = get_if<SignalReceived>(&event.body)) signals_[signal->key] = entry.offset;
+      if (const auto* created = get_if<IntentCreated>(&event.body))
         intents_[created->intent] = {created->close, {}, signals_[created->signal]};
-      if (const auto* order = std::get_if<OrderCommanded>(&event.body)) commanded_[order->order] = entry.offset;
-      if (const auto* split = std::get_if<FillSplit>(&event.body))
+      if (const auto* order = get_if<OrderCommanded>(&event.body)) commanded_[order->order] = entry.offset;
+      if (const auto* split = get_if<FillSplit>(&event.body))
         apply_allocations(split->rows, commanded_.at(split->order) > stop_, "order " + std::string(split->order.text()));
-      if (const auto* cross = std::get_if<InternalNettingSettled>(&event.body))
+      if (const auto* cross = get_if<InternalNettingSettled>(&event.body))
         apply_allocations(cross->rows, entry.offset > stop_, "a cross at " + std::to_string(entry.offset));
     }
   }

@@ -20,7 +20,7 @@ template <class E>
 std::vector<E> only(const Said& said) {
   std::vector<E> found;
   for (const Message& message : said)
-    if (const E* event = std::get_if<E>(&message)) found.push_back(*event);
+    if (const E* event = get_if<E>(&message)) found.push_back(*event);
   return found;
 }
 template <class E>

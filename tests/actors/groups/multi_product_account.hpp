@@ -142,15 +142,15 @@ class MultiProductAccount {
 
  private:
   void perform(const Message& effect) {
-    if (const auto* order = std::get_if<OrderCommanded>(&effect)) {
+    if (const auto* order = get_if<OrderCommanded>(&effect)) {
       if (is_dry_run) return void(rig.submit(OrderSendReported{order->order, SendOutcome::refused_locally, "DRY_RUN: not sent"}));
       rig.venue.take(*order);
       rig.submit(OrderSendReported{order->order, SendOutcome::sent, ""});
       const bool rejects = rejected.contains(std::string(order->batch.product.text()));
       rig.submit(rejects ? rig.venue.reject(order->order, rig.now, "halted") : rig.venue.accept(order->order, rig.now));
-    } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&effect)) {
+    } else if (const auto* cancel = get_if<OrderCancelCommanded>(&effect)) {
       rig.submit(rig.venue.cancel(cancel->order, rig.now));
-    } else if (const auto* request = std::get_if<VenueStateRequested>(&effect)) {
+    } else if (const auto* request = get_if<VenueStateRequested>(&effect)) {
       rig.submit(with_adjustments(rig.venue.state(*request, rig.now), *request));
     }
   }

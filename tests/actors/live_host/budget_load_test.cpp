@@ -37,14 +37,14 @@ class Venue {
   void perform(Node& node, const Event& event) {
     std::lock_guard lock(mutex_);
     if (closed_) return;
-    if (const auto* request = std::get_if<VenueStateRequested>(&event.body)) {
+    if (const auto* request = get_if<VenueStateRequested>(&event.body)) {
       VenueStateReported state;
       state.request = request->request;
       state.complete = true;
       state.account = request->account;
       return node.submit(shard, {state}, "venue");
     }
-    const auto* order = std::get_if<OrderCommanded>(&event.body);
+    const auto* order = get_if<OrderCommanded>(&event.body);
     if (!order) return;
     OrderSendReported sent;
     sent.order = order->order;
@@ -82,7 +82,7 @@ class Venue {
 };
 
 void capture(const Message& input, Time now, std::vector<Message>& captured) {
-  const auto* signal = std::get_if<SendSignal>(&input);
+  const auto* signal = get_if<SendSignal>(&input);
   if (!signal) return;
   captured.push_back(MarkCaptured{signal->product, Price::whole(mark), "test", now, {}});
   MidPriceCaptured mid;
@@ -200,9 +200,9 @@ TEST_CASE("Signals from several threads at once carry no source beyond its budge
   std::size_t fills = 0, crosses = 0;
   for_each_entry(*journal, shard, 1, journal->end(shard), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* rejected = std::get_if<RiskRejected>(&event.body)) ++denied[std::string(rejected->rule.text())];
-      if (const auto* split = std::get_if<FillSplit>(&event.body)) holdings.take(split->batch.product, split->sources), ++fills;
-      if (const auto* cross = std::get_if<InternalNettingSettled>(&event.body))
+      if (const auto* rejected = get_if<RiskRejected>(&event.body)) ++denied[std::string(rejected->rule.text())];
+      if (const auto* split = get_if<FillSplit>(&event.body)) holdings.take(split->batch.product, split->sources), ++fills;
+      if (const auto* cross = get_if<InternalNettingSettled>(&event.body))
         holdings.take(cross->batch.product, cross->sources), ++crosses;
     }
     CAPTURE(entry.offset);

@@ -56,7 +56,7 @@ struct LiveAccount {
     options.live_clock = true;
     options.clock_status = [] { return ClockStatus{shard_verdict}; };
     options.capture = [this](const Message& input, std::vector<Message>& captured) {
-      const auto* due = std::get_if<DeadlineReached>(&input);
+      const auto* due = get_if<DeadlineReached>(&input);
       if (awaits_marks && due && due->target.kind == EntityKind::treasury) captured.emplace_back(ClosingMarksAwaited{due->at});
     };
     node.start_shard(options);
@@ -77,7 +77,7 @@ struct LiveAccount {
     int found = 0;
     for (const EntryPtr& entry : journal->read(name, 1, 10'000))
       for (const Event& event : entry->events)
-        if (const auto* body = std::get_if<M>(&event.body); body && matches(*body)) ++found;
+        if (const auto* body = get_if<M>(&event.body); body && matches(*body)) ++found;
     return found;
   }
   int ended_days() const {

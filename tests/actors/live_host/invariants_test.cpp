@@ -115,7 +115,7 @@ class LiveAccount {
     std::vector<M> events;
     for_each_entry(*journal, account_name, 1, journal->end(account_name), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) events.push_back(*body);
+        if (const auto* body = get_if<M>(&event.body)) events.push_back(*body);
     });
     return events;
   }
@@ -131,7 +131,7 @@ class LiveAccount {
 
  private:
   void respond(Node& node, const Message& effect) {
-    if (const auto* request = std::get_if<VenueStateRequested>(&effect)) {
+    if (const auto* request = get_if<VenueStateRequested>(&effect)) {
       VenueStateReported report;
       report.request = request->request;
       report.account = request->account;
@@ -139,7 +139,7 @@ class LiveAccount {
       if (held_ != Quantity{}) report.positions.push_back({product, held_});
       node.submit(account_name, {report}, "venue");
     }
-    const auto* order = std::get_if<OrderCommanded>(&effect);
+    const auto* order = get_if<OrderCommanded>(&effect);
     if (!order) return;
     held_ += order->side == Side::buy ? order->quantity : -order->quantity;
     ExecutionReported fill;

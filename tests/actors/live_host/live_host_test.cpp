@@ -237,7 +237,7 @@ TEST_CASE("An injected fault restarts one entity, and the restart is on record")
   CHECK(node.submit_for(shard, signal, "test").get().accepted);
   node.settle();
   const EntryPtr last = journal->read(shard, journal->end(shard), 1).at(0);
-  const auto* restarted = std::get_if<EntityRestarted>(&last->events.at(0).body);
+  const auto* restarted = get_if<EntityRestarted>(&last->events.at(0).body);
   REQUIRE(restarted);
   CHECK(restarted->cause == "drill");
   CHECK(restarted->replayed > 0);

@@ -32,7 +32,7 @@ struct Market : Book {
   // Approves the batch and returns the first order that results.
   NetOrderRequested ordered(std::uint64_t batch = 1) {
     for (const Event& event : step({approved(batch)}))
-      if (const auto* order = std::get_if<NetOrderRequested>(&event.body)) return *order;
+      if (const auto* order = get_if<NetOrderRequested>(&event.body)) return *order;
     FAIL("nothing was ordered");
     return {};
   }

@@ -125,7 +125,7 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging", "[hi
       std::vector<Event> events = book.take(step);
       for (const Event& event : events) {
         ++decided[std::string(row_of(event.body).name)];
-        if (const auto* returned = std::get_if<IntentsReturned>(&event.body)) ++decided[std::string(returned->rule.text())];
+        if (const auto* returned = get_if<IntentsReturned>(&event.body)) ++decided[std::string(returned->rule.text())];
       }
       return events;
     });

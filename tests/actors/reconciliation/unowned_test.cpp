@@ -294,7 +294,7 @@ TEST_CASE("A drift is divided only if the shares add up to it and all their subs
   const Money before = books.state().cash;
   std::vector<std::string> steps;  // each share begins where the one before it ended
   for (const Message& emitted : give({share("sub-1", -3), share("sub-2", -2)}))
-    if (const auto* part = std::get_if<DriftDetected>(&emitted))
+    if (const auto* part = get_if<DriftDetected>(&emitted))
       steps.push_back(part->expected.text() + " to " + part->reported.text());
   CHECK(steps == std::vector<std::string>{"0 to -3", "-3 to -5"});
   CHECK(books.state().drifts.empty());

@@ -49,7 +49,7 @@ template <class M>
 std::vector<M> all_of(const std::vector<Message>& messages) {
   std::vector<M> found;
   for (const Message& message : messages)
-    if (const M* one = std::get_if<M>(&message)) found.push_back(*one);
+    if (const M* one = get_if<M>(&message)) found.push_back(*one);
   return found;
 }
 

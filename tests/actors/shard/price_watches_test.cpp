@@ -86,7 +86,7 @@ TEST_CASE("Exactly the entities whose market value leaves its bounds are notifie
         if (world.beyond(watch)) expected.insert(entity);
       const std::vector<Message> input = watches.reached([](const EntityRef&) { return false; });
       for (const Message& message : input)
-        if (const auto* reached = std::get_if<PriceReached>(&message)) {
+        if (const auto* reached = get_if<PriceReached>(&message)) {
           notified.insert(reached->target);
           CHECK(reached->price == world.prices.at(reached->product));
         }

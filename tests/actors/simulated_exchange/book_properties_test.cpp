@@ -117,13 +117,13 @@ struct Offered {
     }
   }
   void see(const Said& said) {
-    if (const auto* book = std::get_if<DepthSnapshot>(&said)) {
+    if (const auto* book = get_if<DepthSnapshot>(&said)) {
       see(Side::sell, book->bids, true);
       see(Side::buy, book->asks, true);
-    } else if (const auto* change = std::get_if<DepthUpdate>(&said)) {
+    } else if (const auto* change = get_if<DepthUpdate>(&said)) {
       see(Side::sell, change->bids, false);
       see(Side::buy, change->asks, false);
-    } else if (const auto* trade = std::get_if<TradeTick>(&said)) {
+    } else if (const auto* trade = get_if<TradeTick>(&said)) {
       traded += trade->size;
     }
   }
@@ -149,7 +149,7 @@ TEST_CASE("Nothing that stands in a recorded book is filled twice, and no trade 
         else now += trade.last_quantity;
       }
       rested += now;
-      const auto* trade = std::get_if<TradeTick>(&step.said);
+      const auto* trade = get_if<TradeTick>(&step.said);
       if (trade && models.halts.empty())  // to all together; and what each had left below a lot of those before
         RC_ASSERT(now <= trade->size + Quantity::from_units(orders * qty("0.01").units()));
     }
@@ -197,7 +197,7 @@ TEST_CASE("In a book no order fills beyond itself or its limit, and positions ar
     std::map<ClientOrderId, OrderCommanded> orders;
     std::map<ExecutionId, ExecutionReported> trades;
     for (const Step& step : any_history()) {
-      if (const auto* command = std::get_if<OrderCommanded>(&step.said)) orders.emplace(command->order, *command);
+      if (const auto* command = get_if<OrderCommanded>(&step.said)) orders.emplace(command->order, *command);
       for (const ExecutionReported& trade : only(run(exchange, step), ExecutionType::trade)) {
         trades.emplace(trade.execution, trade);
         RC_ASSERT(trade.at <= exchange.now);

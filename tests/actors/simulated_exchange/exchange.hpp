@@ -77,7 +77,7 @@ class Exchange {
     history_.emplace_back(std::move(entry), out);
     std::vector<Message> said;
     for (Event& event : out) {
-      if (const auto* set = std::get_if<DeadlineSet>(&event.body)) deadlines_.insert({set->at, set->name});
+      if (const auto* set = get_if<DeadlineSet>(&event.body)) deadlines_.insert({set->at, set->name});
       said.push_back(std::move(event.body));
     }
     return said;
@@ -107,7 +107,7 @@ class Exchange {
   Reports take(const M& message) {
     Reports reports;
     for (const Message& said : take_all(message))
-      if (const auto* report = std::get_if<ExecutionReported>(&said)) reports.push_back(*report);
+      if (const auto* report = get_if<ExecutionReported>(&said)) reports.push_back(*report);
     return reports;
   }
   Reports take(const BarObserved& observed) {

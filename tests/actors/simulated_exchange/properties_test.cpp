@@ -97,7 +97,7 @@ std::vector<std::string> story_of(const Reports& reports, const ClientOrderId& o
   return story;
 }
 
-const OrderCommanded* order_in(const Step& step) { return std::get_if<OrderCommanded>(&step); }
+const OrderCommanded* order_in(const Step& step) { return get_if<OrderCommanded>(&step); }
 
 }  // namespace
 
@@ -146,12 +146,12 @@ TEST_CASE("Of a bar all orders together take at most the participation, in whole
     std::optional<BarObserved> last;
     Int128 taken = 0;
     for (const Step& step : any_history()) {
-      if (const auto* observed = std::get_if<BarObserved>(&step); observed && (!last || observed->closed_at > last->closed_at)) {
+      if (const auto* observed = get_if<BarObserved>(&step); observed && (!last || observed->closed_at > last->closed_at)) {
         last = *observed;
         taken = 0;
       }
       const bool trades_at_open = settings.fills == FillModel::next_open || settings.fills == FillModel::high_low_path;
-      if (const auto* opened = std::get_if<BarOpened>(&step); opened && trades_at_open) {
+      if (const auto* opened = get_if<BarOpened>(&step); opened && trades_at_open) {
         last = BarObserved{btc, {}, {}, {}, {}, opened->volume, opened->opened_at, opened->closed_at};
         taken = 0;
       }
@@ -196,7 +196,7 @@ TEST_CASE("An order's fate does not depend on any other order, where volume boun
     std::vector<Step> alone;
     for (const Step& step : steps) {
       const OrderCommanded* command = order_in(step);
-      const auto* cancelled = std::get_if<OrderCancelCommanded>(&step);
+      const auto* cancelled = get_if<OrderCancelCommanded>(&step);
       if ((command && command->order != chosen) || (cancelled && cancelled->order != chosen)) continue;
       alone.push_back(step);
     }

@@ -24,7 +24,7 @@ VenueConfigured plain() {
 std::vector<ExecutionReported> trades(const std::vector<Message>& emitted) {
   std::vector<ExecutionReported> found;
   for (const Message& message : emitted)
-    if (const auto* report = std::get_if<ExecutionReported>(&message); report && report->type == ExecutionType::trade)
+    if (const auto* report = get_if<ExecutionReported>(&message); report && report->type == ExecutionType::trade)
       found.push_back(*report);
   return found;
 }

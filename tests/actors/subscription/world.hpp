@@ -206,12 +206,12 @@ class World {
   void take_in(const Entry& entry) {
     log.push_back(entry);
     for (const Event& event : entry.events) {
-      if (const auto* created = std::get_if<IntentCreated>(&event.body)) {
+      if (const auto* created = get_if<IntentCreated>(&event.body)) {
         const Quantity wanted = created->close + created->open;
         if (wanted != Quantity{}) orders[created->intent] = {*created, wanted, false};
-      } else if (const auto* cancel = std::get_if<IntentCancelRequested>(&event.body)) {
+      } else if (const auto* cancel = get_if<IntentCancelRequested>(&event.body)) {
         orders.at(cancel->intent).cancelling = true;
-      } else if (const auto* updated = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+      } else if (const auto* updated = get_if<InvestorLedgerUpdated>(&event.body)) {
         moved_in += updated->amount;
       }
     }
@@ -225,7 +225,7 @@ template <class E>
 std::vector<E> all(const std::vector<Message>& messages) {
   std::vector<E> found;
   for (const Message& message : messages)
-    if (const E* event = std::get_if<E>(&message)) found.push_back(*event);
+    if (const E* event = get_if<E>(&message)) found.push_back(*event);
   return found;
 }
 // The one E among what was decided.

@@ -389,7 +389,7 @@ TEST_CASE("Only a paper account funds a deposit from another investor, and only 
   const auto denial = [&](const char* key, InvestorId payer, Money asked) {
     const WithdrawFunds withdrawal{IdempotencyKey(key), payer, asked, true, one_cent, OperatorId("ada"), paper_payee(bob)};
     const auto events = entity.give(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, entity.now});
-    const auto* denied = std::get_if<CommandDenied>(&events.at(0));
+    const auto* denied = get_if<CommandDenied>(&events.at(0));
     return denied ? denied->reason : "";
   };
   CHECK(denial("a", ann, Money::whole(1)).empty());  // under older rules, the payee means nothing

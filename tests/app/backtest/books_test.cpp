@@ -226,9 +226,9 @@ TEST_CASE("A depth recording becomes a book that is known, a gap one that is not
   });
   std::vector<std::string> said;
   while (const auto message = book.next()) {
-    if (const auto* whole = std::get_if<DepthSnapshot>(&*message))
+    if (const auto* whole = get_if<DepthSnapshot>(&*message))
       said.push_back("book " + std::to_string(whole->last_update_id) + " of " + std::to_string(whole->bids.size()));
-    else if (const auto* change = std::get_if<DepthUpdate>(&*message))
+    else if (const auto* change = get_if<DepthUpdate>(&*message))
       said.push_back("update " + std::to_string(change->final_update_id));
     else said.push_back("trade");
   }
@@ -243,15 +243,15 @@ TEST_CASE("A recorded market of Binance: orders trade in its book, and every dec
   std::set<std::int64_t> asked, bid;
   const Recording messages = depth_recording(file, VenueId("binance"), ProductId("BTC-USD"));
   for (auto message = messages(); message; message = messages()) {
-    if (const auto* book = std::get_if<DepthSnapshot>(&*message)) {
+    if (const auto* book = get_if<DepthSnapshot>(&*message)) {
       for (const PriceLevel& level : book->asks) asked.insert(level.price.units());
       for (const PriceLevel& level : book->bids) bid.insert(level.price.units());
     }
-    if (const auto* change = std::get_if<DepthUpdate>(&*message)) {
+    if (const auto* change = get_if<DepthUpdate>(&*message)) {
       for (const PriceLevel& level : change->asks) asked.insert(level.price.units());
       for (const PriceLevel& level : change->bids) bid.insert(level.price.units());
     }
-    const auto* trade = std::get_if<TradeTick>(&*message);
+    const auto* trade = get_if<TradeTick>(&*message);
     if (!trade) continue;
     const auto [it, first] = bars.try_emplace(trade->at.ns / (10 * ns_per_s));
     BarObserved& bar = it->second;

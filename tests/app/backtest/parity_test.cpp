@@ -123,7 +123,7 @@ std::vector<Fill> fills_of(const Journal& journal) {
   std::vector<Fill> fills;
   for_each_entry(journal, Symbol("demo"), 1, journal.end(Symbol("demo")), [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* fill = std::get_if<OrderFilled>(&event.body))
+      if (const auto* fill = get_if<OrderFilled>(&event.body))
         fills.push_back({std::string(fill->order.text()), fill->last_quantity.text(), fill->last_price.text(),
                          fill->at.ns / job::ns_per_minute, fill->at.ns % job::ns_per_minute});
   });

@@ -83,7 +83,7 @@ struct Kept {
     std::vector<M> found;
     for_each_entry(journal, shard, 1, journal.end(shard), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+        if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
     });
     return found;
   }

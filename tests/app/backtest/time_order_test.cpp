@@ -94,7 +94,7 @@ TEST_CASE("A backtest's first entry selects the newest rules") {
   Kept recorded_run(config);
   recorded_run.over(config);
   const EntryPtr first = recorded_run.journal.read(Symbol("demo"), 1, 1).at(0);
-  const auto* started = std::get_if<ShardStarted>(&first->events.at(0).body);
+  const auto* started = get_if<ShardStarted>(&first->events.at(0).body);
   REQUIRE(started);
   CHECK(started->rules == newest_rules);
 }

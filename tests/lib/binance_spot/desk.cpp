@@ -11,13 +11,13 @@ void MemoryDesk::say(std::vector<Message> reports) {
   const std::lock_guard lock(mutex_);
   for (const Message& message : reports) {
     reported_.push_back(message);
-    if (const auto* report = std::get_if<ExecutionReported>(&message)) {
+    if (const auto* report = get_if<ExecutionReported>(&message)) {
       apply_report(*report, {});
-    } else if (const auto* trade = std::get_if<TradeReported>(&message)) {
+    } else if (const auto* trade = get_if<TradeReported>(&message)) {
       if (!seen_executions_.contains(trade->trade.execution) && !trade->fee_asset.empty())
         fees_[trade->fee_asset] += trade->fee_amount;
       apply_report(trade->trade, trade->kept);
-    } else if (const auto* fact = std::get_if<VenueFactReported>(&message)) {
+    } else if (const auto* fact = get_if<VenueFactReported>(&message)) {
       if (!seen_executions_.insert(fact->execution).second) continue;
       cash_ += fact->amount;
       bought_ += fact->quantity;
@@ -155,7 +155,7 @@ std::size_t MemoryDesk::count(const std::function<bool(const Message&)>& predica
 }
 std::size_t MemoryDesk::cancel_refusals() const {
   return count([](const Message& message) {
-    const auto* report = std::get_if<ExecutionReported>(&message);
+    const auto* report = get_if<ExecutionReported>(&message);
     return report && report->type == ExecutionType::cancel_rejected;
   });
 }
@@ -164,19 +164,19 @@ std::vector<OrderChangeReported> MemoryDesk::changes() const {
   const std::lock_guard lock(mutex_);
   std::vector<OrderChangeReported> found;
   for (const Message& message : reported_)
-    if (const auto* change = std::get_if<OrderChangeReported>(&message)) found.push_back(*change);
+    if (const auto* change = get_if<OrderChangeReported>(&message)) found.push_back(*change);
   return found;
 }
 std::optional<VenueStateReported> MemoryDesk::state() const {
   const std::lock_guard lock(mutex_);
   for (auto message = reported_.rbegin(); message != reported_.rend(); ++message)
-    if (const auto* state = std::get_if<VenueStateReported>(&*message)) return *state;
+    if (const auto* state = get_if<VenueStateReported>(&*message)) return *state;
   return std::nullopt;
 }
 std::optional<InstrumentReported> MemoryDesk::instrument() const {
   const std::lock_guard lock(mutex_);
   for (auto message = reported_.rbegin(); message != reported_.rend(); ++message)
-    if (const auto* instrument = std::get_if<InstrumentReported>(&*message)) return *instrument;
+    if (const auto* instrument = get_if<InstrumentReported>(&*message)) return *instrument;
   return std::nullopt;
 }
 

@@ -73,7 +73,7 @@ class BrokerConnectedAccount {
     std::vector<M> found;
     for_each_entry(*journal_, Symbol("demo"), 1, journal_->committed(Symbol("demo")), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+        if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
     });
     return found;
   }

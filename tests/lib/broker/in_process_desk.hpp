@@ -97,7 +97,7 @@ class InProcessDesk {
     std::vector<M> found;
     for_each_entry(*journal, node.shard(), 1, journal->end(node.shard()), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+        if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
     });
     return found;
   }

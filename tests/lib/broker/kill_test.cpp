@@ -133,12 +133,12 @@ JournalOrderTotals journal_order_totals(const Journal& journal) {
   const Symbol account("demo");
   for_each_entry(journal, account, 1, journal.end(account), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* order = std::get_if<OrderCommanded>(&event.body))
+      if (const auto* order = get_if<OrderCommanded>(&event.body))
         totals.commanded[std::string(order->order.text())] = order->quantity;
-      if (const auto* rejected = std::get_if<OrderRejected>(&event.body)) ++totals.ended[std::string(rejected->order.text())];
-      if (const auto* cancelled = std::get_if<OrderCanceled>(&event.body)) ++totals.ended[std::string(cancelled->order.text())];
-      if (const auto* compared = std::get_if<ReconciliationCompleted>(&event.body)) totals.clean = compared->clean;
-      const auto* fill = std::get_if<OrderFilled>(&event.body);
+      if (const auto* rejected = get_if<OrderRejected>(&event.body)) ++totals.ended[std::string(rejected->order.text())];
+      if (const auto* cancelled = get_if<OrderCanceled>(&event.body)) ++totals.ended[std::string(cancelled->order.text())];
+      if (const auto* compared = get_if<ReconciliationCompleted>(&event.body)) totals.clean = compared->clean;
+      const auto* fill = get_if<OrderFilled>(&event.body);
       if (!fill) continue;
       const std::string order(fill->order.text());
       totals.filled[order] += fill->last_quantity;

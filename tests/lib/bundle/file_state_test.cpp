@@ -73,7 +73,7 @@ class FilesOfNode {
     entry.producer = profile_producer;
     for (const Message& command : profile_commands(read_profile_text(next.profile(), profile_name), point_)) {
       entry.events.push_back({{}, 0, command});
-      if (const auto* set = std::get_if<SetFeeTerms>(&command))
+      if (const auto* set = get_if<SetFeeTerms>(&command))
         for (const FeeTerms& terms : set->terms) fees.at(terms.investor.empty() ? 0 : 1) = terms.rate;
     }
     point_.fold(entry);

@@ -17,7 +17,7 @@ std::vector<ClockReported> clock_reports(const FleetNode& node) {
     for (const json::value& text : entries) {
       const Entry entry = read_entry(*from_hex(std::string_view(text.as_string())));
       for (const Event& event : entry.events)
-        if (const auto* clock = std::get_if<ClockReported>(&event.body)) found.push_back(*clock);
+        if (const auto* clock = get_if<ClockReported>(&event.body)) found.push_back(*clock);
       from = entry.offset + 1;
     }
   }

@@ -171,7 +171,7 @@ class Fleet {
         const auto bytes = from_hex(std::string_view(text.as_string()));
         const Entry entry = read_entry(*bytes);
         for (const Event& event : entry.events)
-          if (const auto* deposit = std::get_if<DepositFunds>(&event.body)) keys.emplace_back(deposit->key.text());
+          if (const auto* deposit = get_if<DepositFunds>(&event.body)) keys.emplace_back(deposit->key.text());
         from = entry.offset + 1;
       }
     }

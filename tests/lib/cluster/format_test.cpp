@@ -53,7 +53,7 @@ void deposit_and_catch_up(const FleetNode& node, const std::string& key) {
 std::vector<int> rules_started(const FleetNode& node) {
   std::vector<int> rules;
   for (const Message& message : committed_messages(node))
-    if (const auto* started = std::get_if<ShardStarted>(&message)) rules.push_back(started->rules);
+    if (const auto* started = get_if<ShardStarted>(&message)) rules.push_back(started->rules);
   return rules;
 }
 

@@ -61,7 +61,7 @@ struct FollowedWorld {
     std::vector<BarObserved> found;
     for_each_entry(of, Symbol("venue/paper"), 1, of.committed(Symbol("venue/paper")), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) found.push_back(*bar);
+        if (const auto* bar = get_if<BarObserved>(&event.body)) found.push_back(*bar);
     });
     return found;
   }
@@ -69,7 +69,7 @@ struct FollowedWorld {
     std::vector<StrategyIntent> found;
     for_each_entry(of, Symbol("demo"), 1, of.committed(Symbol("demo")), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* intent = std::get_if<StrategyIntent>(&event.body)) found.push_back(*intent);
+        if (const auto* intent = get_if<StrategyIntent>(&event.body)) found.push_back(*intent);
     });
     return found;
   }
@@ -231,7 +231,7 @@ TEST_CASE("The simulated venue of a node that follows a tape receives each bar's
   world.wait_for(1);
   std::string seen;
   for_each_entry(*world.journal, world.node->venue(), 1, world.journal->end(world.node->venue()), [&](const Entry& entry) {
-    if (const auto* quotes = std::get_if<BarQuoted>(&entry.events.front().body))
+    if (const auto* quotes = get_if<BarQuoted>(&entry.events.front().body))
       seen += std::string(quotes->product.text()) + ' ' + quotes->bid.open.text() + ' ' + quotes->ask.close.text();
   });
   CHECK(seen == "BTC-USD 101 112");

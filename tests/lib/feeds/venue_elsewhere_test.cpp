@@ -52,7 +52,7 @@ struct Laptops {
     const Symbol shard = venue.node.shard();
     for_each_entry(*venue.journal, shard, 1, venue.journal->committed(shard), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body))
+        if (const auto* bar = get_if<BarObserved>(&event.body))
           if (const auto place = tape_place_of(entry.producer)) found.emplace_back(bar->closed_at, place->tape);
     });
     return found;
@@ -61,7 +61,7 @@ struct Laptops {
     std::vector<StrategyIntent> found;
     for_each_entry(*journal, Symbol("demo"), 1, journal->committed(Symbol("demo")), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* intent = std::get_if<StrategyIntent>(&event.body)) found.push_back(*intent);
+        if (const auto* intent = get_if<StrategyIntent>(&event.body)) found.push_back(*intent);
     });
     return found;
   }

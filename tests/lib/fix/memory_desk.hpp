@@ -159,7 +159,7 @@ class MemoryDesk final : public BrokerDesk {
     const std::lock_guard lock(mutex_);
     std::vector<M> found;
     for (const Message& one : reported_)
-      if (const M* message = std::get_if<M>(&one)) found.push_back(*message);
+      if (const M* message = get_if<M>(&one)) found.push_back(*message);
     return found;
   }
   int reports(ExecutionType type, const char* id) const {
@@ -173,10 +173,10 @@ class MemoryDesk final : public BrokerDesk {
  private:
   void apply_message(const Message& message) {
     reported_.push_back(message);
-    if (const auto* report = std::get_if<ExecutionReported>(&message)) apply_report(*report);
-    if (const auto* trade = std::get_if<TradeReported>(&message)) apply_report(trade->trade);
-    if (const auto* fact = std::get_if<VenueFactReported>(&message)) external_positions_[fact->product] += fact->quantity;
-    if (const auto* revision = std::get_if<TradeRevisionReported>(&message)) revise(*revision);
+    if (const auto* report = get_if<ExecutionReported>(&message)) apply_report(*report);
+    if (const auto* trade = get_if<TradeReported>(&message)) apply_report(trade->trade);
+    if (const auto* fact = get_if<VenueFactReported>(&message)) external_positions_[fact->product] += fact->quantity;
+    if (const auto* revision = get_if<TradeRevisionReported>(&message)) revise(*revision);
   }
   void apply_report(const ExecutionReported& report) {
     const auto found = orders_.find(report.order);

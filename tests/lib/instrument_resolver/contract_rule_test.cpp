@@ -30,7 +30,7 @@ FutureRule roll(std::string_view text) {
 }
 
 std::string name_of(const Answer& answer) {
-  if (const auto* found = std::get_if<InstrumentResolved>(&answer)) return found->instrument;
+  if (const auto* found = get_if<InstrumentResolved>(&answer)) return found->instrument;
   return std::string(std::get<InstrumentRejected>(answer).rule_id.text());
 }
 

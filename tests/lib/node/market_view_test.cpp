@@ -80,8 +80,8 @@ TEST_CASE("A command gets prices exactly if it declares that it needs them, and 
     Message input;
     input.reset(alternative);
     if (std::holds_alternative<DeadlineReached>(input)) continue;  // its target decides
-    if (auto* signal = std::get_if<SendSignal>(&input)) signal->product = ProductId("SPY");
-    if (auto* change = std::get_if<ChangeSubscription>(&input)) change->loss_limit = Money::whole(1);
+    if (auto* signal = get_if<SendSignal>(&input)) signal->product = ProductId("SPY");
+    if (auto* change = get_if<ChangeSubscription>(&input)) change->loss_limit = Money::whole(1);
     const CommandNeeds needs = needed_prices(input).needs;
     CHECK(captured(view, input).empty() == (needs.prices == PriceScope::none));
     if (needs.prices == PriceScope::none)

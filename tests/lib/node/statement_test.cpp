@@ -249,7 +249,7 @@ TEST_CASE("A journal in which one decision was changed is found out at that entr
   for_each_entry(journal, told().account(), 1, journal.end(told().account()), [&](const Entry& entry) {
     Entry copy = entry;
     for (Event& event : copy.events)
-      if (auto* split = std::get_if<FillSplit>(&event.body); split && touched == 0) {
+      if (auto* split = get_if<FillSplit>(&event.body); split && touched == 0) {
         split->rows.front().cash += Money::from_units(1);
         touched = entry.offset;
       }

@@ -11,7 +11,7 @@ std::vector<M> story_events(const AccountStory& story) {
   std::vector<M> found;
   for_each_entry(story.journal(), story.account(), 1, story.journal().end(story.account()), [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+      if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
   });
   return found;
 }

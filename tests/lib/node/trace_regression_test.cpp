@@ -22,7 +22,7 @@ IntentTrace trace_of_order_ended_by(const char* rule) {
     if (ended) return;
     Entry copy = entry;
     for (const Event& event : entry.events)
-      if (const auto* order = std::get_if<OrderCommanded>(&event.body)) {
+      if (const auto* order = get_if<OrderCommanded>(&event.body)) {
         ended = OrderRejected{order->order, order->batch, order->quantity, RuleId(rule), "test"};
         copy.events.push_back({event.stream, event.stream_sequence + 1, *ended});
       }

@@ -145,7 +145,7 @@ std::vector<std::uint64_t> paper_returns(const ReportedAccount& account) {
     };
     if (entry->offset == 1) paper.take_venue(entry_of(VenueConfigured{VenueId("paper"), 1, FillModel::same_close}), rows);
     paper.take_account(*entry, rows);
-    const auto* mark = std::get_if<MarkCaptured>(&entry->events.front().body);
+    const auto* mark = get_if<MarkCaptured>(&entry->events.front().body);
     if (!mark || entry->events.size() > 1) continue;
     const Price price = mark->price;
     const BarObserved bar{account.product,      price,   price, price, price, Quantity::whole(1'000'000),

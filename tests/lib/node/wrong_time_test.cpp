@@ -18,7 +18,7 @@ std::vector<M> all_of(const Journal& journal, Symbol shard) {
   std::vector<M> found;
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+      if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
   });
   return found;
 }
@@ -130,7 +130,7 @@ TEST_CASE("An account whose journal has a bar from 2099 continues trading at its
   const BarTape::Piece piece = taped_piece(*journal, story.venue(), 1, journal->committed(story.venue()));
   for (const EntryPtr& entry : piece.entries)
     for (const Event& event : entry->events)
-      if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
+      if (const auto* bar = get_if<BarObserved>(&event.body)) {
         ++taped;
         CHECK(bar->closed_at < year_2099);
       }

@@ -111,7 +111,7 @@ TEST_CASE("An upgrade leaves past paper results unchanged, and paper accounts ke
       for_each_entry(*story.journal, shard, 1, story.journal->end(shard), [&](const Entry& recorded) {
         auto entry = std::make_shared<Entry>(recorded);
         for (Event& event : entry->events)
-          if (auto* started = std::get_if<ShardStarted>(&event.body); started && shard == account) started->rules = 5;
+          if (auto* started = get_if<ShardStarted>(&event.body); started && shard == account) started->rules = 5;
         if (shard == account && entry->offset == upgraded_at) {
           upgrade_time = entry->at;
           if (upgrade) entry->events.push_back({{}, 0, ShardStarted{"node", "test", entry->at, 0, newest_rules}});

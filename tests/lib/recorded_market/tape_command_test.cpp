@@ -118,8 +118,8 @@ TEST_CASE("The recorded book is the same from its file and from a tape of it") {
       else from_file.take(direct.snapshot());
       while (tape.next()) {
         const Message message = message_of(tape.record());
-        if (const auto* update = std::get_if<DepthUpdate>(&message)) from_tape.take(*update);
-        else if (const auto* snapshot = std::get_if<DepthSnapshot>(&message)) from_tape.take(*snapshot);
+        if (const auto* update = get_if<DepthUpdate>(&message)) from_tape.take(*update);
+        else if (const auto* snapshot = get_if<DepthSnapshot>(&message)) from_tape.take(*snapshot);
         else continue;
         break;
       }
@@ -156,8 +156,8 @@ TEST_CASE("Recorded options become ticks and chains on a tape, with their greeks
     CHECK(last <= reader.record().at);
     last = reader.record().at;
     const Message message = message_of(reader.record());
-    if (const auto* tick = std::get_if<OptionTick>(&message)) one_sided += tick->quoted && !tick->bid;
-    if (const auto* chain = std::get_if<OptionChainSnapshot>(&message)) {
+    if (const auto* tick = get_if<OptionTick>(&message)) one_sided += tick->quoted && !tick->bid;
+    if (const auto* chain = get_if<OptionChainSnapshot>(&message)) {
       rows += chain->rows.size();
       CHECK(chain->underlying_price);
       for (const OptionRow& row : chain->rows) {

@@ -115,7 +115,7 @@ TEST_CASE("Cached signals and statistics equal those of the whole journal") {
     for_each_entry(account.journal, account.shard, 1, account.journal.end(account.shard), [&](const Entry& entry) {
       events += entry.events.size();
       for (const Event& event : entry.events)
-        if (const auto* signal = std::get_if<SignalReceived>(&event.body)) all.push_back({entry.offset, *signal});
+        if (const auto* signal = get_if<SignalReceived>(&event.body)) all.push_back({entry.offset, *signal});
     });
     for (const std::size_t last : {3U, 0U, 1U, 100U, 1'000'000U}) {
       CAPTURE(entries, last);

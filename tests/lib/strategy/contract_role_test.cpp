@@ -122,7 +122,7 @@ struct Account {
       ProductDefined product;
       product.product = define->contract;
       record(product);
-    } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
+    } else if (const auto* move = get_if<ChangeSubscription>(&next)) {
       deliver(*move);
       record(*move);
     } else if (const auto* send = std::get_if<SayDirection>(&next)) {

@@ -233,7 +233,7 @@ TEST_CASE("Versions and the switch come back from the journal in their places") 
       rest = rest.subspan(until);
     };
     for (const auto& turn : turns) {
-      if (const auto* version = std::get_if<StrategyVersionAdopted>(&turn)) {
+      if (const auto* version = get_if<StrategyVersionAdopted>(&turn)) {
         take_until(version->after.ns);
         again.adopt(*version, std::span(feed).first(feed.size() - rest.size()));
       } else {

@@ -101,7 +101,7 @@ class World {
   void each(See see) const {
     for_each_entry(*journal_, account, 1, journal_->end(account), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* body = std::get_if<M>(&event.body)) see(*body);
+        if (const auto* body = get_if<M>(&event.body)) see(*body);
     });
   }
 

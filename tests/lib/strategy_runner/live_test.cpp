@@ -177,7 +177,7 @@ struct LiveAccount {
     std::vector<Fact> found;
     for_each_entry(*journal, account, 1, journal->end(account), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* fact = std::get_if<Fact>(&event.body)) found.push_back(*fact);
+        if (const auto* fact = get_if<Fact>(&event.body)) found.push_back(*fact);
     });
     return found;
   }
@@ -290,7 +290,7 @@ TEST_CASE("An outage that the broker's history no longer covers raises an alert 
 TEST_CASE("A reversal exits while the account refuses its entry") {
   LiveAccount live("rules: {main: {long: close > 100, short: close < 95}}");
   live.refuses = [](const Message& message) {
-    const auto* signal = std::get_if<SendSignal>(&message);
+    const auto* signal = get_if<SendSignal>(&message);
     return signal && signal->direction.value < 0;
   };
   live.start();
@@ -329,7 +329,7 @@ TEST_CASE("The journal alone keeps a position's entry, highest close and age") {
   if (positions_only) {
     const auto full = std::exchange(live.journal, std::make_shared<MemoryJournal>());
     for_each_entry(*full, account, 1, full->end(account), [&](Entry entry) {
-      if (auto* checkpoint = std::get_if<StrategyCheckpointed>(&entry.events.front().body)) checkpoint->state.clear();
+      if (auto* checkpoint = get_if<StrategyCheckpointed>(&entry.events.front().body)) checkpoint->state.clear();
       live.journal->append(account, entry);
     });
   }
@@ -569,7 +569,7 @@ TEST_CASE("An exception restarts only its own strategy, which then sends its sig
   LiveAccount live(levels);
   live.add_second(long_only, first_product);
   live.refuses = [&](const Message& message) {
-    const auto* signal = std::get_if<SendSignal>(&message);
+    const auto* signal = get_if<SendSignal>(&message);
     if (fails && signal && signal->source.text() == "t") throw std::runtime_error("on purpose");
     return false;
   };

@@ -109,7 +109,7 @@ struct World {
     std::vector<Fact> found;
     for_each_entry(*log, account, 1, log->end(account), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* fact = std::get_if<Fact>(&event.body)) found.push_back(*fact);
+        if (const auto* fact = get_if<Fact>(&event.body)) found.push_back(*fact);
     });
     return found;
   }
@@ -176,8 +176,8 @@ TEST_CASE("Advice is recorded when it changes, in the same entry as the resultin
   for_each_entry(*world.log, account, 1, world.log->end(account), [&](const Entry& entry) {
     const StrategyIntent* intent = nullptr;
     for (const Event& event : entry.events) {
-      if (const auto* emitted = std::get_if<StrategyIntent>(&event.body)) intent = emitted;
-      const auto* given = std::get_if<AdviceGiven>(&event.body);
+      if (const auto* emitted = get_if<StrategyIntent>(&event.body)) intent = emitted;
+      const auto* given = get_if<AdviceGiven>(&event.body);
       if (!given) continue;
       CHECK(given->confidence != last);
       CHECK(given->hash == hash);

@@ -89,7 +89,7 @@ struct Log {
     std::vector<Fact> found;
     for_each_entry(*journal, account, 1, journal->end(account), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* fact = std::get_if<Fact>(&event.body)) found.push_back(*fact);
+        if (const auto* fact = get_if<Fact>(&event.body)) found.push_back(*fact);
     });
     return found;
   }

@@ -63,7 +63,7 @@ class World {
     std::vector<Fact> found;
     for_each_entry(*journal, shard, 1, journal->end(shard), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* fact = std::get_if<Fact>(&event.body)) found.push_back(*fact);
+        if (const auto* fact = get_if<Fact>(&event.body)) found.push_back(*fact);
     });
     return found;
   }

@@ -111,7 +111,7 @@ TEST_CASE(
     fill.account = sent.account;
     while (auto said = venue.hear()) {
       const auto& send = std::get<protocol::Send>(*said);
-      if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
+      if (const auto* question = get_if<VenueStateRequested>(&send.message))
         venue.answer(*question, send.number, {fill}, {{sent.batch.product, sent.quantity}});
       orders_after += std::holds_alternative<OrderCommanded>(send.message);
     }

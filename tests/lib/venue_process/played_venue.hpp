@@ -24,7 +24,7 @@ std::vector<M> all_of(const Journal& journal, Symbol shard) {
   std::vector<M> found;
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) {
     for (const Event& event : entry.events)
-      if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+      if (const auto* body = get_if<M>(&event.body)) found.push_back(*body);
   });
   return found;
 }
@@ -120,8 +120,7 @@ class PlayedVenue {
         number_ = send.number;
         return *expected;
       }
-      if (const auto* state_request = std::get_if<VenueStateRequested>(&send.message))
-        answer(*state_request, send.number, {}, {});
+      if (const auto* state_request = get_if<VenueStateRequested>(&send.message)) answer(*state_request, send.number, {}, {});
     }
   }
   // Responds to a state query, and acknowledges the request with this number.

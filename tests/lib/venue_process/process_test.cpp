@@ -96,7 +96,7 @@ TEST_CASE("An account goes on with its venue when that comes back after a kill")
     std::size_t count = 0;
     for_each_entry(*journal, Symbol("demo"), 1, journal->committed(Symbol("demo")), [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* done = std::get_if<ReconciliationCompleted>(&event.body)) count += done->clean;
+        if (const auto* done = get_if<ReconciliationCompleted>(&event.body)) count += done->clean;
     });
     return count;
   };

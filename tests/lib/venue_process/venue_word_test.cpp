@@ -31,9 +31,9 @@ TEST_CASE("If the venue busts a trade that was assigned as a drift, a new drift 
     try {
       while (const auto received = venue.hear()) {
         const auto& send = std::get<protocol::Send>(*received);
-        if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
+        if (const auto* question = get_if<VenueStateRequested>(&send.message))
           venue.answer(*question, send.number, {}, {{ProductId("SPY"), Quantity::whole(held)}});
-        const auto* order = std::get_if<OrderCommanded>(&send.message);
+        const auto* order = get_if<OrderCommanded>(&send.message);
         if (!order) continue;
         venue.send_to_node(protocol::Taken{send.number, true, ""});
         trade(order->order, static_cast<std::int64_t>(order->quantity.units() / Quantity::whole(1).units()) + 7);
@@ -92,9 +92,8 @@ TEST_CASE("While the venue is unreachable, an investor with a position cannot wi
       while (const auto received = venue.hear()) {
         const auto& send = std::get<protocol::Send>(*received);
         if (leave.exchange(false)) return venue.cut();
-        if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
-          venue.answer(*question, send.number, {}, held);
-        const auto* order = std::get_if<OrderCommanded>(&send.message);
+        if (const auto* question = get_if<VenueStateRequested>(&send.message)) venue.answer(*question, send.number, {}, held);
+        const auto* order = get_if<OrderCommanded>(&send.message);
         if (!order) continue;
         venue.send_to_node(protocol::Taken{send.number, true, ""});
         ExecutionReported fill;
@@ -159,7 +158,7 @@ TEST_CASE("Drills and fault injection are refused unless the venue reports that 
         for (bool first = true; auto received = venue.hear();) {
           if (std::exchange(first, false)) queried.set_value();
           const auto* send = std::get_if<protocol::Send>(&*received);
-          if (const auto* question = send ? std::get_if<VenueStateRequested>(&send->message) : nullptr)
+          if (const auto* question = send ? get_if<VenueStateRequested>(&send->message) : nullptr)
             venue.answer(*question, send->number, {}, {});
         }
       } catch (const SocketError&) {  // the account disconnected during the response
@@ -206,7 +205,7 @@ TEST_CASE("A trade with an invalid price is not booked, and is recovered from th
     fill.last_price = Price::parse("475.40");
     while (auto received = venue.hear())
       if (const auto* send = std::get_if<protocol::Send>(&*received))
-        if (const auto* question = std::get_if<VenueStateRequested>(&send->message))
+        if (const auto* question = get_if<VenueStateRequested>(&send->message))
           venue.answer(*question, send->number, {fill}, {{sent.batch.product, sent.quantity}});
   });
   OneOrder account(venue.address());
@@ -238,7 +237,7 @@ TEST_CASE("A venue that sends unreadable messages is recorded once, retried rare
         answer_with(protocol::Welcome{1, "venue/paper", 0, true});
       }
       const auto* send = std::get_if<protocol::Send>(&received);
-      const auto* question = send ? std::get_if<VenueStateRequested>(&send->message) : nullptr;
+      const auto* question = send ? get_if<VenueStateRequested>(&send->message) : nullptr;
       if (!question) continue;
       VenueStateReported state;
       state.request = question->request;

@@ -95,14 +95,14 @@ class RunningFeed {
     std::lock_guard held(mutex_);
     std::size_t found = 0;
     for (const Message& message : messages_)
-      if (const auto* report = std::get_if<FeedReported>(&message)) found += report->event == event;
+      if (const auto* report = get_if<FeedReported>(&message)) found += report->event == event;
     return found;
   }
   std::string last_reason() {
     std::lock_guard held(mutex_);
     std::string reason;
     for (const Message& message : messages_)
-      if (const auto* report = std::get_if<FeedReported>(&message); report && report->event == FeedEvent::disconnected)
+      if (const auto* report = get_if<FeedReported>(&message); report && report->event == FeedEvent::disconnected)
         reason = report->detail;
     return reason;
   }

@@ -46,7 +46,7 @@ struct Desk {
   std::vector<FeedReported> reports(FeedEvent event) const {
     std::vector<FeedReported> found;
     for (const Message& message : out.messages)
-      if (const auto* report = std::get_if<FeedReported>(&message); report && report->event == event) found.push_back(*report);
+      if (const auto* report = get_if<FeedReported>(&message); report && report->event == event) found.push_back(*report);
     return found;
   }
   void synchronize() {
@@ -369,7 +369,7 @@ TEST_CASE("Trades that fell into a gap are fetched, and stand before those that 
   desk.feed.missing(asked->request, "[" + rows + "]", desk.now, desk.out);
   std::vector<std::uint64_t> published;
   for (const Message& message : desk.out.messages)
-    if (const auto* trade = std::get_if<TradeTick>(&message)) published.push_back(trade->id);
+    if (const auto* trade = get_if<TradeTick>(&message)) published.push_back(trade->id);
   CHECK(published == std::vector<std::uint64_t>{5, 6, 7, 8, 9});
   CHECK(desk.reports(FeedEvent::gap).empty());
   CHECK(desk.feed.counters().fetched_trades == 2);
@@ -400,7 +400,7 @@ TEST_CASE("Bars that fell into a gap are fetched, and stand before those that ca
                     desk.now, desk.out);
   std::vector<std::int64_t> minutes;
   for (const Message& message : desk.out.messages)
-    if (const auto* one = std::get_if<MarketBar>(&message); one && one->final)
+    if (const auto* one = get_if<MarketBar>(&message); one && one->final)
       minutes.push_back((one->opened_at.ns / ns_per_ms - 1'760'000'040'000) / 60'000);
   CHECK(minutes == std::vector<std::int64_t>{0, 1, 2, 3});
   CHECK(desk.feed.counters().fetched_bars == 2);
@@ -427,7 +427,7 @@ TEST_CASE("A resumed feed fetches the missed bars in pages, and reports those th
   }
   std::vector<Time> opens;
   for (const Message& message : desk.out.messages)
-    if (const auto* bar = std::get_if<MarketBar>(&message)) opens.push_back(bar->opened_at);
+    if (const auto* bar = get_if<MarketBar>(&message)) opens.push_back(bar->opened_at);
   CHECK(std::ssize(opens) == available + 1);
   CHECK(std::ranges::is_sorted(opens));
   std::int64_t missing = 0;
@@ -534,9 +534,9 @@ TEST_CASE("What was published makes the same book again, whatever happened") {
     }
     market::DepthFeed again;
     for (const Message& message : desk.out.messages) {
-      if (const auto* update = std::get_if<DepthUpdate>(&message)) again.take(*update);
-      if (const auto* snapshot = std::get_if<DepthSnapshot>(&message)) again.take(*snapshot);
-      const auto* report = std::get_if<FeedReported>(&message);
+      if (const auto* update = get_if<DepthUpdate>(&message)) again.take(*update);
+      if (const auto* snapshot = get_if<DepthSnapshot>(&message)) again.take(*snapshot);
+      const auto* report = get_if<FeedReported>(&message);
       if (report && report->event == FeedEvent::disconnected) again.restart();
     }
     const market::DepthFeed& first = desk.feed.book(0);

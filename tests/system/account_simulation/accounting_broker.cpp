@@ -91,14 +91,14 @@ ExecutionReported AccountingBroker::report_on(const Order& order, ExecutionType 
 }
 
 void AccountingBroker::on_account_event(const Message& event) {
-  if (const auto* command = std::get_if<OrderCommanded>(&event)) {
+  if (const auto* command = get_if<OrderCommanded>(&event)) {
     const auto [placed, is_new] = orders_.try_emplace(command->order, Order{*command});
     if (!is_new) violate("no order is sent twice", command->order);
     reports_.emplace_back(report_on(placed->second, ExecutionType::accepted));
   }
-  if (const auto* command = std::get_if<OrderCancelCommanded>(&event)) cancel(orders_.at(command->order));
-  if (const auto* request = std::get_if<VenueStateRequested>(&event)) queries_.push_back(*request);
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) book({}, {}, transfer->amount);
+  if (const auto* command = get_if<OrderCancelCommanded>(&event)) cancel(orders_.at(command->order));
+  if (const auto* request = get_if<VenueStateRequested>(&event)) queries_.push_back(*request);
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) book({}, {}, transfer->amount);
 }
 
 void AccountingBroker::cancel(Order& order) {

@@ -112,30 +112,30 @@ Borrowed AccountingOracle::borrowed_max(InvestorId investor, PriceBounds prices)
 // ---- events
 
 void AccountingOracle::on_event(const Message& event, Time at) {
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event))
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event))
     investors_.try_emplace(transfer->investor, Holding{transfer->investor}).first->second.cash += transfer->amount;
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) {
     investors_.try_emplace(updated->investor, Holding{updated->investor});
     subscriptions_.try_emplace(updated->subscription, Holding{updated->investor, updated->product, updated->source});
   }
-  if (const auto* in = std::get_if<CapitalAllotted>(&event)) move_capital(in->investor, in->subscription, in->amount);
-  if (const auto* out = std::get_if<CapitalReleased>(&event)) move_capital(out->investor, out->subscription, -out->amount);
-  if (const auto* adjusted = std::get_if<BufferAdjusted>(&event))
+  if (const auto* in = get_if<CapitalAllotted>(&event)) move_capital(in->investor, in->subscription, in->amount);
+  if (const auto* out = get_if<CapitalReleased>(&event)) move_capital(out->investor, out->subscription, -out->amount);
+  if (const auto* adjusted = get_if<BufferAdjusted>(&event))
     for (const BufferShare& share : adjusted->shares) move_capital(adjusted->investor, share.subscription, share.amount);
-  if (const auto* split = std::get_if<FillSplit>(&event)) on_fill(*split);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
+  if (const auto* split = get_if<FillSplit>(&event)) on_fill(*split);
+  if (const auto* cross = get_if<InternalNettingSettled>(&event))
     for (const SplitRow& row : cross->rows) on_trade(row, cross->batch.product, cross->mid, at);
-  if (const auto* command = std::get_if<CorrectFill>(&event)) corrected_price_ = command->price.value_or(Price{});
-  if (const auto* corrected = std::get_if<FillCorrected>(&event))
+  if (const auto* command = get_if<CorrectFill>(&event)) corrected_price_ = command->price.value_or(Price{});
+  if (const auto* corrected = get_if<FillCorrected>(&event))
     for (const CorrectedRow& row : corrected->rows) {
       const Price change = corrected_price_ - broker_.trade(corrected->execution)->last_price;
       book_change(row.intent.subscription, corrected->product, {}, -traded_value(corrected->product, change, row.quantity), at);
     }
-  if (const auto* recorded = std::get_if<FactRecorded>(&event))
+  if (const auto* recorded = get_if<FactRecorded>(&event))
     fact_keys_by_number_.try_emplace(recorded->number, recorded->fact->product, recorded->fact->effective_at);
-  if (const auto* attributed = std::get_if<CashAttributed>(&event)) on_cash(*attributed);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) on_conversion(*converted, at);
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) on_settlement(*settled);
+  if (const auto* attributed = get_if<CashAttributed>(&event)) on_cash(*attributed);
+  if (const auto* converted = get_if<PositionsConverted>(&event)) on_conversion(*converted, at);
+  if (const auto* settled = get_if<PositionsSettled>(&event)) on_settlement(*settled);
 }
 
 void AccountingOracle::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {

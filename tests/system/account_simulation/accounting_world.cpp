@@ -304,47 +304,46 @@ bool AccountingWorld::check_new_entries() {
 }
 
 void AccountingWorld::check_event(const Message& event) {
-  if (const auto* stopped = std::get_if<EntityStopped>(&event))
+  if (const auto* stopped = get_if<EntityStopped>(&event))
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
-  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind != DriftKind::target_residual)
+  if (const auto* drift = get_if<DriftDetected>(&event); drift && drift->kind != DriftKind::target_residual)
     violate("the books equal the broker's balances", drift->product, drift->difference, drift->amount, drift->currency,
             drift->cause);
-  if (const auto* intent = std::get_if<IntentCreated>(&event)) check_entry(*intent);
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) check_transfer(*transfer);
-  if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_[written->investor] += written->amount;
-  if (const auto* deposit = std::get_if<InvestorLedgerUpdated>(&event);
+  if (const auto* intent = get_if<IntentCreated>(&event)) check_entry(*intent);
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) check_transfer(*transfer);
+  if (const auto* written = get_if<ShortfallWrittenOff>(&event)) written_off_[written->investor] += written->amount;
+  if (const auto* deposit = get_if<InvestorLedgerUpdated>(&event);
       deposit && deposit->reason == LedgerReason::deposit && deposit->amount > Money{})
     written_off_.erase(deposit->investor);
-  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
+  if (const auto* cleared = get_if<PayoutCleared>(&event)) hold_causes().check(cleared->investor, cleared->held_back);
   // A fact may trigger an investor's own loss limit, whose exit is ordered like a withdrawal's.
-  if (const auto* order = std::get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++order_count_;
-  if (const auto* attributed = std::get_if<CashAttributed>(&event); attributed && accrues()) on_accrual(*attributed);
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && splitting_ && alert->rule.text() == "STOP_LOSS_CROSSED")
+  if (const auto* order = get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++order_count_;
+  if (const auto* attributed = get_if<CashAttributed>(&event); attributed && accrues()) on_accrual(*attributed);
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && splitting_ && alert->rule.text() == "STOP_LOSS_CROSSED")
     violate("a split crosses no stop", alert->subject);
-  if (const auto* reached = std::get_if<LossLimitReached>(&event); reached && !prices_outdated_) {
+  if (const auto* reached = get_if<LossLimitReached>(&event); reached && !prices_outdated_) {
     const Money equity = oracle_.equity(oracle_.subscriptions().at(reached->subscription));
     if (equity >= loss_limits_.at(reached->subscription))
       violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
   }
-  if (const auto* add = std::get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
+  if (const auto* add = get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
   track_dust(event);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && !converted->into.empty())
-    prices_outdated_ = true;
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* converted = get_if<PositionsConverted>(&event); converted && !converted->into.empty()) prices_outdated_ = true;
+  if (const auto* assessed = get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) {
     leverage_[updated->subscription] = updated->terms.leverage_max;
     if (updated->group && updated->source != delivery_source()) members_[updated->subscription] = *updated->group;
   }
-  if (const auto* group = std::get_if<GroupUpdated>(&event)) {
+  if (const auto* group = get_if<GroupUpdated>(&event)) {
     groups_[group->group] = *group;
     peak_slot_limits_[group->group] = std::max(peak_slot_limits_[group->group], group->slots);
   }
-  if (const auto* resume = std::get_if<RearmRequested>(&event)) last_resume_request_ = resume->request;
-  if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) policy_ = applied->policy;
-  if (const auto* updated = std::get_if<TransferUpdated>(&event)) transfers_[updated->transfer.number] = updated->transfer;
-  if (const auto* step = std::get_if<AdvanceTransfer>(&event); step && step->action == TransferAction::approve)
+  if (const auto* resume = get_if<RearmRequested>(&event)) last_resume_request_ = resume->request;
+  if (const auto* applied = get_if<TransferPolicyApplied>(&event)) policy_ = applied->policy;
+  if (const auto* updated = get_if<TransferUpdated>(&event)) transfers_[updated->transfer.number] = updated->transfer;
+  if (const auto* step = get_if<AdvanceTransfer>(&event); step && step->action == TransferAction::approve)
     approvers_[step->transfer].insert(step->by);
-  const auto* request = std::get_if<WithdrawFunds>(&event);
+  const auto* request = get_if<WithdrawFunds>(&event);
   if (request && policy_.enabled && policy_.approval_above && request->amount > *policy_.approval_above &&
       request->key == IdempotencyKey("k" + std::to_string(key_count_)))
     needs_approval_.try_emplace(request->key, request->by);
@@ -400,13 +399,13 @@ void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
 
 // Dust that becomes a lot was not entered. If other holders' fractions have completed the lot, its sale must follow at once.
 void AccountingWorld::track_dust(const Message& event) {
-  if (const auto* converted = std::get_if<PositionsConverted>(&event))
+  if (const auto* converted = get_if<PositionsConverted>(&event))
     for (const ConvertedRow& row : converted->rows) {
       if (abs(row.before) >= accounting_universe().definition(converted->product).lot) continue;
       if (converted->kind == FactKind::split) grown_dust_.insert(row.subscription);
       if (converted->kind == FactKind::cash_in_lieu) pooled_dust_.insert(row.subscription);
     }
-  if (const auto* intent = std::get_if<IntentCreated>(&event)) {
+  if (const auto* intent = get_if<IntentCreated>(&event)) {
     const SubscriptionId subscription = intent->intent.subscription;
     if (pooled_dust_.erase(subscription) > 0 && intent->target == Quantity{}) grown_dust_.insert(subscription);
     if (intent->open != Quantity{}) grown_dust_.erase(subscription);

@@ -61,7 +61,7 @@ std::optional<Ratio> AccrualOracle::borrow_rate(ProductId product) {
 
 // Accrued interest and fees move cash when they are booked, and a dividend on its pay date.
 void AccrualOracle::on_event(const Message& event, Time at) {
-  if (const auto* recorded = std::get_if<FactRecorded>(&event)) pay_dates_[recorded->number] = recorded->fact->pay_at;
+  if (const auto* recorded = get_if<FactRecorded>(&event)) pay_dates_[recorded->number] = recorded->fact->pay_at;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
     const Holder holder{change.investor, change.subscription};
     const std::string currency(change.currency);

@@ -7,25 +7,25 @@ namespace tally::account_simulation {
 // Notes the events after which the difference between the books and the broker's reports may legitimately change.
 void BalanceChecks::on_event(const Message& event) {
   if (std::holds_alternative<EntityStopped>(event)) cause_for_drift_ = true;
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
+  if (const auto* corrected = get_if<FillCorrected>(&event)) {
     if (corrected->rows.empty()) cause_for_drift_ = true;
     if (missed_revision_) on_unapplied_revision();
   }
   if (std::holds_alternative<ReconciliationCompleted>(event) && (cause_for_drift_ || broker_.has_cause_for_drift()))
     position_difference_may_change_ = cash_difference_may_change_ = true;
   // After a setback, a new trade can seem as old as a forgotten order. A reconciliation then opens the drift.
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
-  const auto* query = std::get_if<VenueStateRequested>(&event);
-  const auto* report = std::get_if<ReportMismatched>(&event);
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
+  const auto* query = get_if<VenueStateRequested>(&event);
+  const auto* report = get_if<ReportMismatched>(&event);
   const bool is_undated_trade =
       report && report->rule == Code::UNKNOWN_ORDER && !report->execution.empty() && report->quantity == Quantity{};
   if (was_set_back_ && ((query && query->cause == "incomplete report") || (is_undated_trade && is_reconciling_)))
     position_difference_may_change_ = cash_difference_may_change_ = true;
   is_reconciling_ = query || (is_reconciling_ && !std::holds_alternative<ReconciliationCompleted>(event));
-  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position)
+  if (const auto* drift = get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position)
     cash_difference_may_change_ = true;
   // An assigned fee in another asset leaves the books' cash, but not the broker's.
-  if (const auto* resolved = std::get_if<DriftResolved>(&event))
+  if (const auto* resolved = get_if<DriftResolved>(&event))
     cash_difference_may_change_ =
         cash_difference_may_change_ || resolved->kind == DriftKind::position || !resolved->currency.empty();
 }

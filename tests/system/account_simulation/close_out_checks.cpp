@@ -6,13 +6,13 @@
 namespace tally::account_simulation {
 
 void CloseOutChecks::on_event(const Message& event) {
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event);
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event);
       updated && oracle_.owns(updated->investor, updated->subscription)) {
     Holding& holding = holdings_[updated->subscription];
     holding.leverage_max = std::max(updated->terms.leverage_max, Ratio::whole(1));
     holding.is_being_closed = holding.is_being_closed && !updated->terms.active;
   }
-  if (const auto* moved = std::get_if<LotsMoved>(&event)) {
+  if (const auto* moved = get_if<LotsMoved>(&event)) {
     Holding& receiver = holdings_.at(moved->move->to);
     receiver.moved_leverage =
         std::max(holdings_.at(moved->move->from).entry_leverage, receiver.side != 0 ? receiver.entry_leverage : Ratio{});
@@ -25,7 +25,7 @@ void CloseOutChecks::on_event(const Message& event) {
     if (side != holding.side) holding = {holding.leverage_max, holding.leverage_max, side};
     if (moved_leverage > holding.leverage_max) holding.entry_leverage = moved_leverage;
   }
-  const auto* margin = std::get_if<MarginUpdated>(&event);
+  const auto* margin = get_if<MarginUpdated>(&event);
   if (!margin || oracle_.entity_has_stopped()) return;
   statuses_[margin->investor] = margin->status;
   if (margin->status != MarginStatus::closed_out) return;

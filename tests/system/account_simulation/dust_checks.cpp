@@ -8,10 +8,10 @@
 namespace tally::account_simulation {
 
 void DustChecks::on_event(const Message& event) {
-  if (const auto* report = std::get_if<InstrumentReported>(&event)) instruments_[report->product] = *report;
+  if (const auto* report = get_if<InstrumentReported>(&event)) instruments_[report->product] = *report;
   for (const auto& [product, instrument] : instruments_)
     recent_minimums_[product] = std::max(recent_minimums_[product], smallest_order(product));
-  if (const auto* released = std::get_if<IntentReleased>(&event)) on_release(*released);
+  if (const auto* released = get_if<IntentReleased>(&event)) on_release(*released);
 }
 
 void DustChecks::forget_earlier_minimums() {

@@ -15,18 +15,18 @@ namespace tally::account_simulation {
 
 void EntryChecks::on_event(const Message& event, Time at) {
   const auto end_entry = [&](SubscriptionId subscription) { end_entries({ScopeKind::subscription, subscription.symbol()}); };
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) {
     SubscriptionModel& model = models_.try_emplace(updated->subscription, SubscriptionModel{*updated}).first->second;
     if (model.terms.investor != updated->investor) return;  // another investor owns this subscription name
     model.terms = *updated;
     if (updated->source == holding_source()) directions_[{updated->source, updated->product}] = Direction{1};
     if (!updated->terms.active) end_entry(updated->subscription);
   }
-  if (const auto* signal = std::get_if<SignalReceived>(&event)) {
+  if (const auto* signal = get_if<SignalReceived>(&event)) {
     directions_[{signal->source, signal->product}] = signal->direction;
     for (const SubscriptionId subscription : signal->subscriptions) on_signal(*signal, subscription);
   }
-  if (const auto* applied = std::get_if<QuoteApplied>(&event)) {
+  if (const auto* applied = get_if<QuoteApplied>(&event)) {
     for (const SubscriptionId subscription : applied->subscriptions) {
       SubscriptionModel& model = models_.at(subscription);
       if (model.terms.product != applied->product) continue;
@@ -34,35 +34,35 @@ void EntryChecks::on_event(const Message& event, Time at) {
       model.quoted_at = applied->at;
     }
   }
-  if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event)) end_entry(accepted->subscription);
-  if (const auto* late = std::get_if<LateEntryGranted>(&event)) {
+  if (const auto* accepted = get_if<MissedEntryAccepted>(&event)) end_entry(accepted->subscription);
+  if (const auto* late = get_if<LateEntryGranted>(&event)) {
     if (late->signal.direction != directions_[{late->signal.source, late->signal.product}])
       violate("a late entry has its source's direction", late->subscription);
     on_signal(late->signal, late->subscription);
     // A denied command has started no entry, so its key may start one later.
     if (denied_keys_.erase(late->key) != 0) models_.at(late->subscription).ended_signals.erase(late->key);
   }
-  if (const auto* denial = std::get_if<CommandDenied>(&event)) denied_keys_.insert(denial->key);
+  if (const auto* denial = get_if<CommandDenied>(&event)) denied_keys_.insert(denial->key);
 
   track_resizes(event);
   track_halts(event, at);
-  if (const auto* reached = std::get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
-  if (const auto* flatten = std::get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
-  if (const auto* cancel = std::get_if<IntentCancelRequested>(&event))
+  if (const auto* reached = get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
+  if (const auto* flatten = get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
+  if (const auto* cancel = get_if<IntentCancelRequested>(&event))
     models_.at(cancel->intent.subscription).is_resized = cancel->withdrawal_at.has_value();
 
-  if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !is_for_exit(*deferred)) check_deferral(*deferred);
-  if (const auto* intent = std::get_if<IntentCreated>(&event)) check_intent(*intent, at);
-  if (const auto* released = std::get_if<IntentReleased>(&event)) reduce_unfilled(released->intent, released->quantity);
-  if (const auto* fill = std::get_if<FillSplit>(&event))
+  if (const auto* deferred = get_if<EntryDeferred>(&event); deferred && !is_for_exit(*deferred)) check_deferral(*deferred);
+  if (const auto* intent = get_if<IntentCreated>(&event)) check_intent(*intent, at);
+  if (const auto* released = get_if<IntentReleased>(&event)) reduce_unfilled(released->intent, released->quantity);
+  if (const auto* fill = get_if<FillSplit>(&event))
     for (const SplitRow& row : fill->rows) reduce_unfilled(row.intent, row.quantity);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
+  if (const auto* cross = get_if<InternalNettingSettled>(&event))
     for (const SplitRow& row : cross->rows) reduce_unfilled(row.intent, row.quantity);
 
-  if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event))
+  if (const auto* cancelled = get_if<PendingEntryCancelled>(&event))
     models_.at(cancelled->subscription).ended_signals.insert(cancelled->signal);
-  if (const auto* expired = std::get_if<EntryExpired>(&event)) products_awaiting_alert_.emplace(expired->product.text());
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "ENTRY_EXPIRED")
+  if (const auto* expired = get_if<EntryExpired>(&event)) products_awaiting_alert_.emplace(expired->product.text());
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule.text() == "ENTRY_EXPIRED")
     products_awaiting_alert_.erase(alert->subject);
 }
 
@@ -91,13 +91,13 @@ void EntryChecks::on_signal(const SignalReceived& signal, SubscriptionId subscri
 // Tracks the purchases that add to a position after a deposit or a rebalance. A halt does not cancel them, so each attempt counts
 // as a new entry.
 void EntryChecks::track_resizes(const Message& event) {
-  if (const auto* late = std::get_if<LateEntryGranted>(&event); late && late->grows)
+  if (const auto* late = get_if<LateEntryGranted>(&event); late && late->grows)
     models_.at(late->subscription).purchases.insert(late->key);
-  if (const auto* request = std::get_if<ResizeRequested>(&event))
+  if (const auto* request = get_if<ResizeRequested>(&event))
     for (const ResizeRow& row : request->rows) models_.at(row.subscription).purchases.insert(request->key);
-  if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && is_purchase(ended->kind))
+  if (const auto* ended = get_if<ResizeEnded>(&event); ended && is_purchase(ended->kind))
     models_.at(ended->subscription).purchases.erase(ended->key);
-  const auto* due = std::get_if<ResizeDue>(&event);
+  const auto* due = get_if<ResizeDue>(&event);
   if (!due) return;
   for (const SubscriptionId subscription : due->signal->subscriptions) {
     SubscriptionModel& model = models_.at(subscription);
@@ -113,18 +113,18 @@ void EntryChecks::track_resizes(const Message& event) {
 // A halt or a resume cancels the pending entries in its scope. A daily-loss pause does not, and neither does the resume that ends
 // it.
 void EntryChecks::track_halts(const Message& event, Time at) {
-  if (const auto* halted = std::get_if<TradingHalted>(&event); halted && halted->until) {
+  if (const auto* halted = get_if<TradingHalted>(&event); halted && halted->until) {
     if (*halted->until > at + ns_per_day) violate("a pause lasts at most a day", halted->key);
     paused_until_ = std::max(paused_until_, *halted->until);
   } else if (halted) {
     account_halted_ = account_halted_ || halted->scope.kind == ScopeKind::account;
     end_entries(halted->scope);
-  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {
+  } else if (const auto* resumed = get_if<TradingRearmed>(&event)) {
     if (resumed->scope.kind != ScopeKind::account || std::exchange(account_halted_, false)) end_entries(resumed->scope);
     if (resumed->peak) log_.coverage.count("peak reset");
-  } else if (const auto* denied = std::get_if<RiskRejected>(&event); denied && denied->rule == Code::DAILY_LOSS_PAUSE) {
+  } else if (const auto* denied = get_if<RiskRejected>(&event); denied && denied->rule == Code::DAILY_LOSS_PAUSE) {
     if (at >= paused_until_) violate("a pause ends with its day", denied->batch.product);
-  } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
+  } else if (const auto* cancelled = get_if<PendingEntryCancelled>(&event)) {
     if (cancelled->rule == Code::DAILY_LOSS_PAUSE) violate("a pause ends no entry", cancelled->subscription);
   }
 }

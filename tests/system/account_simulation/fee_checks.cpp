@@ -109,21 +109,21 @@ void FeeChecks::record_valuation(InvestorId investor, Occasion occasion, Time at
 }
 
 void FeeChecks::on_event(const Message& event) {
-  if (const auto* set = std::get_if<FeeTermsSet>(&event)) on_terms(*set);
-  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_day_end_ = awaited->day_end;
+  if (const auto* set = get_if<FeeTermsSet>(&event)) on_terms(*set);
+  if (const auto* awaited = get_if<ClosingMarksAwaited>(&event)) awaited_day_end_ = awaited->day_end;
   if (std::holds_alternative<DayAccrued>(event)) awaited_day_end_ = {};
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
+  if (const auto* shortfall = get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
     insolvent_since_[shortfall->investor] = shortfall->at;
-  if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
+  if (const auto* written = get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
   if (!has_terms()) return;
-  if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) on_fee_basis(*basis);
+  if (const auto* basis = get_if<FeeBasisRecorded>(&event)) on_fee_basis(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return on_backdated_transfer(*flow);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
+  if (const auto* flow = get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return on_backdated_transfer(*flow);
+  if (const auto* flow = get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
     return record_valuation(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal,
                             flow->at, flow->amount);
   for_each_ledger_change(event, [this](const LedgerChange& change) { on_change(change); });
-  const auto* closed = std::get_if<InvestorClosed>(&event);
+  const auto* closed = get_if<InvestorClosed>(&event);
   if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
     check_charge(closed->investor, Occasion::charge, assessed_at_);
 }

@@ -37,15 +37,15 @@ bool is_one_of(const Message& event) {
 void HaltChecks::on_event(const Message& event, Time now) {
   if (const std::int64_t day = now.ns / ns_per_day; std::exchange(day_, day) != day) day_start_ = equity_.high;
   track_commands(event);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) on_flow(*flow);
+  if (const auto* flow = get_if<InvestorLedgerUpdated>(&event)) on_flow(*flow);
   if (is_one_of<MarkCaptured, ClosingMarksRecorded, InvestorLedgerUpdated, OrderFilled, FillSplit, FillCorrected, DriftResolved,
                 CashAttributed, PositionsConverted, PositionsSettled>(event))
     revalue();
-  if (const auto* resumed = std::get_if<TradingRearmed>(&event); resumed && resumed->peak) {
+  if (const auto* resumed = get_if<TradingRearmed>(&event); resumed && resumed->peak) {
     peak_ = recent_peak_;
     if (peak_ == equity_.high) recent_losses_.drawdown = fraction_lost(peak_, equity_.low);
   }
-  const auto* halted = std::get_if<TradingHalted>(&event);
+  const auto* halted = get_if<TradingHalted>(&event);
   if (!halted) return;
   if (!has_cause(*halted))
     violate("every halt has a cause", halted->rule, "at an equity of at least", std::to_string(equity_.low),
@@ -61,12 +61,12 @@ void HaltChecks::forget_earlier_losses() {
 }
 
 void HaltChecks::track_commands(const Message& event) {
-  if (const auto* halt = std::get_if<HaltTrading>(&event)) halt_commands_[halt->key] = *halt;
-  if (const auto* change = std::get_if<ChangeLimits>(&event)) limit_commands_.try_emplace(change->key, *change);
-  if (const auto* changed = std::get_if<LimitsChanged>(&event); changed && limit_commands_.contains(changed->key))
+  if (const auto* halt = get_if<HaltTrading>(&event)) halt_commands_[halt->key] = *halt;
+  if (const auto* change = get_if<ChangeLimits>(&event)) limit_commands_.try_emplace(change->key, *change);
+  if (const auto* changed = get_if<LimitsChanged>(&event); changed && limit_commands_.contains(changed->key))
     limits_ = limit_commands_.at(changed->key);
   if (std::holds_alternative<InvariantBroken>(event)) ++findings_;
-  if (const auto* quarantined = std::get_if<InputQuarantined>(&event)) {
+  if (const auto* quarantined = get_if<InputQuarantined>(&event)) {
     ++quarantines_;
     risk_has_lost_input_ = risk_has_lost_input_ || quarantined->entity.kind == EntityKind::risk_authority;
   }

@@ -65,7 +65,7 @@ std::uint64_t Coverage::of(std::string_view name) const {
 
 void HistoryLog::record_input(const Message& input) {
   ++coverage.messages[input.index()];
-  if (const auto* report = std::get_if<ExecutionReported>(&input))
+  if (const auto* report = get_if<ExecutionReported>(&input))
     coverage.count(sentence("report", boost::describe::enum_to_string(report->type, "")));
   if (detail_ != LogDetail::none) text += "  " + line_for(input);
 }
@@ -79,32 +79,32 @@ void HistoryLog::record_event(const Event& event) {
   if (!is_decision) return;
 
   ++coverage.messages[body.index()];
-  if (const auto* denial = std::get_if<CommandDenied>(&body)) coverage.count(denial->rule.text());
-  if (const auto* alert = std::get_if<AlertTriggered>(&body)) coverage.count(alert->rule.text());
-  if (const auto* released = std::get_if<IntentReleased>(&body)) coverage.count(released->rule.text());
-  if (const auto* held = std::get_if<PayoutHeld>(&body)) coverage.count(sentence("payout held:", held->rule));
-  if (const auto* cleared = std::get_if<PayoutCleared>(&body); cleared && cleared->held_back > Money{})
+  if (const auto* denial = get_if<CommandDenied>(&body)) coverage.count(denial->rule.text());
+  if (const auto* alert = get_if<AlertTriggered>(&body)) coverage.count(alert->rule.text());
+  if (const auto* released = get_if<IntentReleased>(&body)) coverage.count(released->rule.text());
+  if (const auto* held = get_if<PayoutHeld>(&body)) coverage.count(sentence("payout held:", held->rule));
+  if (const auto* cleared = get_if<PayoutCleared>(&body); cleared && cleared->held_back > Money{})
     coverage.count("funds held back");
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&body); settled && settled->paid > Money{})
+  if (const auto* settled = get_if<WithdrawalSettled>(&body); settled && settled->paid > Money{})
     coverage.count(settled->paid == settled->asked ? "withdrawal paid in full" : "withdrawal paid in part");
-  if (const auto* fill = std::get_if<OrderFilled>(&body)) {
+  if (const auto* fill = get_if<OrderFilled>(&body)) {
     if (fill->leaves_quantity > Quantity{}) coverage.count("partial fill");
     if (fill->kept > Quantity{}) coverage.count("fee in kind");
     if (!fill->fee_product.empty()) coverage.count("fee in a third asset");
   }
-  if (const auto* split = std::get_if<FillSplit>(&body))
+  if (const auto* split = get_if<FillSplit>(&body))
     if (std::ranges::any_of(split->rows, [](const SplitRow& row) { return row.fee < Money{}; }))
       coverage.count("commission reallocated");
-  if (const auto* corrected = std::get_if<FillCorrected>(&body))
+  if (const auto* corrected = get_if<FillCorrected>(&body))
     coverage.count(corrected->rows.empty() ? "unallocated fill" : corrected->price ? "price corrected" : "fill busted");
-  if (const auto* order = std::get_if<OrderCommanded>(&body); order && order->type != OrderType::market)
+  if (const auto* order = get_if<OrderCommanded>(&body); order && order->type != OrderType::market)
     coverage.count("limit or stop entry");
-  if (const auto* intent = std::get_if<IntentCreated>(&body)) {
+  if (const auto* intent = get_if<IntentCreated>(&body)) {
     if (intent->open != Quantity{} && intent->signal.text().starts_with("roll")) coverage.count("position rolled");
     if (intent->reason == IntentReason::withdrawal) coverage.count("position reduced for a withdrawal");
     if (intent->reason == IntentReason::operator_command) coverage.count("position flattened");
   }
-  if (const auto* resolved = std::get_if<DriftResolved>(&body); resolved && resolved->resolution == DriftResolution::assigned)
+  if (const auto* resolved = get_if<DriftResolved>(&body); resolved && resolved->resolution == DriftResolution::assigned)
     coverage.count(resolved->kind == DriftKind::cash ? "cash drift assigned" : "position drift assigned");
 }
 

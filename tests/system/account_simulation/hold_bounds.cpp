@@ -19,8 +19,8 @@ void HoldCauses::check(InvestorId investor, Money held_back) const {
 }
 
 void ReserveBounds::on_event(const Message& event) {
-  if (const auto* released = std::get_if<ReserveReleased>(&event)) borrowings_.erase(released->investor);
-  if (const auto* recorded = std::get_if<FactRecorded>(&event)) {
+  if (const auto* released = get_if<ReserveReleased>(&event)) borrowings_.erase(released->investor);
+  if (const auto* recorded = get_if<FactRecorded>(&event)) {
     const AccountFact& fact = *recorded->fact;
     const bool is_for_borrowing = fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee;
     has_posting_ = has_posting_ || (is_for_borrowing && !fact.investor && fact.broker_amount.value_or(Money{}) < Money{});

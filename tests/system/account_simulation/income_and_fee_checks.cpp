@@ -8,9 +8,8 @@ namespace tally::account_simulation {
 
 // A plan with the setting invests whatever is paid. Otherwise each command allows one investment for each follower.
 void PlanChecks::track_income(const Message& event) {
-  if (const auto* set = std::get_if<PlanSet>(&event); set && set->action == PlanAction::remove)
-    reinvesting_.erase(set->plan.name);
-  if (const auto* chosen = std::get_if<ReinvestmentChosen>(&event)) {
+  if (const auto* set = get_if<PlanSet>(&event); set && set->action == PlanAction::remove) reinvesting_.erase(set->plan.name);
+  if (const auto* chosen = get_if<ReinvestmentChosen>(&event)) {
     if (chosen->when == Reinvestment::always) reinvesting_.insert(chosen->plan);
     if (chosen->when == Reinvestment::never) reinvesting_.erase(chosen->plan);
     for (const auto& [investor, plan] : followers_) {
@@ -18,15 +17,15 @@ void PlanChecks::track_income(const Message& event) {
       if (plan == chosen->plan && chosen->when != Reinvestment::never) income_to_invest_.insert(investor);
     }
   }
-  if (const auto* cash = std::get_if<CashAttributed>(&event))
+  if (const auto* cash = get_if<CashAttributed>(&event))
     for (const CashRow& row : cash->rows) {
       if (row.cash <= Money{} || row.earned || !followers_.contains(row.investor)) continue;
       if (reinvesting_.contains(followers_.at(row.investor))) income_to_invest_.insert(row.investor);
     }
-  if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::income)
+  if (const auto* due = get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::income)
     if (income_to_invest_.erase(due->rows.front().investor) == 0 && !entity_has_stopped_)
       violate("income is invested only by the plan's setting or by a command", due->rows.front().investor, due->key);
-  if (const auto* intent = std::get_if<IntentCreated>(&event))
+  if (const auto* intent = get_if<IntentCreated>(&event))
     if (intent->open != Quantity{} && intent->signal.text().starts_with(income_key_prefix))
       log_.coverage.count("income reinvested");
 }
@@ -34,8 +33,8 @@ void PlanChecks::track_income(const Message& event) {
 // A part may sell one order more than its share. A tenth is added for costs.
 void PlanChecks::track_fee_sales(const Message& event) {
   constexpr std::string_view invariant = "a collection of fees sells little more than the fees, for the investors that it names";
-  if (const auto* command = std::get_if<CollectFees>(&event)) collections_.try_emplace(command->key, *command);
-  if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::fee_sale) {
+  if (const auto* command = get_if<CollectFees>(&event)) collections_.try_emplace(command->key, *command);
+  if (const auto* due = get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::fee_sale) {
     const CollectFees& command = collections_.at(due->key);
     for (const InvestmentRow& row : due->rows)
       if ((!command.investor.empty() && command.investor != row.investor) ||
@@ -43,7 +42,7 @@ void PlanChecks::track_fee_sales(const Message& event) {
         violate(invariant, due->key, "includes", row.investor);
     fee_steps_[due->number] = *due;
   }
-  const auto* request = std::get_if<ResizeRequested>(&event);
+  const auto* request = get_if<ResizeRequested>(&event);
   if (!request || request->step != InvestmentStep::fee_sale) return;
   fee_sales_.insert({request->investor, request->key});
   const InvestmentDue& due = fee_steps_.at(request->number);

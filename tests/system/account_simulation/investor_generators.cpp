@@ -155,8 +155,8 @@ void release_capital(World& world, Random& random) {
 void repeat_command(World& world, Random& random) {
   if (world.commands().empty()) return;
   Message command = random.one_of(world.commands());
-  if (auto* in = std::get_if<DepositFunds>(&command); in && random.chance(40)) in->amount += one_cent;
-  if (auto* out = std::get_if<WithdrawFunds>(&command); out && random.chance(40)) out->amount += one_cent;
+  if (auto* in = get_if<DepositFunds>(&command); in && random.chance(40)) in->amount += one_cent;
+  if (auto* out = get_if<WithdrawFunds>(&command); out && random.chance(40)) out->amount += one_cent;
   world.command(std::move(command));
 }
 

@@ -60,26 +60,25 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
   bool denied = false;
   bool batch_formed = false;
   for (const Message* event : events) {
-    if (const auto* denial = std::get_if<CommandDenied>(event)) denied = denied || (!key.empty() && denial->key == key);
+    if (const auto* denial = get_if<CommandDenied>(event)) denied = denied || (!key.empty() && denial->key == key);
     // A reversal with a bad stop ratio is accepted as a flat signal. Only its entry is denied.
-    if (const auto* signal = std::get_if<SignalReceived>(event); signal && signal->key == key && signal->direction.value == 0)
-      return;
-    if (const auto* cleared = std::get_if<PayoutCleared>(event); cleared && cleared->key != key) exempt.insert(cleared->investor);
+    if (const auto* signal = get_if<SignalReceived>(event); signal && signal->key == key && signal->direction.value == 0) return;
+    if (const auto* cleared = get_if<PayoutCleared>(event); cleared && cleared->key != key) exempt.insert(cleared->investor);
     if (const InvestorId at_loss_limit = investor_among<LossLimitReached, LossLimitClosed>(*event); !at_loss_limit.empty())
       exempt.insert(at_loss_limit);
-    if (const auto* margin = std::get_if<MarginUpdated>(event); margin && margin->status == MarginStatus::closed_out)
+    if (const auto* margin = get_if<MarginUpdated>(event); margin && margin->status == MarginStatus::closed_out)
       exempt.insert(margin->investor);
-    if (const auto* released = std::get_if<CapitalReleased>(event); released && released->key != key)
+    if (const auto* released = get_if<CapitalReleased>(event); released && released->key != key)
       exempt.insert(released->investor);
-    if (const auto* cross = std::get_if<InternalNettingSettled>(event))
+    if (const auto* cross = get_if<InternalNettingSettled>(event))
       for (const SplitRow& row : cross->rows) exempt.insert(row.investor);
-    if (const auto* fractions = std::get_if<PositionsConverted>(event))  // the oracle checks that it is a cross without a cost
+    if (const auto* fractions = get_if<PositionsConverted>(event))  // the oracle checks that it is a cross without a cost
       for (const ConvertedRow& row : fractions->rows) exempt.insert(row.investor);
-    if (const auto* due = std::get_if<InvestmentDue>(event); due && due->key != key)
+    if (const auto* due = get_if<InvestmentDue>(event); due && due->key != key)
       for (const InvestmentRow& row : due->rows) exempt.insert(row.investor);
     batch_formed = batch_formed || std::holds_alternative<NettingBatchFormed>(*event);
 
-    const auto* cancel = std::get_if<OpeningsCancelRequested>(event);
+    const auto* cancel = get_if<OpeningsCancelRequested>(event);
     if (cancel && !actor.empty() && cancel->key == key && !oracle_.owns(actor, SubscriptionId(cancel->scope.name)))
       violate("one investor's command changes no other investor's ledger", actor, "cancels the entries of", cancel->scope.name);
   }

@@ -63,11 +63,11 @@ Money differently_allocated_amount(const TreasuryState& treasury, const CostHist
 }  // namespace
 
 void CostHistory::on_event(const Message& event) {
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event))
+  if (const auto* assessed = get_if<FeesAssessed>(&event))
     for (const FeeBalance& row : assessed->rows)
       for (const InvestorId party : {row.investor, row.recipient})
         if (row.charged != Money{}) rounding[party] += one_cent;
-  const auto* cash = std::get_if<CashAttributed>(&event);
+  const auto* cash = get_if<CashAttributed>(&event);
   if (!cash) return;
   const bool is_share = is_shared_by_balance(cash->kind);
   if (!is_share && !is_fee(cash->kind)) return;

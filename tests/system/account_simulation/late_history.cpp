@@ -143,21 +143,20 @@ class Run {
     log_.record_event(event);
     broker_.on_account_event(event.body);
     costs_.on_event(event.body);
-    if (const auto* denied = std::get_if<CommandDenied>(&event.body)) violate("valid news is booked", denied->reason);
-    if (const auto* stopped = std::get_if<EntityStopped>(&event.body);
-        stopped && stopped->cause != SimulatedNode::injected_failure)
+    if (const auto* denied = get_if<CommandDenied>(&event.body)) violate("valid news is booked", denied->reason);
+    if (const auto* stopped = get_if<EntityStopped>(&event.body); stopped && stopped->cause != SimulatedNode::injected_failure)
       violate("no entity fails by itself", stopped->cause);
-    if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::reversal)
+    if (const auto* fees = get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::reversal)
       for (const FeeBalance& row : fees->rows)
         if (row.charged != Money{}) log_.coverage.count(sentence("restated", boost::describe::enum_to_string(row.kind, "")));
-    if (const auto* fill = std::get_if<FillSplit>(&event.body)) last_fill_ = *fill;
-    if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) paper_->follow(*recorded, now_);
-    if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_.book({}, {}, cash->broker_cash);
-    if (const auto* corrected = std::get_if<FillCorrected>(&event.body))
+    if (const auto* fill = get_if<FillSplit>(&event.body)) last_fill_ = *fill;
+    if (const auto* recorded = get_if<FactRecorded>(&event.body)) paper_->follow(*recorded, now_);
+    if (const auto* cash = get_if<CashAttributed>(&event.body)) broker_.book({}, {}, cash->broker_cash);
+    if (const auto* corrected = get_if<FillCorrected>(&event.body))
       broker_.book(corrected->product, corrected->change_of(corrected->quantity), corrected->cash);
-    if (const auto* split = std::get_if<PositionsConverted>(&event.body))
+    if (const auto* split = get_if<PositionsConverted>(&event.body))
       for (const ConvertedRow& row : split->rows) broker_.book(split->product, row.after - row.before, row.cash + row.residual);
-    if (const auto* allocated = std::get_if<FactAllocated>(&event.body);
+    if (const auto* allocated = get_if<FactAllocated>(&event.body);
         allocated && allocated->holders && !allocated_.insert(allocated->fact).second)
       log_.coverage.count(
           sentence("restated", boost::describe::enum_to_string(treasury().facts.records.at(allocated->fact).fact.kind, "")));

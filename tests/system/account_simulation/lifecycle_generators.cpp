@@ -84,8 +84,8 @@ Money fees_earned_since_closing(const AccountingWorld& world, InvestorId investo
   Money earned;
   for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
     for (const Event& event : entry->events) {
-      if (const auto* done = std::get_if<InvestorClosed>(&event.body); done && done->investor == investor) earned = {};
-      if (const auto* cash = std::get_if<CashAttributed>(&event.body))
+      if (const auto* done = get_if<InvestorClosed>(&event.body); done && done->investor == investor) earned = {};
+      if (const auto* cash = get_if<CashAttributed>(&event.body))
         for (const CashRow& row : cash->rows) earned += row.investor == investor && row.earned ? row.cash : Money{};
     }
   return earned;
@@ -137,7 +137,7 @@ void close_investor(AccountingWorld& world, InvestorId investor, Random& random)
     world.fill_and_deliver();
     for (const EntryPtr& entry : world.journal().read(account, from, 100'000))
       for (const Event& event : entry->events)
-        if (const auto* done = std::get_if<InvestorClosed>(&event.body); done && done->investor == investor) paid = done->paid;
+        if (const auto* done = get_if<InvestorClosed>(&event.body); done && done->investor == investor) paid = done->paid;
   }
   if (!paid) return;
   if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor})) {

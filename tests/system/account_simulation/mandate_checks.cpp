@@ -9,29 +9,29 @@
 namespace tally::account_simulation {
 
 void MandateChecks::on_event(const Message& event) {
-  if (const auto* request = std::get_if<WithdrawalRequested>(&event))
+  if (const auto* request = get_if<WithdrawalRequested>(&event))
     for (const WithdrawalRow& row : request->rows) {
       const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(row.subscription);
       withdrawals_[{row.subscription, request->key}] = {row.amount, book.balances.position(book.product)};
     }
-  if (const auto* released = std::get_if<CapitalReleased>(&event))
+  if (const auto* released = get_if<CapitalReleased>(&event))
     if (const auto open = withdrawals_.find({released->subscription, released->key}); open != withdrawals_.end())
       open->second.released += released->amount;
 
-  if (const auto* signal = std::get_if<SignalReceived>(&event)) return on_signal(*signal);
-  if (const auto* intent = std::get_if<IntentCreated>(&event)) return check_entry(*intent);
-  if (const auto* released = std::get_if<CapitalReleased>(&event)) return check_release(*released);
-  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event)) return on_ceiling(*ceiling);
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return on_update(*updated);
+  if (const auto* signal = get_if<SignalReceived>(&event)) return on_signal(*signal);
+  if (const auto* intent = get_if<IntentCreated>(&event)) return check_entry(*intent);
+  if (const auto* released = get_if<CapitalReleased>(&event)) return check_release(*released);
+  if (const auto* ceiling = get_if<InvestorCeilingSet>(&event)) return on_ceiling(*ceiling);
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) return on_update(*updated);
 
-  if (const auto* late = std::get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
-  if (const auto* add = std::get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
-  if (const auto* change = std::get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
-  if (const auto* due = std::get_if<InvestmentDue>(&event)) commands_.try_emplace(plan_step_key(due->number), event);
-  if (const auto* permissions = std::get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;
-  if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && commands_.try_emplace(flatten->key, event).second)
+  if (const auto* late = get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
+  if (const auto* add = get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
+  if (const auto* change = get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
+  if (const auto* due = get_if<InvestmentDue>(&event)) commands_.try_emplace(plan_step_key(due->number), event);
+  if (const auto* permissions = get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;
+  if (const auto* flatten = get_if<FlattenPositions>(&event); flatten && commands_.try_emplace(flatten->key, event).second)
     for (const SubscriptionId subscription : flatten->subscriptions) mandates_.at(subscription).flattened = true;
-  if (const auto* reached = std::get_if<LossLimitReached>(&event)) {
+  if (const auto* reached = get_if<LossLimitReached>(&event)) {
     Mandate& mandate = mandates_.at(reached->subscription);
     const Money equity = oracle_.equity(oracle_.subscriptions().at(reached->subscription));
     if (!oracle_.entity_has_stopped() && (!mandate.loss_limit || equity >= *mandate.loss_limit))
@@ -40,9 +40,9 @@ void MandateChecks::on_event(const Message& event) {
     mandate.terms.active = false;
     mandate.exiting = true;
   }
-  if (const auto* closed = std::get_if<LossLimitClosed>(&event)) mandates_.at(closed->subscription).exiting = false;
-  if (const auto* exited = std::get_if<SubscriptionExited>(&event)) mandates_.at(exited->subscription).exiting = false;
-  if (const auto* margin = std::get_if<MarginUpdated>(&event); margin && margin->status == MarginStatus::closed_out)
+  if (const auto* closed = get_if<LossLimitClosed>(&event)) mandates_.at(closed->subscription).exiting = false;
+  if (const auto* exited = get_if<SubscriptionExited>(&event)) mandates_.at(exited->subscription).exiting = false;
+  if (const auto* margin = get_if<MarginUpdated>(&event); margin && margin->status == MarginStatus::closed_out)
     for (const SubscriptionId subscription : margin->subscriptions) mandates_.at(subscription).exiting = true;
 }
 
@@ -65,7 +65,7 @@ void MandateChecks::on_update(const SubscriptionUpdated& updated) {
   Mandate& mandate = mandates_[updated.subscription];
   const auto found = commands_.find(updated.key);
   const Message* command = found == commands_.end() ? nullptr : &found->second;
-  if (const auto* add = command ? std::get_if<AddSubscription>(command) : nullptr) {
+  if (const auto* add = command ? get_if<AddSubscription>(command) : nullptr) {
     mandate = investor_ceilings_[add->investor];
     mandate.loss_limit = add->loss_limit;
     if (!add->by_investor) {
@@ -74,8 +74,8 @@ void MandateChecks::on_update(const SubscriptionUpdated& updated) {
       mandate.switched_off = !add->terms.active;
     }
   }
-  if (const auto* change = command ? std::get_if<ChangeSubscription>(command) : nullptr) on_change(*change, updated, mandate);
-  if (const auto* due = command ? std::get_if<InvestmentDue>(command) : nullptr) on_plan_terms(due->plan, updated, mandate);
+  if (const auto* change = command ? get_if<ChangeSubscription>(command) : nullptr) on_change(*change, updated, mandate);
+  if (const auto* due = command ? get_if<InvestmentDue>(command) : nullptr) on_plan_terms(due->plan, updated, mandate);
   mandate.terms = updated.terms;
 
   if (updated.terms.leverage_max > mandate.leverage_ceiling ||

@@ -252,7 +252,7 @@ void ModelBroker::respond_to_query(bool complete, bool overtakes) {
 
 std::optional<std::size_t> ModelBroker::predecessor_of(std::size_t index) const {
   const BrokerReport& report = outbox_[index];
-  const auto* state = std::get_if<VenueStateReported>(&report.body);
+  const auto* state = get_if<VenueStateReported>(&report.body);
   for (std::size_t i = 0; i < index; ++i) {
     const BrokerReport& earlier = outbox_[i];
     if (!earlier.change) continue;
@@ -271,7 +271,7 @@ BrokerReport ModelBroker::pop_report(std::size_t index) {
   BrokerReport report = std::move(outbox_[index]);
   outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
   if (report.change) mark_reported(*report.change);
-  const auto* state = std::get_if<VenueStateReported>(&report.body);
+  const auto* state = get_if<VenueStateReported>(&report.body);
   if (!state || !state->complete) return report;
 
   for (const ExecutionReported& execution : state->executions) mark_reported(trade(execution.execution)->change);
@@ -286,7 +286,7 @@ BrokerReport ModelBroker::pop_report(std::size_t index) {
 void ModelBroker::lose_report(std::size_t index) {
   BrokerReport& report = outbox_[index];
   if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node generates this report itself
-  if (const auto* end = std::get_if<ExecutionReported>(&report.body); end && !report.change && orders_.contains(end->order)) {
+  if (const auto* end = get_if<ExecutionReported>(&report.body); end && !report.change && orders_.contains(end->order)) {
     const BrokerOrder& order = orders_.at(end->order);
     if (order.command.batch.kind == BatchKind::stop && !order.open() && end->type == order.status)
       lost_stop_ends_.push_back(report);

@@ -194,9 +194,9 @@ class NoisyHistory {
   }
 
   void perform(const Message& event) {
-    if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) exchange_.cash += transfer->amount;
-    if (const auto* request = std::get_if<VenueStateRequested>(&event)) exchange_.report_state(*request, now_);
-    const auto* order = std::get_if<OrderCommanded>(&event);
+    if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) exchange_.cash += transfer->amount;
+    if (const auto* request = get_if<VenueStateRequested>(&event)) exchange_.report_state(*request, now_);
+    const auto* order = get_if<OrderCommanded>(&event);
     if (!order) return;
     const Quantity lot = coin_universe().products.front().lot;
     for (Quantity left = order->quantity; left > Quantity{};) {
@@ -207,13 +207,13 @@ class NoisyHistory {
   }
 
   void check(const Message& event) {
-    if (const auto* drift = std::get_if<DriftDetected>(&event)) {
+    if (const auto* drift = get_if<DriftDetected>(&event)) {
       if (!has_lost_) violate("noise opens no break", drift->difference, drift->amount, drift->cause);
       drift_ = *drift;
     }
-    if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->severity != Severity::info && !has_lost_)
+    if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->severity != Severity::info && !has_lost_)
       violate("noise needs no operator", alert->rule, alert->text);
-    if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+    if (const auto* cash = get_if<CashAttributed>(&event)) {
       log_.coverage.count(boost::describe::enum_to_string(cash->kind, ""));
       if (cash->kind == FactKind::broker_fee)
         for (const CashRow& row : cash->rows) rewards_[row.investor] += row.amount();
@@ -221,7 +221,7 @@ class NoisyHistory {
           std::ranges::count(cash->rows, universe().investors[traders], &CashRow::investor) > 0)
         violate("a remainder goes to its owners", "an investor who never traded has a share");
     }
-    if (const auto* reward = std::get_if<PositionsConverted>(&event)) check_reward(*reward);
+    if (const auto* reward = get_if<PositionsConverted>(&event)) check_reward(*reward);
   }
 
   static void check_reward(const PositionsConverted& reward) {

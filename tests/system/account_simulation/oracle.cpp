@@ -93,38 +93,36 @@ std::map<SubscriptionId, Money> Oracle::shares_of(const VenueFactReported& fact)
 }
 
 void Oracle::on_event(const Message& event, Time at) {
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) return on_transfer(*transfer);
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return on_subscription(*updated);
-  if (const auto* in = std::get_if<CapitalAllotted>(&event)) return move_capital(in->investor, in->subscription, in->amount);
-  if (const auto* out = std::get_if<CapitalReleased>(&event)) return move_capital(out->investor, out->subscription, -out->amount);
-  if (const auto* split = std::get_if<FillSplit>(&event)) return on_fill(*split);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return on_internal_cross(*cross, at);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return on_fractions(*converted, at);
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) return on_correction(*corrected, at);
-  if (const auto* resolved = std::get_if<DriftResolved>(&event)) return on_resolution(*resolved);
-  if (const auto* fill = std::get_if<OrderFilled>(&event)) unallocated_fills_.insert(fill->execution);
-  if (const auto* drift = std::get_if<DriftDetected>(&event)) drifts_[drift->drift] = *drift;
-  if (const auto* intent = std::get_if<IntentCreated>(&event))
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) return on_transfer(*transfer);
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) return on_subscription(*updated);
+  if (const auto* in = get_if<CapitalAllotted>(&event)) return move_capital(in->investor, in->subscription, in->amount);
+  if (const auto* out = get_if<CapitalReleased>(&event)) return move_capital(out->investor, out->subscription, -out->amount);
+  if (const auto* split = get_if<FillSplit>(&event)) return on_fill(*split);
+  if (const auto* cross = get_if<InternalNettingSettled>(&event)) return on_internal_cross(*cross, at);
+  if (const auto* converted = get_if<PositionsConverted>(&event)) return on_fractions(*converted, at);
+  if (const auto* corrected = get_if<FillCorrected>(&event)) return on_correction(*corrected, at);
+  if (const auto* resolved = get_if<DriftResolved>(&event)) return on_resolution(*resolved);
+  if (const auto* fill = get_if<OrderFilled>(&event)) unallocated_fills_.insert(fill->execution);
+  if (const auto* drift = get_if<DriftDetected>(&event)) drifts_[drift->drift] = *drift;
+  if (const auto* intent = get_if<IntentCreated>(&event))
     intents_[intent->intent] = {intent->product, intent->close + intent->open};
-  if (const auto* stop = std::get_if<StopOrderPlanned>(&event))
+  if (const auto* stop = get_if<StopOrderPlanned>(&event))
     for (const BatchRow& row : stop->rows) stop_rows_[stop->batch][row.intent] = {stop->batch.product, row.close};
-  if (const auto* closed = std::get_if<LossLimitClosed>(&event))
-    investors_[closed->investor].loss_limit_proceeds += closed->amount;
-  if (const auto* adjusted = std::get_if<BufferAdjusted>(&event))
+  if (const auto* closed = get_if<LossLimitClosed>(&event)) investors_[closed->investor].loss_limit_proceeds += closed->amount;
+  if (const auto* adjusted = get_if<BufferAdjusted>(&event))
     for (const BufferShare& share : adjusted->shares) move_capital(adjusted->investor, share.subscription, share.amount);
   if (std::holds_alternative<EntityStopped>(event)) entity_has_stopped_ = true;
   on_command(event);
 }
 
 void Oracle::on_command(const Message& command) {
-  if (const auto* in = std::get_if<DepositFunds>(&command)) requested_.emplace(std::pair(in->investor, in->key), in->amount);
-  if (const auto* in = std::get_if<FollowPlan>(&command); in && in->deposit)
+  if (const auto* in = get_if<DepositFunds>(&command)) requested_.emplace(std::pair(in->investor, in->key), in->amount);
+  if (const auto* in = get_if<FollowPlan>(&command); in && in->deposit)
     requested_.emplace(std::pair(in->investor, in->key), *in->deposit);
-  if (const auto* out = std::get_if<WithdrawFunds>(&command))
-    requested_.emplace(std::pair(out->investor, out->key), -out->amount);
-  if (const auto* correct = std::get_if<CorrectFill>(&command)) corrections_[correct->key] = correct->price;
-  if (const auto* resolve = std::get_if<ResolveDrift>(&command)) resolutions_[resolve->key] = *resolve;
-  if (const auto* top = std::get_if<MidPriceCaptured>(&command)) mids_[top->product] = top->mid;
+  if (const auto* out = get_if<WithdrawFunds>(&command)) requested_.emplace(std::pair(out->investor, out->key), -out->amount);
+  if (const auto* correct = get_if<CorrectFill>(&command)) corrections_[correct->key] = correct->price;
+  if (const auto* resolve = get_if<ResolveDrift>(&command)) resolutions_[resolve->key] = *resolve;
+  if (const auto* top = get_if<MidPriceCaptured>(&command)) mids_[top->product] = top->mid;
   if (std::holds_alternative<InputQuarantined>(command)) input_was_quarantined_ = true;
 }
 

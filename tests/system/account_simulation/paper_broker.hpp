@@ -39,13 +39,13 @@ class PaperBroker {
   }
 
   void perform(const Message& effect, Time now) {
-    if (const auto* order = std::get_if<OrderCommanded>(&effect)) {
+    if (const auto* order = get_if<OrderCommanded>(&effect)) {
       venue_.take(*order);
       reports.emplace_back(venue_.accept(order->order, now));
       match(now);
-    } else if (const auto* cancel = std::get_if<OrderCancelCommanded>(&effect)) {
+    } else if (const auto* cancel = get_if<OrderCancelCommanded>(&effect)) {
       if (venue_.orders().at(cancel->order).open) reports.emplace_back(venue_.cancel(cancel->order, now));
-    } else if (const auto* request = std::get_if<VenueStateRequested>(&effect)) {
+    } else if (const auto* request = get_if<VenueStateRequested>(&effect)) {
       report_state(*request, now);
     }
   }
@@ -102,7 +102,7 @@ class PaperBroker {
   // The self-tests' reports of the last three days precede each state, as if the broker process had lost its record.
   void report_state(const VenueStateRequested& request, Time now) {
     for (const Message& report : selftest_reports_) {
-      const auto* fill = std::get_if<VenueFactReported>(&report);
+      const auto* fill = get_if<VenueFactReported>(&report);
       if (now - (fill ? fill->at : std::get<FactReported>(report).fact->effective_at) < 3 * ns_per_day) reports.push_back(report);
     }
     VenueStateReported state = venue_.state(request, now);

@@ -269,16 +269,16 @@ class PaperHistory {
   }
 
   void check(const Message& event) {
-    if (const auto* drift = std::get_if<DriftDetected>(&event))
+    if (const auto* drift = get_if<DriftDetected>(&event))
       violate("no break appears", drift->product, drift->difference, drift->amount, drift->cause);
-    if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->severity != Severity::info && !allows_warnings_)
+    if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->severity != Severity::info && !allows_warnings_)
       violate("no warning appears", alert->rule, alert->text);
-    if (const auto* fill = std::get_if<FillSplit>(&event))
+    if (const auto* fill = get_if<FillSplit>(&event))
       for (const SplitRow& row : fill->rows)
         commissions_[row.investor] +=
             abs(fraction_of(notional(fill->price, row.quantity), PaperBroker::fee_millionths, 1'000'000));
-    if (const auto* denied = std::get_if<CommandDenied>(&event)) denial_ = denied->rule;
-    if (const auto* settled = std::get_if<SelftestSettled>(&event); settled && settled->dust > Quantity{}) log_.note("dust");
+    if (const auto* denied = get_if<CommandDenied>(&event)) denial_ = denied->rule;
+    if (const auto* settled = get_if<SelftestSettled>(&event); settled && settled->dust > Quantity{}) log_.note("dust");
   }
 
   // ---- the node

@@ -232,20 +232,20 @@ void PaymentWorld::check_new_entries() {
 }
 
 void PaymentWorld::on_event(const Message& event) {
-  if (const auto* stopped = std::get_if<EntityStopped>(&event))
+  if (const auto* stopped = get_if<EntityStopped>(&event))
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
-  if (const auto* denial = std::get_if<CommandDenied>(&event)) denial_ = *denial;
-  if (const auto* query = std::get_if<VenueStateRequested>(&event)) query_ = *query;
-  if (const auto* order = std::get_if<OrderCommanded>(&event)) fill(*order);
-  if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) on_booking(*booked);
-  if (const auto* updated = std::get_if<TransferUpdated>(&event)) on_transfer(*updated);
-  if (const auto* due = std::get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::deposit) check_investment(*due);
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event);
+  if (const auto* denial = get_if<CommandDenied>(&event)) denial_ = *denial;
+  if (const auto* query = get_if<VenueStateRequested>(&event)) query_ = *query;
+  if (const auto* order = get_if<OrderCommanded>(&event)) fill(*order);
+  if (const auto* booked = get_if<InvestorLedgerUpdated>(&event)) on_booking(*booked);
+  if (const auto* updated = get_if<TransferUpdated>(&event)) on_transfer(*updated);
+  if (const auto* due = get_if<InvestmentDue>(&event); due && due->step == InvestmentStep::deposit) check_investment(*due);
+  if (const auto* settled = get_if<WithdrawalSettled>(&event);
       settled && settled->investor == plan_follower())  // the proceeds of a sale that a hold keeps from being paid stay cash
     unplanned_ +=
         !settled->immediate ? settled->paid : std::min(settled->asked - settled->paid, statement_for(plan_follower()).unallotted);
-  if (const auto* closing = std::get_if<InvestorClosingStarted>(&event)) departed_investors_.insert(closing->investor);
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
+  if (const auto* closing = get_if<InvestorClosingStarted>(&event)) departed_investors_.insert(closing->investor);
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event)) {
     cash_was_reconciled_ = completed->cash.has_value();
     reconciled_equity_ = {};
     for (const Movement& movement : bank_.movements()) reconciled_equity_ += movement.booked;
@@ -253,7 +253,7 @@ void PaymentWorld::on_event(const Message& event) {
     if (completed->cash) suspense_max_ = bank_.suspense_max();
     if (completed->cash && was_explained_) income_.clear();
   }
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+  if (const auto* cash = get_if<CashAttributed>(&event)) {
     if (command_movement_) command_movement_->booked += cash->broker_cash;
     for (const CashRow& row : cash->rows) unplanned_ += row.investor == plan_follower() ? abs(row.amount()) : Money{};
     for (const CashRow& row : cash->rows) income_[row.investor] += std::max(row.amount(), Money{});
@@ -261,8 +261,8 @@ void PaymentWorld::on_event(const Message& event) {
       for (const CashRow& row : cash->rows) bank_.share_interest(row.investor, row.amount());
   }
   reserves_.on_event(event);
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event)) check_payout(*settled);
-  const auto* alert = std::get_if<AlertTriggered>(&event);
+  if (const auto* settled = get_if<WithdrawalSettled>(&event)) check_payout(*settled);
+  const auto* alert = get_if<AlertTriggered>(&event);
   if (alert && alert->rule == Code::VENUE_UNREACHABLE && !is_reachable_) return;
   if (alert && alert->severity == Severity::critical && alert->rule != Code::CASH_MISSING && alert->rule != Code::NEGATIVE_EQUITY)
     violate("payments raise no other critical alert", alert->text);

@@ -23,20 +23,19 @@ void PlanChecks::on_event(const Message& event) {
   track_capital(event);
   track_signals(event);
   track_stops(event);
-  if (const auto* command = std::get_if<RebalanceInvestors>(&event)) rebalances_.try_emplace(command->key, *command);
+  if (const auto* command = get_if<RebalanceInvestors>(&event)) rebalances_.try_emplace(command->key, *command);
   track_income(event);
   track_fee_sales(event);
-  if (const auto* due = std::get_if<InvestmentDue>(&event)) on_investment(*due);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->kind == FactKind::cash_in_lieu) {
+  if (const auto* due = get_if<InvestmentDue>(&event)) on_investment(*due);
+  if (const auto* converted = get_if<PositionsConverted>(&event); converted && converted->kind == FactKind::cash_in_lieu) {
     has_settled_fractions_ = true;
     log_.coverage.count("fraction settled");
   }
-  if (const auto* moved = std::get_if<LotsMoved>(&event)) check_move(*moved->move);
-  if (const auto* deferred = std::get_if<ResizeDeferred>(&event))
-    log_.coverage.count(sentence("resize waits:", deferred->obstacle));
-  if (const auto* ended = std::get_if<ResizeEnded>(&event); ended && !ended->refusal.empty())
+  if (const auto* moved = get_if<LotsMoved>(&event)) check_move(*moved->move);
+  if (const auto* deferred = get_if<ResizeDeferred>(&event)) log_.coverage.count(sentence("resize waits:", deferred->obstacle));
+  if (const auto* ended = get_if<ResizeEnded>(&event); ended && !ended->refusal.empty())
     log_.coverage.count(sentence("resize refused:", ended->refusal));
-  if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->reason != IntentReason::conversion) {
+  if (const auto* intent = get_if<IntentCreated>(&event); intent && intent->reason != IntentReason::conversion) {
     if (intent->close != Quantity{}) check_sale(*intent);
     if (intent->open != Quantity{}) check_purchase(*intent);
   }
@@ -86,17 +85,16 @@ void PlanChecks::track_membership(const Message& event) {
     followers_.erase(investor);
     cancel_deposits(investor);
   };
-  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event); ceiling && ceiling->risk_fraction > Ratio{})
+  if (const auto* ceiling = get_if<InvestorCeilingSet>(&event); ceiling && ceiling->risk_fraction > Ratio{})
     risk_ceilings_[ceiling->investor] = *ceiling->risk_fraction;
-  if (const auto* reported = std::get_if<CommissionsReported>(&event))
+  if (const auto* reported = get_if<CommissionsReported>(&event))
     for (const Commission& row : reported->rows) smallest_purchases_[row.product] = row.purchase_min;
-  if (const auto* set = std::get_if<PlanSet>(&event)) {
+  if (const auto* set = get_if<PlanSet>(&event)) {
     plans_[set->plan.name] = set->plan;
     if (set->action == PlanAction::remove) plans_.erase(set->plan.name);
   }
-  if (const auto* closing = std::get_if<InvestorClosingStarted>(&event); closing && !closing->by.empty())
-    leave(closing->investor);
-  const auto* followed = std::get_if<PlanFollowed>(&event);
+  if (const auto* closing = get_if<InvestorClosingStarted>(&event); closing && !closing->by.empty()) leave(closing->investor);
+  const auto* followed = get_if<PlanFollowed>(&event);
   if (!followed) return;
   if (followed->plan.name.empty()) return leave(followed->investor);
   followers_[followed->investor] = followed->plan.name;
@@ -105,20 +103,20 @@ void PlanChecks::track_membership(const Message& event) {
 }
 
 void PlanChecks::track_deposits(const Message& event) {
-  const auto* booked = std::get_if<InvestorLedgerUpdated>(&event);
+  const auto* booked = get_if<InvestorLedgerUpdated>(&event);
   if (booked && booked->reason == LedgerReason::deposit && booked->amount > Money{}) {
     const DepositKey key{booked->investor, booked->key};
     deposits_[key] = {booked->amount, !scenario_.reports_cash || transfer_of_deposit_key(booked->key) != 0,
                       followers_.contains(booked->investor) && !kept_as_cash_.contains(key)};
   }
-  if (const auto* opened = std::get_if<InvestorOpened>(&event)) deposits_.erase({opened->investor, opened->key});
-  if (const auto* declared = std::get_if<PaymentDeclared>(&event); declared && declared->keep_cash)
+  if (const auto* opened = get_if<InvestorOpened>(&event)) deposits_.erase({opened->investor, opened->key});
+  if (const auto* declared = get_if<PaymentDeclared>(&event); declared && declared->keep_cash)
     track_deposits(CashKept{{}, {}, declared->investor, declared->key, 0, {}});
-  if (const auto* released = std::get_if<CapitalReleased>(&event); released && is_plan_step(released->key))
+  if (const auto* released = get_if<CapitalReleased>(&event); released && is_plan_step(released->key))
     for (auto& [key, deposit] : deposits_) deposit.gathered += deposit.gather_step == released->key ? released->amount : Money{};
-  if (const auto* command = std::get_if<KeepCash>(&event))
+  if (const auto* command = get_if<KeepCash>(&event))
     for (auto& [key, deposit] : deposits_) deposit.later_commands.insert(command->key);
-  if (const auto* kept = std::get_if<CashKept>(&event)) {
+  if (const auto* kept = get_if<CashKept>(&event)) {
     kept_as_cash_.insert({kept->investor, kept->deposit});
     for (auto& [key, deposit] : deposits_) {
       if (key.first != kept->investor ||
@@ -128,16 +126,16 @@ void PlanChecks::track_deposits(const Message& event) {
       deposit.awaits_investment = false;
     }
   }
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->range)
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event); completed && completed->range)
     for (const PendingTransfer& posted : completed->range->posted) deposits_[{posted.investor, posted.key}].has_arrived = true;
-  if (const auto* step = std::get_if<TransferUpdated>(&event)) {
+  if (const auto* step = get_if<TransferUpdated>(&event)) {
     const Transfer& transfer = step->transfer;
     const DepositKey key{transfer.investor,
                          transfer.is_recorded_deposit() ? transfer.key : deposit_key_of(transfer.number, false)};
     if (transfer.status == TransferStatus::confirmed) deposits_[key].has_arrived = true;
     if (transfer.status == TransferStatus::reversed) deposits_.erase(key);
   }
-  if (const auto* undone = std::get_if<BookingReversed>(&event); undone && undone->booking.kind == BookingKind::deposit)
+  if (const auto* undone = get_if<BookingReversed>(&event); undone && undone->booking.kind == BookingKind::deposit)
     std::erase_if(deposits_,
                   [&](const auto& one) { return one.first.first == undone->investor && one.second.amount == -undone->amount; });
 }
@@ -279,24 +277,24 @@ void PlanChecks::record_allotment(const IdempotencyKey& step, SignalSourceId sou
 }
 
 void PlanChecks::track_capital(const Message& event) {
-  if (const auto* payout = std::get_if<PayoutRequested>(&event); payout && payout->immediate)
+  if (const auto* payout = get_if<PayoutRequested>(&event); payout && payout->immediate)
     payouts_.insert({payout->investor, payout->key});
-  const auto* closing = std::get_if<InvestorClosingStarted>(&event);
+  const auto* closing = get_if<InvestorClosingStarted>(&event);
   for (auto& [group, pool] : pools_)
     if (pool.is_known && ((closing && closing->investor == pool.investor) || unpooled_cash(pool.investor) < Money{}))
       pool.is_known = false;
-  if (const auto* group = std::get_if<GroupUpdated>(&event)) {
+  if (const auto* group = get_if<GroupUpdated>(&event)) {
     record_allotment(group->key, group->source, {}, group->capital);
     pools_.try_emplace(group->group, Pool{group->investor}).first->second.cash += group->capital;
   }
-  if (const auto* in = std::get_if<CapitalAllotted>(&event)) {
+  if (const auto* in = get_if<CapitalAllotted>(&event)) {
     const SubscriptionUpdated& held = holdings_.at(in->subscription).terms;
     if (held.group)
       pools_.at(*held.group).cash -= std::min(pools_.at(*held.group).cash, in->amount);
     else
       record_allotment(in->key, held.source, held.product, in->amount);
   }
-  if (const auto* out = std::get_if<CapitalReleased>(&event);
+  if (const auto* out = get_if<CapitalReleased>(&event);
       out && out->amount != Money{} && !payouts_.contains({out->investor, out->key}))
     if (const auto& group = holdings_.at(out->subscription).terms.group) pools_.at(*group).cash += out->amount;
 }
@@ -378,7 +376,7 @@ void PlanChecks::on_flatten(const FlattenPositions& flatten) {
 }
 
 void PlanChecks::track_signals(const Message& event) {
-  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
+  if (const auto* updated = get_if<SubscriptionUpdated>(&event)) {
     Holding& holding = holdings_.try_emplace(updated->subscription, Holding{*updated}).first->second;
     if (holding.terms.investor != updated->investor) return;  // another investor owns this subscription name
     if (is_plan_step(updated->key) && !holding.terms.terms.active) holding.stays_flat = false;    // it joins a plan again
@@ -386,7 +384,7 @@ void PlanChecks::track_signals(const Message& event) {
     holding.has_rolled = holding.has_rolled || updated->previous_product;
     holding.terms = *updated;
   }
-  if (const auto* signal = std::get_if<SignalReceived>(&event)) {
+  if (const auto* signal = get_if<SignalReceived>(&event)) {
     directions_[{signal->source, signal->product}] = signal->direction.value;
     stopped_out_.erase({signal->source, signal->product});
     for (const SubscriptionId subscription : signal->subscriptions) {
@@ -395,14 +393,14 @@ void PlanChecks::track_signals(const Message& event) {
       holdings_.at(subscription).must_keep_stop_level = false;
     }
   }
-  if (const auto* late = std::get_if<LateEntryGranted>(&event)) {
+  if (const auto* late = get_if<LateEntryGranted>(&event)) {
     on_signal(late->signal, late->subscription);
     entered_by_operator_.insert(late->subscription);
   }
-  if (const auto* expired = std::get_if<EntryExpired>(&event)) entered_by_operator_.erase(expired->subscription);
-  if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
+  if (const auto* expired = get_if<EntryExpired>(&event)) entered_by_operator_.erase(expired->subscription);
+  if (const auto* flatten = get_if<FlattenPositions>(&event); flatten && flattens_.insert(flatten->key).second)
     on_flatten(*flatten);
-  if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event); accepted && side_of(accepted->subscription) == 0)
+  if (const auto* accepted = get_if<MissedEntryAccepted>(&event); accepted && side_of(accepted->subscription) == 0)
     hold_flat(accepted->subscription);
 }
 
@@ -421,7 +419,7 @@ void PlanChecks::track_converted_stop(const PositionsConverted& converted, const
 }
 
 void PlanChecks::track_stops(const Message& event) {
-  if (const auto* trigger = std::get_if<StopTriggered>(&event))
+  if (const auto* trigger = get_if<StopTriggered>(&event))
     for (const SubscriptionId subscription : trigger->subscriptions) {
       if (holdings_.at(subscription).direction != trigger->direction.value) continue;
       hold_flat(subscription);
@@ -431,17 +429,17 @@ void PlanChecks::track_stops(const Message& event) {
     for (auto& [subscription, holding] : holdings_) holding.must_keep_stop_level = false;
   // An assigned reconciliation break or a corrected fill can open a position without an entry order, so its stop ratio is
   // unknown.
-  if (const auto* drift = std::get_if<DriftResolved>(&event); drift && drift->subscription && drift->kind == DriftKind::position)
+  if (const auto* drift = get_if<DriftResolved>(&event); drift && drift->subscription && drift->kind == DriftKind::position)
     holdings_.at(*drift->subscription).stop_ratio.reset();
-  if (const auto* corrected = std::get_if<FillCorrected>(&event))
+  if (const auto* corrected = get_if<FillCorrected>(&event))
     for (const CorrectedRow& row : corrected->rows) holdings_.at(row.intent.subscription).stop_ratio.reset();
 
-  if (const auto* released = std::get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
+  if (const auto* released = get_if<IntentReleased>(&event); released && given_back::is_dust(released->rule))
     if (const SubscriptionId owner = released->intent.subscription; released->quantity == -ledger_.position(owner))
       holdings_.at(owner).dust = ledger_.position(owner);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event))
+  if (const auto* converted = get_if<PositionsConverted>(&event))
     for (const ConvertedRow& row : converted->rows) track_converted_stop(*converted, row);
-  const auto* stop = std::get_if<PositionProtected>(&event);
+  const auto* stop = get_if<PositionProtected>(&event);
   if (!stop) return;
   Holding& holding = holdings_.at(stop->subscription);
   const std::optional<Price> level = stop->terms ? stop->terms->level : std::nullopt;

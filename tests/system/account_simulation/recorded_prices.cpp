@@ -13,18 +13,18 @@ void include_price(PriceBounds& prices, ProductId product, Price price) {
 }  // namespace
 
 void RecordedPrices::on_event(const Message& event) {
-  if (const auto* started = std::get_if<ShardStarted>(&event)) {
+  if (const auto* started = get_if<ShardStarted>(&event)) {
     has_live_clock_ = started->live_clock;
     if (!has_live_clock_) jumps_.clear();
   }
-  if (const auto* mark = std::get_if<MarkCaptured>(&event)) {
+  if (const auto* mark = get_if<MarkCaptured>(&event)) {
     on_mark(mark->product, mark->price, mark->at);
     if (mark->rate) on_mark(euro_pair, mark->rate->price, mark->rate->at);
   }
-  if (const auto* closing = std::get_if<ClosingMarksRecorded>(&event))
+  if (const auto* closing = get_if<ClosingMarksRecorded>(&event))
     for (const ClosingMark& close : closing->marks) add(close.product, close.price);
-  if (const auto* fill = std::get_if<OrderFilled>(&event)) add(fill->batch.product, fill->last_price);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) on_conversion(*converted);
+  if (const auto* fill = get_if<OrderFilled>(&event)) add(fill->batch.product, fill->last_price);
+  if (const auto* converted = get_if<PositionsConverted>(&event)) on_conversion(*converted);
 }
 
 void RecordedPrices::add(ProductId product, Price price) {

@@ -77,12 +77,11 @@ void check_reports(const Journal& journal, const AccountingOracle& oracle, const
   std::map<InvestorId, Money> accrued;
   for_each_entry(journal, source.account, 1, journal.end(source.account), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event.body)) insolvent.insert(shortfall->investor);
-      if (const auto* assessed = std::get_if<FeesAssessed>(&event.body))
+      if (const auto* shortfall = get_if<ShortfallUpdated>(&event.body)) insolvent.insert(shortfall->investor);
+      if (const auto* assessed = get_if<FeesAssessed>(&event.body))
         for (const FeeBalance& row : assessed->rows)
           if (row.kind == FactKind::performance_fee) accrued[row.investor] = multiple_of(row.accrued, one_cent);
-      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
-        transfers[moved->investor].push_back(moved->amount);
+      if (const auto* moved = get_if<InvestorLedgerUpdated>(&event.body)) transfers[moved->investor].push_back(moved->amount);
     }
   });
   check_yearly_export(source, oracle, transfers);

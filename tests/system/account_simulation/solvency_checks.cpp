@@ -15,42 +15,39 @@ constexpr Money rounding_tolerance = Money::from_units(5 * one_cent.units());
 
 void SolvencyChecks::on_event(const Message& event) {
   track_hold_causes(event);
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) {
     if (transfer->amount < Money{}) return check_payout(transfer->investor, transfer->key, -transfer->amount);
     last_query_before_booking_ = last_query_number_;
   }
-  if (const auto* step = std::get_if<TransferUpdated>(&event);
-      step && !step->by.empty() && step->transfer.is_recorded_deposit()) {
+  if (const auto* step = get_if<TransferUpdated>(&event); step && !step->by.empty() && step->transfer.is_recorded_deposit()) {
     books_unverified_ = true;
     last_query_before_booking_ = last_query_number_;
   }
   // After a setback, a new trade can seem as old as a forgotten order. Only a new reconciliation can tell, and payouts must wait.
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
-  if (const auto* report = std::get_if<ReportMismatched>(&event); report && was_set_back_ &&
-                                                                  report->rule == Code::UNKNOWN_ORDER &&
-                                                                  !report->execution.empty() && report->quantity == Quantity{}) {
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule == Code::CLOCK_SET_BACK) was_set_back_ = true;
+  if (const auto* report = get_if<ReportMismatched>(&event); report && was_set_back_ && report->rule == Code::UNKNOWN_ORDER &&
+                                                             !report->execution.empty() && report->quantity == Quantity{}) {
     books_unverified_ = true;
     last_query_before_booking_ = last_query_number_;
   }
-  if (const auto* payout = std::get_if<PayoutRequested>(&event))
+  if (const auto* payout = get_if<PayoutRequested>(&event))
     last_query_before_payout_.try_emplace({payout->investor, payout->key}, last_query_number_);
-  if (const auto* settled = std::get_if<WithdrawalSettled>(&event))
-    last_query_before_payout_.erase({settled->investor, settled->key});
-  if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
+  if (const auto* settled = get_if<WithdrawalSettled>(&event)) last_query_before_payout_.erase({settled->investor, settled->key});
+  if (const auto* held = get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
     last_query_before_payout_.erase({held->investor, held->key});
   if (std::holds_alternative<InvariantBroken>(event)) awaits_review_ = true;
-  if (const auto* resumed = std::get_if<TradingRearmed>(&event); resumed && resumed->scope.kind == ScopeKind::account)
+  if (const auto* resumed = get_if<TradingRearmed>(&event); resumed && resumed->scope.kind == ScopeKind::account)
     awaits_review_ = false;
-  if (const auto* split = std::get_if<FillSplit>(&event)) on_fill(*split);
-  if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_query_number_ = request->request;
-  if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
+  if (const auto* split = get_if<FillSplit>(&event)) on_fill(*split);
+  if (const auto* request = get_if<VenueStateRequested>(&event)) last_query_number_ = request->request;
+  if (const auto* confirmed = get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event)) {
     std::erase_if(jumps_, [&](const auto& jump) { return jump.second.last_query_number < completed->request; });
     last_completed_query_ = completed->request;
     cash_was_reconciled_ = cash_was_reconciled_ || completed->cash;
     if (completed->cash) cash_missing_ = false;
   }
-  if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->resolution == DriftResolution::assigned) {
+  if (const auto* resolved = get_if<DriftResolved>(&event); resolved && resolved->resolution == DriftResolution::assigned) {
     books_unverified_ = true;
     last_query_before_booking_ = last_query_number_;
     if (resolved->kind == DriftKind::cash && resolved->product.empty()) cash_missing_ = false;
@@ -58,19 +55,18 @@ void SolvencyChecks::on_event(const Message& event) {
       std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.product == resolved->product; });
   }
   // If a position drift includes a trade whose price was never reported, only the broker's balance can show its P&L.
-  if (const auto* drift = std::get_if<DriftDetected>(&event);
+  if (const auto* drift = get_if<DriftDetected>(&event);
       drift && drift->kind == DriftKind::position && !drift->origin.value_or(DriftOrigin{}).cash)
     unpriced_drifts_.insert(drift->drift);
-  if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->kind == DriftKind::position) {
+  if (const auto* resolved = get_if<DriftResolved>(&event); resolved && resolved->kind == DriftKind::position) {
     const bool unpriced = unpriced_drifts_.erase(resolved->drift) > 0 || is_reconciling_;
     if (unpriced && resolved->resolution == DriftResolution::explained_by_fills) books_unverified_ = true;
   }
   if (std::holds_alternative<VenueStateFolded>(event)) is_reconciling_ = true;
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CASH_MISSING")
-    cash_alerted_ = true;
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "NEGATIVE_EQUITY")
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CASH_MISSING") cash_alerted_ = true;
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule.text() == "NEGATIVE_EQUITY")
     negative_equity_alerts_[InvestorId(alert->subject)] = alert->severity;
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount == Money{})
+  if (const auto* shortfall = get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount == Money{})
     negative_equity_alerts_.erase(shortfall->investor);
 }
 
@@ -118,9 +114,8 @@ Money SolvencyChecks::account_equity() const {
 
 // The suspense is at most the distance from the broker's balance to the highest one that the books allow.
 void SolvencyChecks::track_hold_causes(const Message& event) {
-  if (const auto* state = std::get_if<VenueStateReported>(&event); state && state->cash)
-    reported_cash_[state->request] = *state->cash;
-  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) {
+  if (const auto* state = get_if<VenueStateReported>(&event); state && state->cash) reported_cash_[state->request] = *state->cash;
+  if (const auto* drift = get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) {
     replaced_costs_[drift->drift] = drift->origin ? replaced_costs_[drift->origin->replaces] : Money{};
     const Quantity change = drift->difference - differences_[drift->origin ? drift->origin->replaces : 0];
     differences_[drift->drift] = drift->difference;
@@ -128,12 +123,12 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
       replaced_costs_[drift->drift] += abs(market_value(drift->product, broker_.price(drift->product), change));
     replaced_costs_[drift->drift] = cost_max(*drift);
   }
-  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::cash) {
+  if (const auto* drift = get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::cash) {
     const CashDrift before = cash_drifts_[drift->origin->replaces];
     const Money net = drift->amount - drift->origin->unexplained;
     cash_drifts_[drift->drift] = {net, before.costs + std::max(before.net - net, Money{})};
   }
-  if (const auto* cleared = std::get_if<PayoutCleared>(&event)) {
+  if (const auto* cleared = get_if<PayoutCleared>(&event)) {
     HoldCauses causes = hold_causes();
     for (const ProductMark& mark : cleared->marks)  // the payout's own sale may have set a worse mark than the broker's price
       for (const auto& [subscription, book] : oracle_.subscriptions()) {
@@ -144,7 +139,7 @@ void SolvencyChecks::track_hold_causes(const Message& event) {
       }
     causes.check(cleared->investor, cleared->held_back);
   }
-  const auto* completed = std::get_if<ReconciliationCompleted>(&event);
+  const auto* completed = get_if<ReconciliationCompleted>(&event);
   if (!completed || !reported_cash_.contains(completed->request)) return;
   Money gap = oracle_.total().cash + transfers_.pending_payouts() - reported_cash_.at(completed->request);
   for (const auto& [number, drift] : oracle_.open_drifts()) {

@@ -9,29 +9,29 @@ namespace tally::account_simulation {
 void StopChecks::on_event(const Message& event) {
   track_orders(event);
   track_restatements(event);
-  if (const auto* trigger = std::get_if<StopTriggered>(&event)) {
+  if (const auto* trigger = get_if<StopTriggered>(&event)) {
     const StopKey stop{trigger->product, trigger->source, trigger->direction.value};
     trigger_keys_.insert(trigger->key);
     if (!trigger->batch) local_triggers_.insert(stop);
     if (distant_.contains(stop)) log_.coverage.count("distant stop triggered");
   }
-  if (const auto* intent = std::get_if<IntentCreated>(&event); intent && trigger_keys_.contains(intent->signal))
+  if (const auto* intent = get_if<IntentCreated>(&event); intent && trigger_keys_.contains(intent->signal))
     exits_.insert(intent->intent);
-  if (const auto* fill = std::get_if<FillSplit>(&event)) check_trades(fill->batch, fill->rows);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) check_trades(cross->batch, cross->rows);
-  if (const auto* alert = std::get_if<AlertTriggered>(&event);
+  if (const auto* fill = get_if<FillSplit>(&event)) check_trades(fill->batch, fill->rows);
+  if (const auto* cross = get_if<InternalNettingSettled>(&event)) check_trades(cross->batch, cross->rows);
+  if (const auto* alert = get_if<AlertTriggered>(&event);
       alert && alert->severity == Severity::critical && alert->text.find(order_obstacle::stop_too_far) != std::string::npos)
     violate("a distant stop raises no critical alert", alert->subject);
 }
 
 void StopChecks::track_orders(const Message& event) {
-  if (const auto* planned = std::get_if<StopOrderPlanned>(&event)) {
+  if (const auto* planned = get_if<StopOrderPlanned>(&event)) {
     const StopKey stop{planned->batch.product, planned->source, -sign(planned->rows.front().close)};
     orders_[planned->batch] = stop;
     distant_.erase(stop);
   }
-  if (const auto* cancel = std::get_if<CancelRequested>(&event)) cancelled_.insert(cancel->batch);
-  if (const auto* rejected = std::get_if<OrderRejected>(&event); rejected && order_obstacle::is_stop_too_far(rejected->reason)) {
+  if (const auto* cancel = get_if<CancelRequested>(&event)) cancelled_.insert(cancel->batch);
+  if (const auto* rejected = get_if<OrderRejected>(&event); rejected && order_obstacle::is_stop_too_far(rejected->reason)) {
     distant_.insert(orders_.at(rejected->batch));
     log_.coverage.count(cancelled_.contains(rejected->batch) ? "distant stop rejected during its cancel"
                                                              : "distant stop rejected");
@@ -39,12 +39,12 @@ void StopChecks::track_orders(const Message& event) {
 }
 
 void StopChecks::track_restatements(const Message& event) {
-  if (const auto* drift = std::get_if<DriftDetected>(&event)) drift_sizes_[drift->drift] = abs(drift->difference);
-  if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->subscription)
+  if (const auto* drift = get_if<DriftDetected>(&event)) drift_sizes_[drift->drift] = abs(drift->difference);
+  if (const auto* resolved = get_if<DriftResolved>(&event); resolved && resolved->subscription)
     restated_[*resolved->subscription] += drift_sizes_.at(resolved->drift);
-  if (const auto* moved = std::get_if<LotsMoved>(&event))
+  if (const auto* moved = get_if<LotsMoved>(&event))
     for (const auto& [batch, stop] : orders_) moved_since_[{batch, moved->subscription}] += abs(moved->move->quantity);
-  if (const auto* corrected = std::get_if<FillCorrected>(&event); corrected && !corrected->price)
+  if (const auto* corrected = get_if<FillCorrected>(&event); corrected && !corrected->price)
     for (const CorrectedRow& row : corrected->rows) restated_[row.intent.subscription] += abs(row.quantity);
 }
 

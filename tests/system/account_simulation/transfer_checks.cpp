@@ -5,18 +5,18 @@
 namespace tally::account_simulation {
 
 void TransferChecks::on_event(const Message& event) {
-  if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event)) {
+  if (const auto* booked = get_if<InvestorLedgerUpdated>(&event)) {
     pending_[{booked->investor, booked->key}] = booked->amount;
     if (booked->amount < Money{} && has_balance_) payouts_without_transfer_.insert({booked->investor, booked->key});
   }
-  if (const auto* step = std::get_if<TransferUpdated>(&event)) {
+  if (const auto* step = get_if<TransferUpdated>(&event)) {
     const BookingKey booking{step->investor, step->transfer.key};
     if (step->transfer.status == TransferStatus::collected) payouts_without_transfer_.erase(booking);
     if (step->transfer.status == TransferStatus::confirmed && !step->by.empty()) pending_.erase(booking);
     if (!step->transfer.is_open() && pending_.contains(booking) && !oracle_.input_was_quarantined())
       violate("a transfer is pending until it is posted", booking.second, "has ended without evidence");
   }
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash) {
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event); completed && completed->cash) {
     has_balance_ = true;
     is_unexplained_ = completed->range->match == BalanceMatch::none;
     const bool fits_by_chance = is_coincidence(completed->range->posted);
@@ -25,7 +25,7 @@ void TransferChecks::on_event(const Message& event) {
       on_posting(posted);
     }
   }
-  const auto* resolved = std::get_if<DriftResolved>(&event);
+  const auto* resolved = get_if<DriftResolved>(&event);
   // After an operator assigns an unexplained cash difference, the rest may match any pending transfer, so those are exempt.
   if (resolved && resolved->kind == DriftKind::cash && resolved->resolution == DriftResolution::assigned && is_unexplained_)
     for (const auto& [booking, amount] : pending_) exempt_from_transit_check_.insert(booking);

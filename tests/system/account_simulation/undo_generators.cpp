@@ -44,14 +44,13 @@ class AccountCopy {
       for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
         for (const Event& event : entry.events) {
           costs_.on_event(event.body);
-          if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
-          if (const auto* check = std::get_if<VenueStateRequested>(&event.body);
+          if (const auto* denied = get_if<CommandDenied>(&event.body)) denial = *denied;
+          if (const auto* check = get_if<VenueStateRequested>(&event.body);
               check && confirms_cash && check->cause == "withdrawal")
             inputs.emplace_back(ReconciliationCompleted{check->request, true});  // a copy has no broker
-          if (const auto* failed = std::get_if<EntityStopped>(&event.body))
+          if (const auto* failed = get_if<EntityStopped>(&event.body))
             violate(undo_invariant, text_of(failed->entity), failed->cause);
-          if (const auto* step = std::get_if<TransferUpdated>(&event.body);
-              step && step->transfer.status == TransferStatus::requested)
+          if (const auto* step = get_if<TransferUpdated>(&event.body); step && step->transfer.status == TransferStatus::requested)
             inputs.emplace_back(approval_of(step->transfer, key()));
         }
     return denial;
@@ -200,8 +199,7 @@ void record_table_of_deposits(AccountingWorld& world, InvestorId investor, std::
     Money credit;
     for (const EntryPtr& entry : world.journal().read(world.node().shard(), from, 100'000))
       for (const Event& event : entry->events)
-        if (const auto* booked = std::get_if<InvestorLedgerUpdated>(&event.body);
-            booked && booked->reason == LedgerReason::deposit)
+        if (const auto* booked = get_if<InvestorLedgerUpdated>(&event.body); booked && booked->reason == LedgerReason::deposit)
           credit += booked->amount;
     return credit;
   };

@@ -65,7 +65,7 @@ ViewChecks::ViewChecks(const Journal& journal, AccountMirror& mirror, const Orac
 
 bool ViewChecks::apply_entry(const Entry& entry) {
   for (const Event& event : entry.events)
-    if (const auto* moved = std::get_if<LotsMoved>(&event.body)) receivers_.insert(moved->move->to);
+    if (const auto* moved = get_if<LotsMoved>(&event.body)) receivers_.insert(moved->move->to);
   bool changed = false;
   for (const tables::Change& change : tables_.fold(entry)) {
     if (const auto* row = std::get_if<tables::OpenPositionsRollup>(&change.row))
@@ -78,7 +78,7 @@ bool ViewChecks::apply_entry(const Entry& entry) {
   for (const Event& event : entry.events) {
     for (const PositionUpdated& row : positions_in(event.body)) topic_positions_[{row.subscription, row.product}] += row.quantity;
     for (const Message& row : computed_.take(event.body))
-      if (const auto* pnl = std::get_if<PnlUpdated>(&row)) topic_pnl_[pnl->subscription] = *pnl;
+      if (const auto* pnl = get_if<PnlUpdated>(&row)) topic_pnl_[pnl->subscription] = *pnl;
   }
   return changed;
 }

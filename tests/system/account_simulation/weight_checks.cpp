@@ -109,7 +109,7 @@ Quantity taken_from(AccountingWorld& world, SubscriptionId subscription, FactKin
   Quantity taken;
   for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
     for (const Event& event : entry->events)
-      if (const auto* booked = std::get_if<PositionsConverted>(&event.body); booked && booked->kind == kind)
+      if (const auto* booked = get_if<PositionsConverted>(&event.body); booked && booked->kind == kind)
         for (const ConvertedRow& row : booked->rows)
           taken += row.subscription == subscription ? row.before - row.after : Quantity{};
   return taken;
@@ -167,15 +167,15 @@ void check_rebalance_orders(const AccountingWorld& world, Offset from) {
   int repairs = 0;  // a commission in the coin took a part of what was being sold, so the subscription covers the difference
   for (const EntryPtr& entry : world.journal().read(universe().account.symbol(), from, 100'000))
     for (const Event& event : entry->events) {
-      if (const auto* due = std::get_if<InvestmentDue>(&event.body)) buys = due->step == InvestmentStep::purchase;
-      if (const auto* ended = std::get_if<IntentsReturned>(&event.body); ended && ended->batch.product == euro_pair)
+      if (const auto* due = get_if<InvestmentDue>(&event.body)) buys = due->step == InvestmentStep::purchase;
+      if (const auto* ended = get_if<IntentsReturned>(&event.body); ended && ended->batch.product == euro_pair)
         ordered.erase({euro_share, true});  // the purchases that have waited for their currency share another order
-      if (const auto* pooled = std::get_if<PositionsConverted>(&event.body); pooled && pooled->kind == FactKind::cash_in_lieu)
+      if (const auto* pooled = get_if<PositionsConverted>(&event.body); pooled && pooled->kind == FactKind::cash_in_lieu)
         ordered.erase({pooled->product, false});  // the fractions that the sales have left complete another lot
-      if (const auto* exit = std::get_if<IntentCreated>(&event.body);
+      if (const auto* exit = get_if<IntentCreated>(&event.body);
           exit && exit->product == fee_coin && exit->reason != IntentReason::rebalance && exit->open == Quantity{})
         ++repairs;
-      const auto* order = std::get_if<OrderCommanded>(&event.body);
+      const auto* order = get_if<OrderCommanded>(&event.body);
       if (order && order->batch.product != euro_pair && !ordered.emplace(order->batch.product, buys).second &&
           (order->batch.product != fee_coin || repairs-- == 0))
         violate("a rebalance sends at most one sale and one purchase for each product", order->batch.product);

@@ -187,16 +187,16 @@ void World::deliver(std::size_t outbox_index) {
   const bool already_reconciled = change && broker_.is_verified(*change);
   const BrokerReport report = broker_.pop_report(outbox_index);
   if (already_reconciled) solvency_.mark_books_unverified();
-  if (const auto* fact = std::get_if<VenueFactReported>(&report.body); fact && !already_reconciled)
+  if (const auto* fact = get_if<VenueFactReported>(&report.body); fact && !already_reconciled)
     solvency_.on_unassigned_payment(*fact);
   delivered_.push_back(report);
   submit_report(report);
 }
 
 void World::submit_report(const BrokerReport& report) {
-  if (const auto* state = std::get_if<VenueStateReported>(&report.body); state && state->complete)
+  if (const auto* state = get_if<VenueStateReported>(&report.body); state && state->complete)
     change_count_by_query_[state->request] = report.changes_before;
-  const auto* revision = std::get_if<TradeRevisionReported>(&report.body);
+  const auto* revision = get_if<TradeRevisionReported>(&report.body);
   if (!revision && !std::holds_alternative<CorrectFill>(report.body)) return submit(report.body);
 
   const IdempotencyKey key = revision ? IdempotencyKey(revision->revision.text()) : command_key(report.body);
@@ -307,7 +307,7 @@ void World::check_new_entries(const Message* input) {
   }
 
   if (node_.stopped().empty()) {
-    const auto* state = input ? std::get_if<VenueStateReported>(input) : nullptr;
+    const auto* state = input ? get_if<VenueStateReported>(input) : nullptr;
     if (state && state->complete && change_count_by_query_.at(state->request) == changes_before)
       check_reconciliation(*state, events);
     const AccountStatement& current = statement();
@@ -335,16 +335,16 @@ void World::check_new_entries(const Message* input) {
 }
 
 void World::on_event(const Message& event, Time at) {
-  if (const auto* stopped = std::get_if<EntityStopped>(&event); stopped && stopped->cause != SimulatedNode::injected_failure)
+  if (const auto* stopped = get_if<EntityStopped>(&event); stopped && stopped->cause != SimulatedNode::injected_failure)
     violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
   plans_.on_event(event);
   oracle_.on_event(event, at);
-  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
-  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)
+  if (const auto* transfer = get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
+  if (const auto* completed = get_if<ReconciliationCompleted>(&event); completed && completed->cash)
     broker_.mark_verified(change_count_by_query_.at(completed->request));
   if (std::holds_alternative<InputQuarantined>(event)) broker_.forget_unverified();
-  if (const auto* denial = std::get_if<CommandDenied>(&event)) on_unapplied_revision(denial->key);
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
+  if (const auto* denial = get_if<CommandDenied>(&event)) on_unapplied_revision(denial->key);
+  if (const auto* alert = get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
     on_unapplied_revision(IdempotencyKey(alert->subject));
   prices_.on_event(event);
   dust_.on_event(event);
@@ -358,20 +358,20 @@ void World::on_event(const Message& event, Time at) {
   solvency_.on_event(event);
 
   if (std::holds_alternative<DepositFunds>(event) || std::holds_alternative<AdvanceTransfer>(event)) cash_booked_ = true;
-  if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == reconciling::booking_cause)
+  if (const auto* query = get_if<VenueStateRequested>(&event); query && query->cause == reconciling::booking_cause)
     log_.coverage.count("reconciliation after a booking");
-  if (const auto* halted = std::get_if<TradingHalted>(&event)) halts_.insert(halted->scope);
-  if (const auto* resumed = std::get_if<TradingRearmed>(&event)) halts_.erase(resumed->scope);
-  if (const auto* request = std::get_if<RearmRequested>(&event)) last_resume_request_ = request->request;
+  if (const auto* halted = get_if<TradingHalted>(&event)) halts_.insert(halted->scope);
+  if (const auto* resumed = get_if<TradingRearmed>(&event)) halts_.erase(resumed->scope);
+  if (const auto* request = get_if<RearmRequested>(&event)) last_resume_request_ = request->request;
 }
 
 // The broker's state report was still current when it arrived, so the reconciled books must match the broker's true balances.
 void World::check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events) {
   const ReconciliationCompleted* completed = nullptr;
   for (const Message* event : events) {
-    const auto* alert = std::get_if<AlertTriggered>(event);
+    const auto* alert = get_if<AlertTriggered>(event);
     if (alert && alert->rule.text() == "RECONCILIATION_UNSETTLED") return;
-    if (const auto* one = std::get_if<ReconciliationCompleted>(event); one && one->request == state.request) completed = one;
+    if (const auto* one = get_if<ReconciliationCompleted>(event); one && one->request == state.request) completed = one;
   }
   if (!completed) return;
   log_.coverage.count("books compared with the true balances");
@@ -381,11 +381,11 @@ void World::check_reconciliation(const VenueStateReported& state, std::span<cons
 }
 
 void World::forward_to_broker(const Message& event) {
-  if (const auto* order = std::get_if<OrderCommanded>(&event)) broker_.place(*order, random_, broker_is_reliable_);
-  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&event)) broker_.cancel(*cancel, random_, broker_is_reliable_);
-  if (const auto* change = std::get_if<OrderChangeCommanded>(&event)) broker_.change(*change, random_, broker_is_reliable_);
-  if (const auto* request = std::get_if<VenueStateRequested>(&event)) broker_.query(*request);
-  const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event);
+  if (const auto* order = get_if<OrderCommanded>(&event)) broker_.place(*order, random_, broker_is_reliable_);
+  if (const auto* cancel = get_if<OrderCancelCommanded>(&event)) broker_.cancel(*cancel, random_, broker_is_reliable_);
+  if (const auto* change = get_if<OrderChangeCommanded>(&event)) broker_.change(*change, random_, broker_is_reliable_);
+  if (const auto* request = get_if<VenueStateRequested>(&event)) broker_.query(*request);
+  const auto* transfer = get_if<InvestorLedgerUpdated>(&event);
   if (transfer && scenario_.slow_transfers && !broker_is_reliable_ && random_.chance(25)) {
     log_.note("transfer in transit", transfer->amount);
     broker_.delay_transfer({transfer->investor, transfer->key}, transfer->amount);

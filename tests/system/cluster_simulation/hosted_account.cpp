@@ -157,9 +157,9 @@ void HostedAccount::release(const Entry& entry) {
 
 // As a node's view of the market does it.
 std::vector<Message> HostedAccount::captured_for(const Message& message) const {
-  const auto* deadline = std::get_if<DeadlineReached>(&message);
+  const auto* deadline = get_if<DeadlineReached>(&message);
   const bool book = deadline && deadline->target.kind == EntityKind::netting_book;
-  const auto* withdraw = std::get_if<WithdrawFunds>(&message);
+  const auto* withdraw = get_if<WithdrawFunds>(&message);
   const auto bar = hands_.bar();
   if (!bar || !(book || withdraw || std::holds_alternative<SendSignal>(message))) return {};
   std::vector<Message> captured;

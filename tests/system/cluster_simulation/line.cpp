@@ -47,7 +47,7 @@ void ClusterWorld::send_line(Machine& machine) {
       refuse(machine, message, "the venue is not connected");
       continue;
     }
-    const auto* order = std::get_if<OrderCommanded>(&hop.message);
+    const auto* order = get_if<OrderCommanded>(&hop.message);
     if (order && !hop.admitted && !line.cap.admit(machine.clocks(now_).monotonic, abs(notional(price_, order->quantity, 1)))) {
       const Message message = std::move(hop.message);
       line.waiting.pop_front();
@@ -85,9 +85,9 @@ void ClusterWorld::send_line(Machine& machine) {
 }
 
 void ClusterWorld::refuse(Machine& machine, const Message& message, const char* why) {
-  if (const auto* order = std::get_if<OrderCommanded>(&message))
+  if (const auto* order = get_if<OrderCommanded>(&message))
     return conclude(machine, OrderSendReported{order->order, SendOutcome::refused_locally, why});
-  if (const auto* question = std::get_if<VenueStateRequested>(&message)) {
+  if (const auto* question = get_if<VenueStateRequested>(&message)) {
     VenueStateReported unanswered;
     unanswered.request = question->request;
     unanswered.account = question->account;
@@ -110,7 +110,7 @@ void ClusterWorld::cut(Machine& machine, const char* why) {
   line.down.clear();
   const auto left = std::exchange(line.in_flight, {});
   for (const auto& [number, message] : left) {
-    if (const auto* order = std::get_if<OrderCommanded>(&message))
+    if (const auto* order = get_if<OrderCommanded>(&message))
       conclude(machine, OrderSendReported{order->order, SendOutcome::ambiguous, why});
     else refuse(machine, message, why);
   }
@@ -118,7 +118,7 @@ void ClusterWorld::cut(Machine& machine, const char* why) {
 }
 
 void ClusterWorld::arrives(const Arrival& arrival) {
-  const auto* order = std::get_if<OrderCommanded>(&arrival.message);
+  const auto* order = get_if<OrderCommanded>(&arrival.message);
   const Time now{now_};
   if (!venue_.take(arrival.session, arrival.message, now)) return;   // fenced
   if (order) watch_.order_arrives(*order, arrival.term);
@@ -158,7 +158,7 @@ void ClusterWorld::down(Machine& machine) {
   if (sent == line.in_flight.end()) return;
   const Message message = std::move(sent->second);
   line.in_flight.erase(sent);
-  if (const auto* order = std::get_if<OrderCommanded>(&message))
+  if (const auto* order = get_if<OrderCommanded>(&message))
     conclude(machine, OrderSendReported{order->order, SendOutcome::sent, ""});
 }
 

@@ -26,7 +26,7 @@ VirtualVenue::VirtualVenue(Personality personality, std::uint64_t seed, Time now
 
 bool VirtualVenue::take(VenueSession session, Message message, Time now) {
   if (personality_.fences_sessions && session != session_) return false;
-  if (auto* order = std::get_if<OrderCommanded>(&message)) {
+  if (auto* order = get_if<OrderCommanded>(&message)) {
     const bool fresh = orders_.try_emplace(order->order, *order).second;
     if (!fresh) again_.insert(order->order);
     // A venue that does not know it again trades it under another name of its own.
@@ -44,7 +44,7 @@ void VirtualVenue::show(const BarObserved& bar) {
 void VirtualVenue::hear(const Entry& entry) {
   for (const Event& event : entry.events) {
     if (event.stream.kind != EntityKind::simulated_exchange) continue;
-    if (const auto* report = std::get_if<ExecutionReported>(&event.body); report && report->type == ExecutionType::trade) {
+    if (const auto* report = get_if<ExecutionReported>(&event.body); report && report->type == ExecutionType::trade) {
       const Quantity traded = report->side == Side::buy ? report->last_quantity : -report->last_quantity;
       if (trades_.emplace(report->execution, traded).second) position_ += traded;
     }

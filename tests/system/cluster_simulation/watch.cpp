@@ -78,10 +78,10 @@ void Watch::record(const LogEntry& logged) {
   hold(entry->term == logged.term, "an entry names another term than the one it was sequenced in: " + text(entry->offset));
   account_.append(the_account::shard, entry->offset, {&entry, 1});
   for (const Event& event : entry->events) {
-    if (const auto* order = std::get_if<OrderCommanded>(&event.body)) {
+    if (const auto* order = get_if<OrderCommanded>(&event.body)) {
       hold(commanded_.try_emplace(order->order, *order).second,
            "I4: an order was commanded twice: " + std::string(order->order.text()));
-    } else if (const auto* fill = std::get_if<OrderFilled>(&event.body)) {
+    } else if (const auto* fill = get_if<OrderFilled>(&event.body)) {
       const Quantity filled = fill->side == Side::buy ? fill->last_quantity : -fill->last_quantity;
       hold(fills_.try_emplace(fill->execution, filled).second,
            "I6: an execution counted twice: " + std::string(fill->execution.text()));

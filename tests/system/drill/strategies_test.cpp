@@ -122,8 +122,8 @@ Facts facts_of(const Journal& journal) {
   const Symbol account("demo");
   for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
     for (const Event& event : entry.events) {
-      if (const auto* intent = std::get_if<StrategyIntent>(&event.body)) facts.intents.push_back(*intent);
-      if (const auto* signal = std::get_if<SendSignal>(&event.body)) facts.signals.push_back(*signal);
+      if (const auto* intent = get_if<StrategyIntent>(&event.body)) facts.intents.push_back(*intent);
+      if (const auto* signal = get_if<SendSignal>(&event.body)) facts.signals.push_back(*signal);
       facts.versions += std::holds_alternative<StrategyVersionAdopted>(event.body);
       facts.fills += std::holds_alternative<OrderFilled>(event.body);
       facts.starts += std::holds_alternative<ShardStarted>(event.body);
