@@ -152,7 +152,7 @@ TEST_CASE("A frozen peer is noticed within 1.2 s whenever it freezes, and what i
       world.run_for(5 * ms);
     }
     const auto after = noticed(world.node(other), frozen, at);
-    RC_ASSERT(after && *after <= noticed_within);
+    RC_ASSERT((after && *after <= noticed_within));
     RC_ASSERT(world.status(other, frozen).waiting_bytes == 0u);
     world.run_for(60'000 * ms);
     RC_ASSERT(world.node(other).bytes_out - before <=
@@ -175,7 +175,7 @@ TEST_CASE("A one-way partition is noticed at both ends within 1.2 s, and each sa
     world.run_for(noticed_within);
     for (const NodeId id : {deaf, mute}) {
       const auto after = noticed(world.node(id), 3 - id, at);
-      RC_ASSERT(after && *after <= noticed_within);
+      RC_ASSERT((after && *after <= noticed_within));
     }
     RC_ASSERT(world.node(deaf).notes.back().find("no heartbeat was received from it") != std::string::npos);
     RC_ASSERT(world.node(mute).notes.back().find("it received no heartbeat from this node") != std::string::npos);

@@ -207,7 +207,7 @@ TEST_CASE("What was answered stays within its bound, the oldest goes first") {
       if (known == model.end()) model.push_back({key, content});
       if (model.size() > 8) model.erase(model.begin());
       RC_ASSERT(answered.size() == model.size());
-      for (const auto& [k, c] : model) RC_ASSERT(answered.find(k) && *answered.find(k) == c);
+      for (const auto& [k, c] : model) RC_ASSERT((answered.find(k) && *answered.find(k) == c));
     }
   }));
 }

@@ -298,7 +298,7 @@ TEST_CASE("In any order of events, a subscription holds at most one contract, st
       std::optional<ProductId> held;
       for (std::size_t i = 0; i < account.held.size(); ++i) {
         if (account.held[i].position == 0) continue;
-        RC_ASSERT(!held || *held == account.subscribers[i].product);
+        RC_ASSERT((!held || *held == account.subscribers[i].product));
         held = account.subscribers[i].product;
       }
     }
