@@ -24,16 +24,22 @@ bool exceeds_reported_rate(const TreasuryState& state, const PaidOrder& paid) {
 
 }  // namespace
 
-void record_paid_order(VenueCosts& costs, const FillSplit& fill) {
+void record_paid_order(VenueCosts& costs, const PaidOrder& fill) {
   if (!costs.remote || fill.order.empty()) return;
   auto paid = std::ranges::find(costs.orders, fill.order, &PaidOrder::order);
   if (paid == costs.orders.end()) {
     if (costs.orders.size() == paid_orders_max) costs.orders.erase(costs.orders.begin());
-    paid = costs.orders.insert(costs.orders.end(), PaidOrder{fill.order, fill.batch.product});
+    paid = costs.orders.insert(costs.orders.end(), PaidOrder{fill.order, fill.product});
   }
-  paid->quantity += abs(fill.quantity);
-  paid->value += abs(notional(fill.price, fill.quantity, multiplier_of(fill)));
+  paid->quantity += fill.quantity;
+  paid->value += fill.value;
   paid->fee += fill.fee;
+}
+
+void record_paid_order(VenueCosts& costs, const FillSplit& fill) {
+  if (!costs.remote) return;
+  const Money value = abs(notional(fill.price, fill.quantity, multiplier_of(fill)));
+  record_paid_order(costs, PaidOrder{fill.order, fill.batch.product, abs(fill.quantity), value, fill.fee});
 }
 
 Money shown_minimum_commission(const TreasuryState& state, const HeldMarket& market) {

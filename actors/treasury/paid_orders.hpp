@@ -5,6 +5,8 @@
 
 namespace tally {
 
+// Adds one fill to the totals of its order.
+void record_paid_order(VenueCosts& costs, const PaidOrder& fill);
 void record_paid_order(VenueCosts& costs, const FillSplit& fill);
 
 // The lowest fee that an order has paid, in the product's currency. It is zero unless the orders show that it is a minimum.

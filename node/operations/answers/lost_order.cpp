@@ -7,6 +7,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/order_conditions.hpp"
+#include "actors/treasury/paid_orders.hpp"
 #include "actors/treasury/plans/plans.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -14,6 +15,14 @@ namespace tally::restoring {
 namespace {
 
 constexpr std::int64_t same_decision_ns = 300 * ns_per_s;  // the orders of one decision fill within this time
+
+// The lost node sized its orders with the minimum commission that its earlier fees had shown.
+void record_lost_fee(TreasuryState& books, const LostFill& fill) {
+  const auto market = books.markets.find(fill.product);
+  if (market == books.markets.end()) return;
+  const Money value = abs(notional(fill.price, fill.quantity, market->second.multiplier));
+  record_paid_order(books.costs, PaidOrder{fill.order, fill.product, abs(fill.quantity), value, fill.fee});
+}
 
 }  // namespace
 
@@ -57,8 +66,10 @@ LostOrder::LostOrder(const LostFill& one_fill, AdmissionContext& admission)
       fills(context.reading().state<Reconciliation>(context.account).restore->fills),
       at(std::ranges::find_if(fills, [&](const LostFill& other) { return is_own(other); })->at),
       past(past_investors(at, context)),
-      lot(past.books.markets.at(fill.product).terms.lot),
-      lot_terms(current_lot_terms(past.books, fill.product)) {
+      lot(past.books.markets.at(fill.product).terms.lot) {
+  for (const LostFill& other : fills)
+    if (other.at <= at && !is_own(other) && !is_nearby(other)) record_lost_fee(past.books, other);
+  lot_terms = current_lot_terms(past.books, fill.product);
   Quantity quantity;
   for (const LostFill& other : fills) {
     if (!is_own(other)) continue;

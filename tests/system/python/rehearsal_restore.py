@@ -49,6 +49,13 @@ class WeekPrices(EpisodePlan):
                      for product, prices in PRICES.items()}
 
 
+class AdapterWithoutMinimumCommission(MockAdapter):
+    """The node then infers the minimum from the fees, most of which are lost with the week."""
+
+    def instrument(self, product: str) -> Json:
+        return {key: value for key, value in super().instrument(product).items() if key != "min_commission"}
+
+
 class LostWeek:
     def __init__(self, stack: Stack, random: Random) -> None:
         self.stack, self.broker, self.random = stack, stack.broker, random
@@ -197,7 +204,8 @@ class LostWeek:
 
 def run_lost_week(seed: int) -> tuple[bool, str]:
     """Returns whether the seed passed, and its report. The seed draws the amounts. An even one keeps the broker's directory."""
-    plan, adapter = WeekPrices(), MockAdapter(BrokerRules(buying_power=Decimal(2), cancel_time=0))
+    adapter_type = MockAdapter if seed % 2 == 0 else AdapterWithoutMinimumCommission
+    plan, adapter = WeekPrices(), adapter_type(BrokerRules(buying_power=Decimal(2), cancel_time=0))
     directory = Path(tempfile.mkdtemp(prefix=f"tally-lost-week-{seed}-"))
     broker = MockBroker(plan, ShiftedClock(directory / "clock", plan.start + HOUR), adapter.rules)
     try:
