@@ -19,7 +19,7 @@ constexpr std::int64_t same_decision_ns = 300 * ns_per_s;  // the orders of one 
 // The lost node sized its orders with the minimum commission that its earlier fees had shown.
 void record_lost_fee(TreasuryState& books, const LostFill& fill) {
   const auto market = books.markets.find(fill.product);
-  if (market == books.markets.end()) return;
+  if (market == books.markets.end() || fill.fee == Money{}) return;  // a fee that was assigned separately is no longer listed
   const Money value = abs(notional(fill.price, fill.quantity, market->second.multiplier));
   record_paid_order(books.costs, PaidOrder{fill.order, fill.product, abs(fill.quantity), value, fill.fee});
 }
