@@ -36,12 +36,13 @@ class ReleaseCheck(ScriptTest):
 
     def test_it_passes_only_after_every_step_has_passed(self):
         table = self.failing("tests", "docs", TALLY_TURN="3")
-        self.assertEqual(table.count("NOT RUN"), 5)
+        self.assertEqual(table.count("NOT RUN"), 6)
         self.assertIn("on trixie: test turn=. test--release turn=.", table)
         self.assertIn("-R ^(messages: |python: manual_test)", (self.folder / "build/ctest").read_text())
         rest = self.run_script("tools/release_check", "--first-seed", 77)
         self.assertEqual(rest.returncode, 0, rest.stdout + rest.stderr)
         self.assertIn("seed 77", rest.stdout)
+        self.assertIn("test--asan turn=.", rest.stdout)
         self.assertNotIn("Debian 13", rest.stderr, "a step that has passed does not run again")
         self.put("edit", "")
         self.assertIn("Commit or stash", self.failing("--table"))
@@ -50,9 +51,9 @@ class ReleaseCheck(ScriptTest):
         for file, voided in [("docs/page.md", "docs"), ("README.md", "docs"), ("tools/bench/README.md", "docs"),
                              ("compose.yaml", "docs lint image"),
                              ("tests/system/python/manual_test.py", "tests docs lint"),
-                             ("tests/actors/fees/fee_test.cpp", "tests docs seeds lint"),
-                             ("tests/system/fuzz/zip.cpp", "tests docs fuzz lint"),
-                             ("new_folder/a.cpp", "tests docs seeds fuzz lint image arm64")]:
+                             ("tests/actors/fees/fee_test.cpp", "tests asan docs seeds lint"),
+                             ("tests/system/fuzz/zip.cpp", "tests asan docs fuzz lint"),
+                             ("new_folder/a.cpp", "tests asan docs seeds fuzz lint image arm64")]:
             with self.subTest(file):
                 self.output("tools/release_check")
                 self.put(file, "docs, changed")
@@ -63,7 +64,7 @@ class ReleaseCheck(ScriptTest):
         self.failing("lint", "fuzz")
         self.commit()
         self.output("git", "clean", "-dfx")
-        self.assertEqual(" ".join(re.findall(r"(\w+) +NOT RUN", self.failing("--table"))), "tests docs seeds image arm64")
+        self.assertEqual(" ".join(re.findall(r"(\w+) +NOT RUN", self.failing("--table"))), "tests asan docs seeds image arm64")
 
     def test_a_failed_skipped_or_empty_check_is_no_pass(self):
         self.assertRegex(self.failing(CRASH="plan"), "passed +zip.*\nfuzz +FAILED +plan")
