@@ -82,9 +82,9 @@ Sized capped_entry(const State& state, const IntentCreated& intent, const Sized&
   return refused_entry(rules::below_min_lot, "the subscription's cash does not pay for one lot and its fee at the current price");
 }
 
-// A deposit's first purchase in a product. The allocation rule itself holds back a small addition to a position.
+// The allocation rule holds back a small purchase too, but a withdrawal or a new price can shrink one that has had to wait.
 bool waits_for_more_money(const State& state, Money value) {
-  return is_growing(state) && held(state) == Quantity{} && state.costs.purchase_min > Money{} &&
+  return is_growing(state) && !unwanted(state) && state.costs.purchase_min > Money{} &&
          abs(value) < in_product_currency(state, state.costs.purchase_min);
 }
 

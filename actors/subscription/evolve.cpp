@@ -283,7 +283,9 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
   state.withdrawal->fees_before = state.fees;
+  const Money purchase_min = state.costs.purchase_min;  // of a deposit whose purchase is still waiting
   state.costs = fixed_costs_of(request.costs, state.product);
+  state.costs.purchase_min = purchase_min;
   state.entry_size = {};
   see_price(state, mine.mark, "withdrawal", request.at);
   if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);

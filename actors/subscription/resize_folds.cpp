@@ -4,6 +4,7 @@
 // position does not match the latest signal.
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
@@ -134,7 +135,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
   const ResizeRow& own_row = request.rows.at(row.index);
   if (own_row.kind == ResizeKind::spare) return;
   if (own_row.kind == ResizeKind::readmit) return allow_rejoining(state);
-  state.costs = fixed_costs_of(request.costs, state.product);
+  const Money waiting_purchase_min = std::exchange(state.costs, fixed_costs_of(request.costs, state.product)).purchase_min;
   const bool was_buying = is_resizing(state) && (is_purchase(state.resize->kind) || state.resize->buys_afterwards);
   Resize& resize = state.resize.emplace({own_row.kind,
                                          ResizePhase::waiting,
@@ -161,6 +162,7 @@ void Subscription::evolve(State& state, const ResizeRequested& request, Row row)
       kept != request.kept.end() && !(raises && works(state)))
     resize.size = kept->size;
   resize.buys_afterwards = was_buying && (raises || own_row.kind == ResizeKind::release);
+  if (resize.buys_afterwards) state.costs.purchase_min = waiting_purchase_min;
   if (!was_buying || (!state.pending && !resize.buys_afterwards)) return;
   end_pending_entry(state, rules::withdrawal,
                     own_row.kind == ResizeKind::pause ? "a rebalance replaced it" : "its capital was reduced");

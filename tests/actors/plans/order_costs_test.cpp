@@ -109,6 +109,28 @@ TEST_CASE("An expensive share does not hold back a deposit that justifies the mi
   CHECK(account.part_in("F").position > Quantity{});
 }
 
+TEST_CASE("A waiting purchase is not made if a withdrawal has left too little for the minimum commission") {
+  ChargedAccount account(CostSource::broker_report);
+  account.submit(CommissionsReported{{{ProductId("F"), Ratio{}, account.commission, Money::whole(500)}}, account.rig.now});
+  account.change({HeldAccount::holding("F", "1")});
+  const bool has_position = GENERATE(false, true), is_halted = GENERATE(false, true), leaves_enough = GENERATE(false, true);
+  CAPTURE(has_position, is_halted, leaves_enough);
+  if (has_position) account.add("bob", 30'000);
+  const auto orders_before = account.orders();
+  if (is_halted) account.submit(HaltTrading{account.key(), account.ada, "test", {}});
+  account.set_market("F", is_halted);
+  has_position ? account.deposit(2'000) : account.add("bob", 2'000);
+  const char* amount = leaves_enough ? "1400" : "1800";
+  account.take_out(amount);
+  CHECK(account.paid() == amount);
+  if (is_halted) account.resume();
+  account.set_market("F", true);
+  account.pass(60);
+  CHECK(account.orders() == orders_before + (leaves_enough ? 1 : 0));
+  account.deposit(600);
+  CHECK(account.part_in("F").cash < Money::whole(10));
+}
+
 TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
   ChargedAccount account(GENERATE(from_range(cost_sources)));
   account.add("bob", 3'000);
