@@ -166,7 +166,7 @@ TEST_CASE("Without the withdrawals every other event is the same, byte for byte"
       World::Step rest = step;
       withdrawals += std::erase_if(rest.inputs, [](const Message& input) { return !not_of_withdrawals(input); });
       std::vector<Event> events = book.take(step);
-      const std::vector<Event> others = rest.inputs.empty() ? std::vector<Event>{} : without.take(rest);
+      const std::vector<Event> others = without.take(rest);  // also if it is empty, because time passes for both books
       hold(bytes_of(events, not_of_withdrawals) == bytes_of(others), "a withdrawal touches nobody else");
       return events;
     });
