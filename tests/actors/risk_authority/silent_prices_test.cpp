@@ -122,7 +122,7 @@ struct EveryBar {
 TEST_CASE("With random prices and fills, price watches detect every breach at the same bar as marking at every bar does",
           "[histories]") {
   int bars = 0, recorded = 0, drawdown_breached = 0, daily_loss_breached = 0, lost_at_midnight = 0;
-  for (const std::uint64_t seed : seed_rotation::history_seeds(300)) {
+  for (const std::uint64_t seed : seed_rotation::history_seeds(600)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto any = [&](std::int64_t from, std::int64_t to) {
@@ -131,7 +131,8 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
     const char* const drawdown_max = any(0, 1) ? "0.1" : "0.03";  // compilers evaluate arguments in different orders
     const RiskLimits limits = limits_of(drawdown_max, any(0, 1) ? 20'000 : 60'000);
     WatchedAccount account(limits, Money::whole(1'000'000), newest_rules);
-    account.now = {20'000 * ns_per_day + any(0, 1'439) * 60 * ns_per_s};
+    const bool starts_before_midnight = (seed - 1) / 300 % 2 == 1;  // the others mostly breach a limit before their day ends
+    account.now = {20'000 * ns_per_day + (starts_before_midnight ? any(1'380, 1'430) : any(0, 1'439)) * 60 * ns_per_s};
     EveryBar naive;
     naive.cash = naive.peak = naive.day_start = Money::whole(1'000'000);
     std::vector<std::pair<const char*, Price>> prices{
