@@ -19,6 +19,11 @@ std::string value_on(const VirtualDisk& disk, Offset offset) {
   return found;
 }
 
+// The founder must not create a second log, so it refuses a copy of its disk from before the first one.
+bool lacks_founded_log(const Machine& machine) {
+  return machine.founds != 0 && machine.disk.rolled_back() && read_directory(machine.disk).empty();
+}
+
 }  // namespace
 
 void ClusterWorld::start(Machine& machine) {
@@ -62,7 +67,8 @@ void ClusterWorld::start(Machine& machine) {
     process->journal = std::make_unique<VirtualJournal>(machine.disk, the_account::shard, options, std::move(hands));
   } catch (const JournalError& error) {
     tell(machine, std::string("does not open: ") + error.what());
-    if (!machine.disk.damaged()) throw Violation(std::string("an undamaged disk does not open: ") + error.what());
+    if (!machine.disk.damaged() && !lacks_founded_log(machine))
+      throw Violation(std::string("an undamaged disk does not open: ") + error.what());
     ++outcome_.refused_to_open;
     machine.unusable = true;   // an operator replaces it
     return;
