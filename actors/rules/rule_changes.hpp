@@ -392,7 +392,8 @@ constexpr bool records_broken_invariants(std::uint16_t rules) { return rules >= 
 
 // A plan can reinvest income, and fees can be collected. New money buys nothing with income that is only announced.
 constexpr bool reinvests_income(std::uint16_t rules) { return rules >= 11; }
-// A seller's fraction of a lot is settled with the product's other holders, and not only among leavers.
+// A seller's fraction of a lot is settled with the product's other holders, and not only among leavers. A retried
+// addition to a position with such a fraction keeps its size.
 constexpr bool settles_fractions(std::uint16_t rules) { return rules >= 11; }
 // Sales and a plan's purchases are sized with all of the venue's known costs, including a minimum commission. The broker's terms
 // are kept even if they precede their product, and a booking does not count as borrowed on the days before it.

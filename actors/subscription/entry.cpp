@@ -48,12 +48,20 @@ Opening sizing_inputs_of(const State& state, Price price, Money capital, Ratio s
   return sizing;
 }
 
+// The size that an earlier attempt has recorded, unsigned. It includes the position, which may have a fraction of a lot. So only
+// the addition is rounded, or each retry would lose a lot.
+Quantity recorded_size(const State& state, Quantity size, const Moment& moment) {
+  const bool adds = settles_fractions(moment.rules) && held(state) != Quantity{} && !unwanted(state);
+  const Quantity position = adds ? std::min(abs(state.position), size) : Quantity{};
+  return position + in_whole_lots(state, size - position);
+}
+
 // A stock split converts the quantity of an open order. Until a new price arrives, a pending entry is capped at that quantity.
-Quantity capped_after_split(const State& state, Quantity size) {
+Quantity capped_after_split(const State& state, Quantity size, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size != Quantity{}) return size;  // the order may have been capped by a quote in new shares
   if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
-  return std::min(size, in_whole_lots(state, signal.split_size));
+  return std::min(size, recorded_size(state, signal.split_size, moment));
 }
 
 // An entry that waited for a quote keeps its size, just like an order queued at the broker. In an open market, however, a new
@@ -69,10 +77,11 @@ bool keeps_waiting_size(const State& state, const Moment& moment) {
 Quantity attempt_size(const State& state, const Opening& sizing, const Moment& moment, bool will_convert) {
   const Subscription::Heard& signal = *state.heard;
   const bool keeps_size = keeps_waiting_size(state, moment);
-  Quantity size = keeps_size ? in_whole_lots(state, signal.uncapped_size) : size_of(sizing, sizing_terms(state, will_convert));
+  Quantity size =
+      keeps_size ? recorded_size(state, signal.uncapped_size, moment) : size_of(sizing, sizing_terms(state, will_convert));
   // A retry that is due while the node starts has no quote, and so no cash cap.
   if (keeps_size && !state.quote) size = std::min(size, size_of(sizing, sizing_terms(state, will_convert)));
-  return signal.funded_size == Quantity{} ? size : std::min(size, in_whole_lots(state, signal.funded_size));
+  return signal.funded_size == Quantity{} ? size : std::min(size, recorded_size(state, signal.funded_size, moment));
 }
 
 Sized capped_entry(const State& state, const IntentCreated& intent, const Sized& sized) {
@@ -131,7 +140,7 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
     const Opening sizing = sizing_inputs_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
     if (sizing.margin_per_lot > sizing.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = capped_after_split(state, attempt_size(state, sizing, moment, will_convert));
+    const Quantity size = capped_after_split(state, attempt_size(state, sizing, moment, will_convert), moment);
     if (size == Quantity{})
       return refused_entry(rules::below_min_lot,
                            worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));

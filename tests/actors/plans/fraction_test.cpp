@@ -153,3 +153,20 @@ TEST_CASE_METHOD(ClubAccount, "A withdrawal leaves a short fraction alone, becau
   CHECK(shares("dee") == "11.1");
   CHECK(shares("eve") == "5.2");
 }
+
+TEST_CASE_METHOD(ClubAccount, "An addition to a position with a fraction keeps its size while it waits for a quote") {
+  import_club({{"dee", "C", "11.3"}, {"eve", "C", "5.7"}});
+  submit(SetPlan{key(), ada, {club, {holding("C", "1")}}});
+  submit(FollowPlan{key(), ada, InvestorId("dee"), club});
+  const auto set_quote = [&](QuoteStatus status) {
+    rig.market[ProductId("C")].quote = BrokerQuote{status, Price::whole(status == QuoteStatus::current ? 100 : 0), Ratio{}, {}};
+  };
+  set_quote(QuoteStatus::missing);
+  run(DepositFunds{key(), InvestorId("dee"), Money::whole(2'070)});
+  for (int second = 0; second < 10 && rig.all<EntryDeferred>().size() < 3; ++second) wait_seconds(1);
+  REQUIRE(rig.all<EntryDeferred>().size() == 3);
+  set_quote(QuoteStatus::current);
+  pass(30);
+  CHECK(shares("dee") == "31.3");
+  check_settled();
+}
