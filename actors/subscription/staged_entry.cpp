@@ -27,7 +27,8 @@ bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
   const bool has_capital = !state.slot || state.slot->granted;
   if (!has_capital && entry_refusal(state, state.price, late, moment).rule.empty()) return false;
   const bool will_convert = state.auto_convert && state.foreign && state.pair && state.stage == Stage::due;
-  const Sized sized = size_entry(state, state.price, virtual_capital(state, state.price), late, moment, will_convert);
+  Sized sized = size_entry(state, state.price, virtual_capital(state, state.price), late, moment, will_convert);
+  if (sized.rule.empty()) sized.quantity = in_whole_lots(state, sized.quantity);  // a retry's size includes a held fraction
   const Quantity purchase = will_convert ? currency_to_buy(state, sized.quantity, moment) : Quantity{};
   if (purchase > Quantity{})
     convert(state, purchase, state.heard->key, moment, out);

@@ -158,6 +158,8 @@ TEST_CASE_METHOD(ClubAccount, "An addition to a position with a fraction keeps i
   import_club({{"dee", "C", "11.3"}, {"eve", "C", "5.7"}});
   submit(SetPlan{key(), ada, {club, {holding("C", "1")}}});
   submit(FollowPlan{key(), ada, InvestorId("dee"), club});
+  run(RebalanceInvestors{key(), ada, {}, club});
+  REQUIRE(position("dee-hold-C") == "11.3");
   const auto set_quote = [&](QuoteStatus status) {
     rig.market[ProductId("C")].quote = BrokerQuote{status, Price::whole(status == QuoteStatus::current ? 100 : 0), Ratio{}, {}};
   };
