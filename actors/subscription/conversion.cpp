@@ -5,6 +5,7 @@
 
 #include "actors/rules/denial.hpp"
 #include "actors/rules/entry_obstacles.hpp"
+#include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/rules/wording.hpp"
 
@@ -70,7 +71,7 @@ void sell_currency(const State& state, Quantity sale, const IdempotencyKey& caus
 }
 
 Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment) {
-  if (entry <= Quantity{} || state.margin) return {};
+  if (entry <= Quantity{} || state.margin || waits_for_more_money(state, state.price, entry)) return {};
   const IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
   if (quote_wait(state, intent, entry, moment)) return {};
   entry = within_cash(state, intent, entry, true);

@@ -91,13 +91,14 @@ Sized capped_entry(const State& state, const IntentCreated& intent, const Sized&
   return refused_entry(rules::below_min_lot, "the subscription's cash does not pay for one lot and its fee at the current price");
 }
 
-// The allocation rule holds back a small purchase too, but a withdrawal or a new price can shrink one that has had to wait.
-bool waits_for_more_money(const State& state, Money value) {
-  return is_growing(state) && !unwanted(state) && state.costs.purchase_min > Money{} &&
-         abs(value) < in_product_currency(state, state.costs.purchase_min);
-}
-
 }  // namespace
+
+// The allocation rule holds back a small purchase too, but a withdrawal or a new price can shrink one that has had to wait.
+bool waits_for_more_money(const State& state, Price price, Quantity entry) {
+  const bool opens_or_adds = held(state) == Quantity{} || (closable(state, held(state)) && !unwanted(state));
+  return is_growing(state) && opens_or_adds && state.costs.purchase_min > Money{} &&
+         abs(notional(price, entry, state.multiplier)) < in_product_currency(state, state.costs.purchase_min);
+}
 
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
@@ -185,7 +186,7 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped,
   if (await_quote(state, intent, uncapped.quantity, moment, out)) return;
   const IntentId id = intent.intent;
   Sized sized = capped_entry(state, intent, uncapped);
-  if (sized.rule.empty() && waits_for_more_money(state, notional(intent.price, sized.quantity, state.multiplier)))
+  if (sized.rule.empty() && waits_for_more_money(state, intent.price, sized.quantity))
     sized = refused_entry(rules::below_min_lot, "the purchase is too small for the broker's minimum commission");
   intent.open = sized.quantity;
   intent.target += sized.quantity;

@@ -56,6 +56,7 @@ void begin_addition(Subscription::State& state, const LateEntryGranted& granted)
       wishes::within_cash(state, priced, wishes::additional_quantity_allowed(state, signal), true) != Quantity{}) {
     state.answered.remember(late_entry_key(granted.key), signal.received_at, Money{});
     state.resize.emplace({.key = granted.key, .at = signal.received_at, .intents_before = state.intents});
+    state.costs.purchase_min = {};  // it applies only to deposits and income
     wishes::begin_purchase(state, signal);
   }
   if (state.stop) state.stop->offered.reset();

@@ -29,6 +29,9 @@ bool is_halt(const RuleId& rule);
 // The whole lots by which the position is below the size of a late entry on this signal, unsigned.
 Quantity additional_quantity_allowed(const State& state, const SignalReceived& signal);
 
+// Whether the purchase with new money is too small for the broker's minimum commission.
+bool waits_for_more_money(const State& state, Price price, Quantity entry);
+
 // A step of follow_up(). Returns whether it emitted anything.
 bool advance_resize(const State& state, const Moment& moment, Outlet& out);
 

@@ -131,6 +131,34 @@ TEST_CASE("A waiting purchase is not made if a withdrawal has left too little fo
   CHECK(account.part_in("F").cash < Money::whole(10));
 }
 
+TEST_CASE("No currency is bought for a purchase that is too small for the minimum commission") {
+  ChargedAccount account(CostSource::broker_report);
+  account.submit(CommissionsReported{{{ProductId("US"), Ratio{}, account.commission, Money::whole(1'000)}}, account.rig.now});
+  account.change({HeldAccount::holding("US", "1")});
+  if (GENERATE(false, true)) account.add("bob", 30'000);
+  const auto orders_before = account.orders();
+  auto& quote = account.rig.market[ProductId("US")].quote;
+  quote = BrokerQuote{QuoteStatus::missing, {}, Ratio{}, {}};
+  orders_before > 0 ? account.deposit(2'000) : account.add("bob", 2'000);
+  account.take_out("1800");
+  CHECK(account.paid() == "1800");
+  quote = BrokerQuote{QuoteStatus::current, Price::whole(100), Ratio{}, {}};
+  account.pass(60);
+  CHECK(account.orders() == orders_before);
+}
+
+TEST_CASE("An operator's addition is made although it is too small for a deposit") {
+  ChargedAccount account(CostSource::broker_report);
+  account.submit(CommissionsReported{{{ProductId("A"), Ratio{}, account.commission, Money::whole(500)}}, account.rig.now});
+  account.change({account.part("A", "0.5")});
+  account.add("bob", 30'000);
+  const SubscriptionId part("bob-source-A");
+  const auto orders_before = account.orders();
+  REQUIRE(account.submit(AllotCapital{account.key(), account.bob, part, Money::whole(350)}) == "");
+  CHECK(account.run(EnterLate{account.key(), account.ada, part}) == "");
+  CHECK(account.orders() == orders_before + 1);
+}
+
 TEST_CASE("A rebalance pays its minimum commissions from its own sales, and a second one trades nothing") {
   ChargedAccount account(GENERATE(from_range(cost_sources)));
   account.add("bob", 3'000);
