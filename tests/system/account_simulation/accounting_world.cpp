@@ -28,7 +28,8 @@ PlanLedger plan_ledger_of(const AccountingOracle& oracle) {
           },
           [&](SubscriptionId id) {
             return oracle.subscriptions().at(id).receivable + oracle.in_dollars(oracle.subscriptions().at(id).receivable_euros);
-          }};
+          },
+          [&](SubscriptionId id) { return oracle.in_dollars(oracle.subscriptions().at(id).receivable_euros); }};
 }
 
 }  // namespace

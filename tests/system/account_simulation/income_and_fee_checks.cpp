@@ -55,7 +55,9 @@ void PlanChecks::track_fee_sales(const Message& event) {
     const Money value = fraction_of(lot.value, static_cast<std::int64_t>(abs(position).units() / lot.lot.units()), 1);
     const Ratio leverage = held.terms.leverage_max;
     const auto capital_of = [&](Money amount) { return fraction_of(amount, Ratio::whole(1).units(), leverage.units()); };
-    const Money above_limit = std::max(capital_of(value) - ledger_.equity(kept.subscription), Money{});  // this is sold first
+    // Announced foreign income cannot repay a loan in the account's currency, from which the fees are paid.
+    const Money equity = ledger_.equity(kept.subscription) - ledger_.foreign_receivables(kept.subscription);
+    const Money above_limit = std::max(capital_of(value) - equity, Money{});  // this is sold first
     beyond_one_order += capital_of(fraction_of(lot.value, static_cast<std::int64_t>(lots), 1)) - above_limit;
   }
   const Money fees = std::ranges::find(due.rows, request->investor, &InvestmentRow::investor)->amount;

@@ -17,6 +17,7 @@ struct PlanLedger {
   std::function<Money(SubscriptionId)> equity;
   std::function<Money(InvestorId)> free_cash;  // with the groups' pools, and without receivables
   std::function<Money(SubscriptionId)> receivables = [](SubscriptionId) { return Money{}; };
+  std::function<Money(SubscriptionId)> foreign_receivables = [](SubscriptionId) { return Money{}; };  // a part of those
 };
 
 class PlanChecks {
