@@ -86,12 +86,12 @@ tally_test(lib/fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
 foreach(folder app app/backup app/notifier app/recipes app/runs app/scenarios app/training app/users lib/advice
-               lib/broker_statements lib/bundle lib/files lib/option_chains lib/recorded_bars lib/recorded_market lib/statements
-               lib/strategy_files lib/topics system/first_hour)
+               lib/broker_statements node/bundle lib/files lib/option_chains lib/recorded_bars lib/recorded_market node/statements
+               node/strategy_files node/topics system/first_hour)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
-foreach(folder app/backtest app/metrics app/replay lib/cluster lib/feeds lib/paper lib/profile lib/strategy_runner
-               lib/venue_process)
+foreach(folder app/backtest app/metrics app/replay node/cluster node/feeds node/paper node/profile node/strategy_runner
+               node/venue_process)
   tally_test(${folder} PROGRAMS HEADERS node LIBRARIES tally_app)
 endforeach()
 tally_test(system/drill PROGRAMS HEADERS node SLOTS 3 LIBRARIES tally_app)
@@ -104,10 +104,10 @@ if(NOT TALLY_SANITIZE)
 endif()
 tally_test(lib/venues PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(app/job PROGRAMS HEADERS none LIBRARIES tally_app)
-tally_test(lib/broker PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_binance_venue)
+tally_test(node/broker PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(app/gateway PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
-tally_test(lib/starts PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
-tally_test(lib/node PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
+tally_test(node/starts PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
+tally_test(node PROGRAMS HEADERS node LIBRARIES tally_app test_fixture_account_history)
 
 # A test with the label `script` needs only tally and tallyd, so ./test runs it while the other tests are being built.
 set(title "first_hour: the commands of the README and the quick start run as written")

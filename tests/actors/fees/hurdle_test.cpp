@@ -1,4 +1,4 @@
-// Tests of the performance fee's hurdle rate. tests/lib/node/value_dates_test.cpp covers backdated transfers.
+// Tests of the performance fee's hurdle rate. tests/node/value_dates_test.cpp covers backdated transfers.
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/fees/fee_history.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"

@@ -5,7 +5,7 @@
 #include "actors/host/live/node.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/shard/histories.hpp"
-#include "tests/lib/starts/counted_reads.hpp"
+#include "tests/node/starts/counted_reads.hpp"
 
 using namespace tally;
 

@@ -149,7 +149,7 @@ TEST_CASE("The tests break every rule that a batch can break, in the table's ord
   std::vector<std::string_view> broken;
   for (const Break& one : breaks) broken.emplace_back(one.rule);
   broken.insert(std::ranges::find(broken, "STALE"), {"RATE_MISSING", "RATE_STALE"});  // see accounting_test.cpp
-  broken.emplace_back("SHORT_NOT_ALLOWED");  // needs an open position: see tests/lib/node/partial_limits_test.cpp
+  broken.emplace_back("SHORT_NOT_ALLOWED");  // needs an open position: see tests/node/partial_limits_test.cpp
   broken.insert(broken.end(), {"DAILY_LOSS_PAUSE", "PRICE_UNCONFIRMED"});  // see equity_limits_test.cpp
   broken.emplace_back("MEASURE_OVERFLOW");
   std::vector<std::string_view> table;

@@ -13,7 +13,7 @@
 #include "node/core/control/line_socket.hpp"
 #include "node/operations/node_operations.hpp"
 #include "tests/support/catch.hpp"
-#include "tests/lib/node/account_story.hpp"
+#include "tests/node/account_story.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace tally {

@@ -8,7 +8,7 @@
 #include "app/replay/replay_player.hpp"
 #include "messages/stored.hpp"
 #include "tests/support/catch.hpp"
-#include "tests/lib/node/account_story.hpp"
+#include "tests/node/account_story.hpp"
 
 using namespace tally;
 

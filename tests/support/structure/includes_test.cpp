@@ -80,7 +80,7 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
     if (under(include.what, {"caf/", "boost/beast", "boost/asio", "spdlog/"})) CHECK_FALSE(under(include.file, {"app/training/"}));
     if (under(include.what, {"date/"})) CHECK(under(include.file, {"market/calendar/"}));
     if (under(include.what, {"systemd/"}))
-      CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "app/service/heartbeat.cpp", "tests/lib/cluster/"}));
+      CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "app/service/heartbeat.cpp", "tests/node/cluster/"}));
     if (under(include.what, {"quickfix/"})) CHECK(under(include.file, {"venues/fix/engine/", "tests/lib/fix/counterparty/"}));
     if (under(include.what, {"prometheus/"})) CHECK(under(include.file, {"app/gateway/metrics/"}));
     if (under(include.what, {"rocksdb/"})) CHECK(under(include.file, {"persistence/"}));

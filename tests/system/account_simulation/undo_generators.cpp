@@ -210,7 +210,7 @@ void record_table_of_deposits(AccountingWorld& world, InvestorId investor, std::
   if (valid != Money{}) world.log().coverage.count("table of deposits booked");
 }
 
-// The investor has been in the account since before the value date. tests/lib/node has the cases of new ones.
+// The investor has been in the account since before the value date. tests/node has the cases of new ones.
 void transfer_with_value_date(AccountingWorld& world, Random& random) {
   const std::int64_t day = world.now().ns / ns_per_day - random.below(8);
   const InvestorId investor = random.one_of(universe().investors);

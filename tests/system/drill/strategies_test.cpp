@@ -20,7 +20,7 @@
 #include "persistence/rocksdb_journal.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/support/places.hpp"
-#include "tests/lib/strategy_runner/alone.hpp"
+#include "tests/node/strategy_runner/alone.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 using namespace tally;
