@@ -28,10 +28,10 @@ tally_test(lib/strategy PURE LIBRARIES tally_actors)
 
 # Entities and their hosts
 tally_test(actors/account PURE HEADERS entities LIBRARIES test_fixture_account_history)
-tally_test(actors/accounting PURE HEADERS entities LIBRARIES test_fixture_account_history)
-tally_test(actors/fees PURE HEADERS entities LIBRARIES test_fixture_account_history)
+tally_test(actors/treasury/accounting PURE HEADERS entities LIBRARIES test_fixture_account_history)
+tally_test(actors/treasury/fees PURE HEADERS entities LIBRARIES test_fixture_account_history)
 tally_test(actors/groups PURE HEADERS entities LIBRARIES test_fixture_account_history)
-tally_test(actors/plans PURE HEADERS entities LIBRARIES test_fixture_account_history)
+tally_test(actors/treasury/plans PURE HEADERS entities LIBRARIES test_fixture_account_history)
 tally_test(actors/transfers PURE HEADERS entities LIBRARIES test_fixture_account_history)
 tally_test(actors/broker_session PURE HEADERS entities LIBRARIES tally_entities)
 tally_test(actors/investor PURE HEADERS entities LIBRARIES test_fixture_routes)

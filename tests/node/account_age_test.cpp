@@ -16,7 +16,7 @@
 #include "node/strategies/strategy_index.hpp"
 #include "node/venue/bar_archive.hpp"
 #include "node/venue/observed_tape.hpp"
-#include "tests/actors/accounting/fact_account.hpp"
+#include "tests/actors/treasury/accounting/fact_account.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 using namespace tally;

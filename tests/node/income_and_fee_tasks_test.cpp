@@ -5,7 +5,7 @@
 #include "node/operations/plan_tasks.hpp"
 #include "node/views/intent_cause.hpp"
 #include "node/operations/lot_fractions.hpp"
-#include "tests/actors/plans/saving_account.hpp"
+#include "tests/actors/treasury/plans/saving_account.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;

@@ -2,7 +2,7 @@
 // up the holders at the time of the fact.
 #include "node/account/admission/admit.hpp"
 #include "node/views/compared_books.hpp"
-#include "tests/actors/accounting/fact_account.hpp"
+#include "tests/actors/treasury/accounting/fact_account.hpp"
 
 using namespace tally;
 using namespace tally::account;

@@ -4,7 +4,7 @@
 #include "node/account/admission/lost_fill_shares.hpp"
 #include "node/operations/answers/lost_plan_trade.hpp"
 #include "node/views/statements/closing.hpp"
-#include "tests/actors/plans/restored_account.hpp"
+#include "tests/actors/treasury/plans/restored_account.hpp"
 
 using namespace tally;
 

@@ -2,7 +2,7 @@
 #include "node/account/admission/admit.hpp"
 #include "node/operations/restore_steps.hpp"
 #include "node/storage/shard_reading.hpp"
-#include "tests/actors/plans/restored_account.hpp"
+#include "tests/actors/treasury/plans/restored_account.hpp"
 
 using namespace tally;
 

@@ -2,7 +2,7 @@
 #include "node/operations/plan_tasks.hpp"
 
 #include "node/operations/position_gaps.hpp"
-#include "tests/actors/plans/restored_account.hpp"
+#include "tests/actors/treasury/plans/restored_account.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;

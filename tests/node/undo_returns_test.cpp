@@ -7,7 +7,7 @@
 #include "node/views/paper/paper_book.hpp"
 #include "node/views/statements/closing.hpp"
 #include "node/views/statements/equity_history.hpp"
-#include "tests/actors/accounting/fact_account.hpp"
+#include "tests/actors/treasury/accounting/fact_account.hpp"
 #include "tests/node/return_tolerances.hpp"
 
 using namespace tally;

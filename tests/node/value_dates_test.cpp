@@ -1,7 +1,7 @@
 // Value dates, corrections and postings. Most cases compare an account with one in which everything was booked right and on time.
 #include "actors/treasury/periods/calendar.hpp"
 #include "node/account/admission/cost_period.hpp"
-#include "tests/actors/accounting/fact_account.hpp"
+#include "tests/actors/treasury/accounting/fact_account.hpp"
 
 using namespace tally;
 using namespace tally::account;

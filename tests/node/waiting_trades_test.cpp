@@ -5,7 +5,7 @@
 #include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "tests/actors/groups/entry_account.hpp"
-#include "tests/actors/plans/held_account.hpp"
+#include "tests/actors/treasury/plans/held_account.hpp"
 
 using namespace tally;
 

@@ -1,7 +1,7 @@
 // Tests of booking a table of deposits.
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/periods/calendar.hpp"
-#include "tests/actors/accounting/fact_account.hpp"
+#include "tests/actors/treasury/accounting/fact_account.hpp"
 
 using namespace tally;
 

@@ -187,7 +187,7 @@ void FeeChecks::on_change(const LedgerChange& change) {
 void FeeChecks::on_fee_basis(const FeeBasisRecorded& basis) {
   assessed_at_ = basis.at;
   // Copy from the journal whether a withdrawal took all payable funds. That depends on the investor's reserve, which
-  // tests/actors/accounting checks.
+  // tests/actors/treasury/accounting checks.
   for (const FeeBasis& row : basis.rows)
     for (Valuation& flow :
          payers_.contains(row.investor) ? std::span(payers_.at(row.investor).valuations) : std::span<Valuation>())

@@ -16,7 +16,7 @@ class ReleaseCheck(ScriptTest):
         self.put(".ci/linted", "")
         self.put("tests/messages/page_test.cpp", "docs/page.md")
         self.put("tests/system/python/manual_test.py", "README.md")
-        self.put("tests/actors/fees/fee_test.cpp", "")
+        self.put("tests/actors/treasury/fees/fee_test.cpp", "")
         history = ["sh", "-c", "echo seed $TALLY_SIMULATION_FIRST; exit ${HISTORY:-0}"]
         listing = json.dumps({"tests": [{"name": "a history", "command": history}]})
         for name, script in (("tools/test_on_debian", 'echo "on $1:" $(bash -c "$2")'), ("run", "true"),
@@ -51,7 +51,7 @@ class ReleaseCheck(ScriptTest):
         for file, voided in [("docs/page.md", "docs"), ("README.md", "docs"), ("tools/bench/README.md", "docs"),
                              ("compose.yaml", "docs lint image"),
                              ("tests/system/python/manual_test.py", "tests docs lint"),
-                             ("tests/actors/fees/fee_test.cpp", "tests asan docs seeds lint"),
+                             ("tests/actors/treasury/fees/fee_test.cpp", "tests asan docs seeds lint"),
                              ("tests/system/fuzz/zip.cpp", "tests asan docs fuzz lint"),
                              ("new_folder/a.cpp", "tests asan docs seeds fuzz lint image arm64")]:
             with self.subTest(file):
