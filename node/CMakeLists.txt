@@ -9,7 +9,7 @@ if(BUILDS_node)
     "LATE broker/*.cpp broker/external/*.cpp"
     "LATE cluster/*.cpp cluster/*/*.cpp"
     "COLD views/*.cpp views/*/*.cpp"
-    "COLD operations/*.cpp operations/*/*.cpp account/access/*.cpp account/feeds/*.cpp"
+    "COLD operations/*.cpp client/*.cpp account/access/*.cpp account/feeds/*.cpp"
     "COLD account/*.cpp account/*/*.cpp"
     "COLD */*.cpp */*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite3::SQLite3)

@@ -6,10 +6,10 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/codes.hpp"
 #include "node/core/failure.hpp"
-#include "node/operations/answers/plan_answers.hpp"
-#include "node/operations/answers/state_after.hpp"
+#include "node/client/plan_answers.hpp"
+#include "node/client/state_after.hpp"
 #include "messages/json.hpp"
-#include "node/operations/answers/command_result.hpp"
+#include "node/client/command_result.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
 

@@ -3,8 +3,8 @@
 
 #include "app/commands/command_line.hpp"
 #include "app/commands/parser/parsed.hpp"
-#include "node/operations/answers/command_result.hpp"
-#include "node/operations/answers/payment_declaration.hpp"
+#include "node/client/command_result.hpp"
+#include "node/client/payment_declaration.hpp"
 
 namespace tally {
 

@@ -23,7 +23,7 @@
 #include "app/setup/ibkr_setup.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/account/bundle/alert_change.hpp"
-#include "node/operations/answers/command_result.hpp"
+#include "node/client/command_result.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"

@@ -6,8 +6,8 @@
 #include <iostream>
 
 #include "actors/treasury/plans/plans.hpp"
+#include "node/client/command_result.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/operations/answers/command_result.hpp"
 #include "node/views/plan_notes.hpp"
 #include "node/views/plan_rows.hpp"
 

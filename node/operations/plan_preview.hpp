@@ -55,7 +55,7 @@ struct PlanPreview {
   PlanId plan{};
   std::vector<PreviewedTrade> trades{};
   std::vector<PreviewedOrder> orders{};
-  std::optional<Money> estimated_cost{};  // none: unknown. Set by preview_plan_command() of answers/plan_answers.hpp
+  std::optional<Money> estimated_cost{};  // none: unknown. Set by preview_plan_command() of node/client/plan_answers.hpp
   Money fees_paid{};                      // the manager's fees that were due
   std::vector<InvestorId> left_out{};     // investors skipped because of a pending withdrawal
   std::vector<std::string> notes{};       // sentences on delays, and on parts that do not trade

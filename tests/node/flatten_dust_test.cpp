@@ -1,6 +1,6 @@
 // A flatten is complete when only dust is left.
 #include "actors/rules/given_back.hpp"
-#include "node/operations/answers/stop_watch.hpp"
+#include "node/client/stop_watch.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/support/catch.hpp"
 

@@ -2,7 +2,7 @@
 #include "actors/treasury/valuation.hpp"
 #include "node/account/admission/fact_holders.hpp"
 #include "node/account/admission/lost_fill_shares.hpp"
-#include "node/operations/answers/lost_plan_trade.hpp"
+#include "node/client/lost_plan_trade.hpp"
 #include "node/views/statements/closing.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 

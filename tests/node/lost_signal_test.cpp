@@ -1,5 +1,5 @@
 // Tests of a lost entry whose source's subscriptions also changed after the backup.
-#include "node/operations/answers/lost_plan_trade.hpp"
+#include "node/client/lost_plan_trade.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 
 using namespace tally;

@@ -1,5 +1,5 @@
 // Tests of the stop and flatten commands while one of the account's entities is stopped after a failure.
-#include "node/operations/answers/stopping.hpp"
+#include "node/client/stopping.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/risk_authority/risk_authority.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/command_line.hpp"
-#include "node/operations/answers/account_trial.hpp"
+#include "node/client/account_trial.hpp"
 
 namespace tally {
 

@@ -7,8 +7,8 @@
 #include "app/commands/accounting/fact_kinds.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
-#include "node/operations/answers/accounting_answers.hpp"
-#include "node/operations/answers/state_after.hpp"
+#include "node/client/accounting_answers.hpp"
+#include "node/client/state_after.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "app/commands/row_table.hpp"
 

@@ -15,9 +15,9 @@
 #include "files/facts/price_adjustment.hpp"
 #include "files/tables/product_name.hpp"
 #include "node/account/admission/fact_holders.hpp"
-#include "node/operations/answers/account_trial.hpp"
-#include "node/operations/answers/accounting_answers.hpp"
-#include "node/operations/answers/state_after.hpp"
+#include "node/client/account_trial.hpp"
+#include "node/client/accounting_answers.hpp"
+#include "node/client/state_after.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

@@ -11,7 +11,7 @@
 #include "app/commands/submit.hpp"
 #include "app/terminal_user.hpp"
 #include "files/time_text.hpp"
-#include "node/operations/answers/accounting_answers.hpp"
+#include "node/client/accounting_answers.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

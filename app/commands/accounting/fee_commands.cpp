@@ -8,7 +8,7 @@
 #include "app/commands/current_reads.hpp"
 #include "app/commands/investors/previewed_command.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/accounting_answers.hpp"
+#include "node/client/accounting_answers.hpp"
 #include "node/config/read_accounting.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/accounting_rows.hpp"

@@ -9,7 +9,7 @@
 #include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/utf8.hpp"
-#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/client/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/income_and_fee_tasks.hpp"
 #include "node/views/plan_rows.hpp"

@@ -12,7 +12,7 @@
 #include "files/yaml_document.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/operations/answers/command_result.hpp"
+#include "node/client/command_result.hpp"
 #include "node/broker/live_profile.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/checksummed_file.hpp"

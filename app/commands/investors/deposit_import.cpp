@@ -7,8 +7,8 @@
 #include "app/commands/table_dialog.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/commands/typed_yes.hpp"
-#include "node/operations/answers/deposit_table.hpp"
-#include "node/operations/answers/state_after.hpp"
+#include "node/client/deposit_table.hpp"
+#include "node/client/state_after.hpp"
 
 namespace tally {
 namespace {

@@ -9,9 +9,9 @@
 #include "app/commands/investors/plan_commands.hpp"
 #include "app/commands/investors/previewed_command.hpp"
 #include "app/commands/investors/transfer_amount.hpp"
+#include "node/client/investor_ids.hpp"
+#include "node/client/plan_answers.hpp"
 #include "node/core/failure.hpp"
-#include "node/operations/answers/investor_ids.hpp"
-#include "node/operations/answers/plan_answers.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/investor_closing.hpp"
+#include "node/client/investor_closing.hpp"
 #include "node/operations/lot_fractions.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/statements/statement_folder.hpp"

@@ -8,7 +8,7 @@
 #include "app/commands/investors/transfer_amount.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/client/reconciliation_result.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {

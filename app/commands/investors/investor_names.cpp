@@ -6,7 +6,7 @@
 #include "app/commands/submit.hpp"
 #include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/investor_ids.hpp"
+#include "node/client/investor_ids.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/statement.hpp"
 

@@ -8,7 +8,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "files/lots/opening_file.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/investor_ids.hpp"
+#include "node/client/investor_ids.hpp"
 
 namespace tally {
 namespace {

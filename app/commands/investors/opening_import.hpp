@@ -3,7 +3,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "files/tables/table_options.hpp"
-#include "node/operations/answers/opening_preview.hpp"
+#include "node/client/opening_preview.hpp"
 
 namespace tally {
 

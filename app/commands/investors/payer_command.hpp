@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/submit.hpp"
-#include "node/operations/answers/payer_directory.hpp"
+#include "node/client/payer_directory.hpp"
 
 namespace tally {
 

@@ -12,8 +12,8 @@
 #include "app/commands/table_dialog.hpp"
 #include "app/commands/table_options.hpp"
 #include "messages/json_codec.hpp"
-#include "node/operations/answers/copied_plan.hpp"
-#include "node/operations/answers/plan_sources.hpp"
+#include "node/client/copied_plan.hpp"
+#include "node/client/plan_sources.hpp"
 #include "node/views/plan_rows.hpp"
 #include "node/views/statement.hpp"
 

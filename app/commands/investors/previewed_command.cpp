@@ -6,7 +6,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/plan_answers.hpp"
+#include "node/client/plan_answers.hpp"
 
 namespace tally {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/submit.hpp"
-#include "node/operations/answers/account_trial.hpp"
+#include "node/client/account_trial.hpp"
 #include "node/operations/plan_preview.hpp"
 
 namespace tally {

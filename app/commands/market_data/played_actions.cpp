@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 
 #include "actors/treasury/treasury.hpp"
-#include "node/operations/answers/command_result.hpp"
+#include "node/client/command_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"

@@ -15,7 +15,7 @@
 #include "app/commands/reconnecting_access.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/json.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {

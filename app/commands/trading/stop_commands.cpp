@@ -8,7 +8,7 @@
 #include "app/commands/submit.hpp"
 #include "app/terminal_user.hpp"
 #include "messages/shape.hpp"
-#include "node/operations/answers/stopping.hpp"
+#include "node/client/stopping.hpp"
 #include "node/core/control/line_socket.hpp"
 
 namespace tally {

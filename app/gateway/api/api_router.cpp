@@ -20,7 +20,7 @@
 #include "messages/codes.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {

@@ -16,9 +16,9 @@
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/account/admission/command_parties.hpp"
-#include "node/operations/answers/account_trial.hpp"
-#include "node/operations/answers/reconciliation_result.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/account_trial.hpp"
+#include "node/client/reconciliation_result.hpp"
+#include "node/client/unreadable_ratio.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/views/idle_cash.hpp"
 

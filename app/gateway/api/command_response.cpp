@@ -10,11 +10,11 @@
 #include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/answers/command_result.hpp"
-#include "node/operations/answers/payment_declaration.hpp"
-#include "node/operations/answers/plan_answers.hpp"
-#include "node/operations/answers/state_after.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/command_result.hpp"
+#include "node/client/payment_declaration.hpp"
+#include "node/client/plan_answers.hpp"
+#include "node/client/state_after.hpp"
+#include "node/client/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
 
 namespace tally {

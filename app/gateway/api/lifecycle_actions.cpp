@@ -7,11 +7,11 @@
 #include "app/gateway/api/uploaded_table.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
-#include "node/operations/answers/account_trial.hpp"
-#include "node/operations/answers/deposit_table.hpp"
-#include "node/operations/answers/investor_closing.hpp"
-#include "node/operations/answers/opening_preview.hpp"
-#include "node/operations/answers/investor_ids.hpp"
+#include "node/client/account_trial.hpp"
+#include "node/client/deposit_table.hpp"
+#include "node/client/investor_closing.hpp"
+#include "node/client/opening_preview.hpp"
+#include "node/client/investor_ids.hpp"
 
 namespace tally {
 namespace {

@@ -9,7 +9,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/command_text.hpp"
-#include "node/operations/answers/investor_ids.hpp"
+#include "node/client/investor_ids.hpp"
 
 namespace tally {
 namespace {

@@ -7,8 +7,8 @@
 #include "app/gateway/api/uploaded_table.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "files/plans/plan_table.hpp"
-#include "node/operations/answers/copied_plan.hpp"
-#include "node/operations/answers/plan_sources.hpp"
+#include "node/client/copied_plan.hpp"
+#include "node/client/plan_sources.hpp"
 
 namespace tally {
 namespace {

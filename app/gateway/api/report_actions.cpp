@@ -7,8 +7,8 @@
 
 #include "app/gateway/api/action.hpp"
 #include "app/gateway/reads/target.hpp"
-#include "node/operations/answers/command_result.hpp"
-#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/client/command_result.hpp"
+#include "node/client/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/views/statements/closing.hpp"
 

@@ -18,7 +18,7 @@
 #include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/utf8.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 #include "node/storage/users/secret.hpp"
 
 namespace tally {

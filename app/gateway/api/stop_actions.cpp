@@ -8,8 +8,8 @@
 #include "actors/subscription/subscription.hpp"
 #include "app/gateway/api/action.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
-#include "node/operations/answers/command_result.hpp"
-#include "node/operations/answers/stopping.hpp"
+#include "node/client/command_result.hpp"
+#include "node/client/stopping.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {

@@ -10,7 +10,7 @@
 #include "app/gateway/api/webhook_transition.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {

@@ -13,7 +13,7 @@
 #include <map>
 
 #include "actors/signal/stop_ratio.hpp"
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 #include "node/storage/users/secret.hpp"
 #include "node/core/failure.hpp"
 

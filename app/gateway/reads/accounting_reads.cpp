@@ -10,7 +10,7 @@
 #include "app/gateway/reads/notice_writers.hpp"
 #include "app/gateway/reads/reader_text.hpp"
 #include "app/gateway/reads/requested_plan.hpp"
-#include "node/operations/answers/accounting_answers.hpp"
+#include "node/client/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "node/views/paper_payer.hpp"
 #include "node/views/plan_rows.hpp"

@@ -18,8 +18,8 @@
 #include "files/table.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/money_text.hpp"
+#include "node/client/command_result.hpp"
 #include "node/core/command_intake.hpp"
-#include "node/operations/answers/command_result.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/statements/closing.hpp"
 

@@ -1,7 +1,7 @@
 // The webhook reads what charting sites send, ignores duplicates, and never drops a change of direction.
 #include "app/gateway/api/webhook_alert.hpp"
 
-#include "node/operations/answers/unreadable_ratio.hpp"
+#include "node/client/unreadable_ratio.hpp"
 #include "tests/app/gateway/running_console.hpp"
 
 using namespace tally;

@@ -49,15 +49,15 @@ std::string entity_folder(const std::string& path) {
 }
 
 // The folders of node/. Each may include only itself and the folders before it.
-const std::vector<std::string> node_folders{"core",    "config", "storage",    "venue",   "strategies",
-                                            "account", "views",  "operations", "cluster", "broker"};
+const std::vector<std::string> node_folders{"core",  "config",     "storage", "venue",  "strategies", "account",
+                                            "views", "operations", "cluster", "client", "broker"};
 
 // A second order, in which each subfolder counts on its own.
 const std::vector<std::string> node_layers{
     "core", "core/control", "config", "config/models", "storage", "storage/users", "venue", "strategies/programs", "strategies",
     "account/admission", "views/paper", "views/indicator_tables", "account/marks", "account", "account/bundle", "account/access",
     "views", "views/history", "views/statements", "operations", "account/feeds", "cluster/certificates", "views/topics", "cluster",
-    "operations/answers", "broker", "broker/external"};
+    "client", "broker", "broker/external"};
 
 // The position in `order` of the innermost listed folder that contains `path`; -1 if there is none.
 std::ptrdiff_t rank_of(const fs::path& path, const std::vector<std::string>& order) {

@@ -5,7 +5,7 @@
 #include "actors/investor/invariants.hpp"
 #include "actors/subscription/invariants.hpp"
 #include "node/account/admission/lost_fill_shares.hpp"
-#include "node/operations/answers/lost_plan_trade.hpp"
+#include "node/client/lost_plan_trade.hpp"
 #include "tests/actors/treasury/plans/restored_account.hpp"
 #include "tests/persistence/simulation/seeds.hpp"
 

@@ -7,7 +7,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "app/gateway/wire/notice.hpp"
 #include "market/calendar/zone.hpp"
-#include "node/operations/answers/payment_declaration.hpp"
+#include "node/client/payment_declaration.hpp"
 #include "tests/support/terminal_text.hpp"
 
 namespace tally::account_simulation {
