@@ -58,6 +58,7 @@ History::History(std::uint64_t seed, HistoryOptions options) : random_(seed), op
   account.currency = "USD";
   account.minimum_unit = one_cent;
   if (seed % 2 == 0) account.reconcile_overlap_ms = 60'000;
+  rig.submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
   rig.submit(account);
   for (std::size_t i = 0; i < products_.size(); ++i) {
     rig.submit(products_[i]);
@@ -73,8 +74,6 @@ History::History(std::uint64_t seed, HistoryOptions options) : random_(seed), op
     }
   }
   rig.submit(ChangeLimits{fresh_key(), OperatorId("ada"), wide_limits()});
-  const bool of_before = seed % 3 == 0 && !options.odd_facts && !options.spot;
-  rig.submit(ShardStarted{"node", "test", rig.now, 0, of_before ? std::uint16_t{1} : newest_rules});
   while (!rig.to_venue.empty()) venue_takes();
   deliver();
   for (const char* name : {"ann", "bob", "cid", "dot", "eve"}) {

@@ -56,7 +56,6 @@ void Laws::read(const Entry& entry) {
       if (!corrected->price) filled_[corrected->product] -= corrected->quantity;
     }
     if (const auto* drift = get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned) {
-      if (drift->subscription && !drift->investor) untold_.insert(*drift->subscription);
       if (drift->kind == DriftKind::cash) traded_ += drift->amount;
       if (drift->kind != DriftKind::position) continue;
       traded_ -= notional(drift->price, drift->quantity, drift->multiplier);
@@ -81,7 +80,7 @@ std::string Laws::broken() {
     buffers += investor.buffer;
     for (const auto& [name, holding] : investor.holdings) {
       const auto& own = rig_.state<Subscription>(name.text());
-      if (own.investor != id || untold_.contains(name)) continue;
+      if (own.investor != id) continue;
       if (holding.stake.cash != own.cash || holding.stake.position != own.position)
         return at("an investor knows what is held", name.text(),
                   holding.stake.position.text() + " and " + holding.stake.cash.text(),

@@ -47,7 +47,6 @@ class Laws {
   std::set<ExecutionId> executions_;
   std::set<InvestorId> investors_;
   std::set<SubscriptionId> subscriptions_;
-  std::set<SubscriptionId> untold_;  // by older rules no investor heard of a drift that they took
   std::string fault_;
 };
 

@@ -27,13 +27,14 @@ class MultiProductAccount {
   explicit MultiProductAccount(std::int64_t deposit) {
     rig.venue = scenario::HandVenue(0);
     rig.host().watch_prices();
+    rig.submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
     rig.submit(AccountConfigured{AccountId(rig.shard()), {}, "EUR", one_cent});
     limits_.position_max = limits_.order_quantity_max = Quantity::whole(10'000'000);
     limits_.order_notional_max = limits_.gross_notional_max = limits_.daily_loss_max = Money::whole(100'000'000);
     limits_.leverage_max = Ratio::whole(1'000);
     limits_.drawdown_max = Ratio::parse("0.99");
     limit_open_positions(500);
-    submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
+    settle();
     submit(DepositFunds{key(), ann, Money::whole(deposit)});
   }
 

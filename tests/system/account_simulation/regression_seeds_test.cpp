@@ -253,15 +253,7 @@ TEST_CASE("A rebalance converts enough if foreign cash covers the margin of a sh
   check_seeds(plans_with_accounting_kind, {28});
 }
 
-TEST_CASE("The status's remedy ends an exit at a spot venue if short fractions add up to a lot") {
-  const auto under_rules_10 = [](std::uint64_t seed) {  // under later rules, a withdrawal settles those fractions first
-    Scenario scenario = moving_scenario_of(seed);
-    scenario.rules = 10;
-    return scenario;
-  };
-  CHECK(check_seeds({lot_moves_kind.test, under_rules_10}, {896192}).of("missing lots bought") == 1);
-  check_seeds(lot_moves_kind, {896192});
-}
+TEST_CASE("An exit at a spot venue ends if short fractions add up to a lot") { check_seeds(lot_moves_kind, {896192}); }
 
 TEST_CASE("A roll back into the old contract ends the exit of the first roll") { check_seeds(lot_moves_kind, {930378}); }
 

@@ -4,7 +4,6 @@
 // is a valid history too. Shrinking relies on that.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,7 +38,6 @@ struct Scenario {
   std::int64_t stop_band_percent = 0;  // the broker rejects a protective stop that is further from the price. Zero: no limit
   std::int64_t reconcile_every_ms = 0;
   std::int64_t reconcile_overlap_ms = 0;
-  std::optional<std::uint16_t> rules{};  // of a history with faults. The default is the newest
   std::vector<Step> steps;
 };
 

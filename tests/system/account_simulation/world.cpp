@@ -74,7 +74,7 @@ void World::start() {
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
-  node_.submit(ShardStarted{"node", "simulation", now_, 0, scenario_.rules.value_or(newest_rules), true});
+  node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
   node_.submit(account);
   for (const ProductDefined& product : universe().products) {
     node_.submit(product);
@@ -279,7 +279,7 @@ void World::advance(std::int64_t ns) {
 void World::restart(bool from_new_snapshot) {
   log_.note(from_new_snapshot ? "restart from a new snapshot" : "restart from an older snapshot or the journal");
   node_.restart(from_new_snapshot);
-  submit(ShardStarted{"node", "simulation", now_, 0, scenario_.rules.value_or(newest_rules)});
+  submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
 }
 
 void World::resume(const EntityRef& entity) {
@@ -331,7 +331,7 @@ void World::check_new_entries(const Message* input) {
   for (const Message* event : events) forward_to_broker(*event);
   if (!node_.consume_crash_flag()) return;
   log_.note("crash");
-  submit(ShardStarted{"node", "simulation", now_, 0, scenario_.rules.value_or(newest_rules)});
+  submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
 }
 
 void World::on_event(const Message& event, Time at) {
