@@ -292,7 +292,6 @@ TEST_CASE("Standing instructions need an operator and valid levels, and loosenin
   for (const char* level : {"0", "0.8", "50"})
     CHECK(account.submit(SetInstructions{account.key(), OperatorId("ada"), {}, true, Ratio::parse(level)}) ==
           "INSTRUCTION_OUT_OF_RANGE");
-  CHECK(PooledAccount(nullptr, 7).submit(account.close_out(true)) == "UPGRADE_PENDING");
 
   account.submit(SetTransferPolicy{account.key(), OperatorId("ada"), {true, Money{}}});
   SetInstructions first = account.stop("1");

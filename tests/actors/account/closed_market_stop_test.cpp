@@ -75,13 +75,6 @@ TEST_CASE_METHOD(QueueingBroker, "The stop of a short position is cancelled for 
   CHECK(queued() + resting() == "98");
 }
 
-TEST_CASE_METHOD(QueueingBroker, "Under rules version 8, a stop delays an exit until the open") {
-  submit(ShardStarted{"node", "test", rig.now, 0, 8});
-  begin_night();
-  signal("a", 0);
-  CHECK(queued() + ", " + resting() == "0, sell 100 at 95");
-}
-
 TEST_CASE_METHOD(QueueingBroker, "A stop is restored if a queued exit is refused, and then stays until the open") {
   begin_night();
   rejects_orders = GENERATE("no", "MARKET_CLOSED: closed");

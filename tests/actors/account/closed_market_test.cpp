@@ -183,14 +183,3 @@ TEST_CASE("A reduced withdrawal raises an alert with its cause, unless it closes
     CHECK(account.alerts("WITHDRAWAL_REDUCED") == 0);
   }
 }
-
-TEST_CASE("Under rules version 8, a withdrawal in a closed market ends without a payout") {
-  PooledAccount account(nullptr, 8);
-  account.join("ann", 10'000);
-  account.signal("ann", 1);
-  account.submit(trading_state(account.product, false, account.rig.now));
-  account.withdraw("ann", "4000", true);
-  for (int attempt = 0; attempt < 10; ++attempt) account.rig.advance(64 * ns_per_s);
-  CHECK(account.rig.last<WithdrawalSettled>().paid == Money{});
-  CHECK(account.alerts("WITHDRAWAL_REDUCED") == 0);
-}

@@ -11,6 +11,7 @@ namespace {
 struct TreasuryBooks {
   TreasuryState state;
 
+  TreasuryBooks() { apply_event(ShardStarted{"node", "test", {}, 0, newest_rules}); }
   void apply_event(const auto& event) { Treasury::evolve(state, event); }
   void book(const char* name, std::int64_t amount) {
     apply_event(InvestorLedgerUpdated{{}, InvestorId(name), {}, LedgerReason::deposit, Money::whole(amount), {}});
@@ -92,10 +93,9 @@ TEST_CASE("A deposit in transit is held back from its depositor, and from the ot
   TreasuryBooks books;
   books.book("ann", 300);
   books.book("bob", 1'000);
-  CashCheck check;
-  check.awaited = Money::whole(500);
-  check.depositors = {{InvestorId("ann"), Money::whole(500), {}}};
-  books.apply_event(ReconciliationCompleted{1, true, 0, check});
+  const PendingTransfer deposit{InvestorId("ann"), IdempotencyKey("d"), PendingKind::deposit, Money::whole(500), {}};
+  const CashRange range{.pending = {deposit}, .match = BalanceMatch::one};
+  books.apply_event(ReconciliationCompleted{.request = 1, .clean = true, .cash = CashCheck{}, .range = range});
   CHECK(books.of("ann").available == Money{});
   CHECK(books.of("bob").held_back() == Money::whole(200));
 }

@@ -22,9 +22,10 @@ class PooledAccount {
   bool broker_fills = true;      // if false, orders stay open
   std::optional<Money> balance;  // the cash balance that the broker reports
 
-  explicit PooledAccount(const char* guarantor = nullptr, std::uint16_t rules = newest_rules) {
+  explicit PooledAccount(const char* guarantor = nullptr) {
     rig.venue = scenario::HandVenue(0);
     rig.host().watch_prices();
+    rig.submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
     AccountConfigured account{AccountId(rig.shard()), {}, "USD", one_cent};
     if (guarantor) account.guarantor = InvestorId(guarantor);
     rig.submit(account);
@@ -35,8 +36,7 @@ class PooledAccount {
     limits.leverage_max = Ratio::whole(100);
     limits.drawdown_max = Ratio::parse("0.99");
     limits.open_positions_max = 3;
-    rig.submit(ChangeLimits{key(), OperatorId("ada"), limits});
-    submit(ShardStarted{"node", "test", rig.now, 0, rules});
+    submit(ChangeLimits{key(), OperatorId("ada"), limits});
     price("100");
   }
 

@@ -126,13 +126,11 @@ TEST_CASE_METHOD(LongWithStop, "The stop price is computed from the close that c
 
 TEST_CASE("A crossed stop distance raises only an info alert, because the source may be about to exit") {
   ProtectedAccount account;
-  const std::uint16_t rules = GENERATE(8, 9);
-  account.submit(ShardStarted{"node", "test", account.rig.now, 0, rules});
   account.join("a1", 10);
   account.signal("a", 1);
   account.price("94");
   REQUIRE(account.pool.alerts("STOP_LOSS_CROSSED") == 1);
-  CHECK(account.rig.last<AlertTriggered>().severity == (rules == 8 ? Severity::warning : Severity::info));
+  CHECK(account.rig.last<AlertTriggered>().severity == Severity::info);
 }
 
 TEST_CASE_METHOD(LongWithStop, "A stop is restored if the exit is rejected") {

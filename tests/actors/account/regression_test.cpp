@@ -19,6 +19,7 @@ class Story {
     account.account = AccountId(rig.shard());
     account.currency = "USD";
     account.minimum_unit = one_cent;
+    rig.submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
     rig.submit(account);
     ProductDefined product;
     product.product = btc;
@@ -35,7 +36,6 @@ class Story {
     limits.drawdown_max = Ratio::parse("0.9");
     limits.open_positions_max = 3;
     rig.submit(ChangeLimits{key(), OperatorId("ada"), limits});
-    rig.submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
     rig.submit(rig.venue.state(std::get<VenueStateRequested>(rig.to_venue.front()), rig.now));
     rig.to_venue.clear();
   }

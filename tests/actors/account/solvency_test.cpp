@@ -472,17 +472,3 @@ TEST_CASE("At a venue without shorts and credit, a subscription uses only its ow
   CHECK(account.of("bob").position == Quantity::whole(-100));
   account.check_replay();
 }
-
-TEST_CASE("Under rules version 5, a withdrawal is paid without the treasury's approval") {
-  PooledAccount account(nullptr, 5);
-  account.deposit("bob", 3'000);
-  account.join("ann", 1'000, 5);
-  account.signal("ann", 1);
-  account.price("70");
-  CHECK(account.withdraw("bob", "3000").empty());
-  CHECK(account.paid("bob") == Money::whole(3'000));
-  for_each_entry(account.rig.journal(), account.rig.shard(), 1, account.rig.journal().end(account.rig.shard()),
-                 [](const Entry& entry) {
-                   for (const Event& event : entry.events) CHECK(format_of(event.body) < 6);
-                 });
-}

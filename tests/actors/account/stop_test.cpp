@@ -93,7 +93,6 @@ void run_rearmed(std::uint64_t seed) {
   History history(seed, options);
   Laws laws(history.rig);
   Stage& rig = history.rig;
-  rig.restart();  // switches to the newest rules version
   for (int step = 0; step < 50 + static_cast<int>(seed * 7 % 300); ++step) history.step();
   const TradingScope scope = history.some_scope();
   const auto members = subscriptions_in(rig.state<RiskAuthority>(rig.shard().text()), scope);

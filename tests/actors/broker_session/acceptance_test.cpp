@@ -44,8 +44,8 @@ TEST_CASE("Refusals of an order, in their order") {
     std::int64_t ages_ms;
   };
   const Row row = GENERATE(Row{"has expired", Side::buy, 9, 60'000}, Row{"not positive", Side::buy, 0, 0},
-                           Row{"more than risk approved", Side::buy, 6, 0},
-                           Row{"more than risk approved", Side::sell, 4, 59'999});
+                           Row{"exceeds the risk approval", Side::buy, 6, 0},
+                           Row{"exceeds the risk approval", Side::sell, 4, 59'999});
   Session session;
   RiskApproved approved;
   approved.batch = batch(1);
@@ -391,13 +391,15 @@ TEST_CASE("A restart puts in doubt exactly what nothing had answered") {
   const ClientOrderId partly = session.order(4, lots(4));
   session.take(trade(partly, "e1", lots(1)));
 
-  const auto doubts = only<OrderInDoubt>(session.take(ShardStarted{"n1", "test", session.now}));
+  const auto doubts = only<OrderInDoubt>(session.start());
   REQUIRE(doubts.size() == 2);
   REQUIRE(session.status(commanded) == OrderStatus::unknown);
   REQUIRE(session.status(submitted) == OrderStatus::unknown);
   REQUIRE(session.status(accepted) == OrderStatus::accepted);
   REQUIRE(session.status(partly) == OrderStatus::partially_filled);
-  REQUIRE(session.take(ShardStarted{"n1", "test", session.now}).empty());
+  const Said again = session.start();
+  REQUIRE(again.size() == 1);
+  REQUIRE(has<DeadlineSet>(again));  // an order that is still in doubt at a start counts as stalled
 
   session.now = session.now + order_in_flight_ns;
 
@@ -414,12 +416,12 @@ TEST_CASE("A restart puts in doubt exactly what nothing had answered") {
 
 TEST_CASE("Orders of a log that goes on from a backup have other ids than those which the lost part had under the same batches") {
   Session lost, restored;
-  restored.take(ShardStarted{"n2", "test", restored.now, 2});
+  restored.start(2);
   const ClientOrderId known_to_the_venue = lost.order(1, lots(1));
   const ClientOrderId fresh = restored.order(1, lots(1));
   REQUIRE(fresh == client_order_id(account, batch(1), 1, 2));
   REQUIRE(fresh != known_to_the_venue);
-  restored.take(ShardStarted{"n3", "of before there were generations", restored.now});
+  restored.start();  // a start that names no generation keeps it
   REQUIRE(restored.order(2, lots(1)) == client_order_id(account, batch(2), 1, 2));
 }
 
@@ -428,7 +430,7 @@ TEST_CASE("A cancel that was wanted before a restart is sent again once the orde
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
   session.take(CancelRequested{batch(1)});
-  session.take(ShardStarted{"n1", "test", session.now});
+  session.start();
   session.take(VenueStateRequested{1, "start", AccountId(account)});
   REQUIRE(has<OrderCancelCommanded>(session.take(venue_state(1, {}, {report(id, ExecutionType::status)}))));
   REQUIRE(session.status(id) == OrderStatus::pending_cancel);

@@ -16,6 +16,7 @@ namespace {
 class Conversation {
  public:
   Conversation() {
+    tell_venue(session_.shard_started());
     VenueConfigured settings;
     settings.venue = VenueId("sim");
     settings.seed = *rc::gen::arbitrary<std::uint64_t>();
@@ -71,7 +72,7 @@ class Conversation {
     if (*rc::gen::inRange(0, 4) != 0) visit_message([&](const auto& body) { forward_cancels(session_.take(body)); }, message);
   }
 
-  void restart() { session_.take(ShardStarted{"n", "b", session_.now}); }
+  void restart() { session_.start(); }
 
   void reconcile() {
     session_.now = session_.now + order_in_flight_ns;
@@ -104,7 +105,7 @@ class Conversation {
     entry.events.push_back({{}, 0, Message(message)});
     const Delivery delivery{0, 0, true};
     std::vector<Event> out;
-    venue_.take(entry, {&delivery, 1}, session_.now, out);
+    venue_.take(entry, {&delivery, 1}, {session_.now, {}, newest_rules}, out);
     std::vector<Message> said;
     for (Event& event : out) said.push_back(std::move(event.body));
     return said;

@@ -1,5 +1,4 @@
 // Tests that the broker session follows up on lost cancels and unacknowledged orders until every order has a final status.
-#include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -33,8 +32,6 @@ ClientOrderId send_entry_order(Session& session, std::uint64_t number) {
   session.take(approved);
   return only<OrderCommanded>(session.take(NetOrderRequested{batch(number), Side::buy, lots(5), 1})).at(0).order;
 }
-
-void start(Session& session, std::uint16_t rules = newest_rules) { session.take(ShardStarted{"n", "b", session.now, 0, rules}); }
 
 // The venue's report that the order has ended, with a cumulative quantity of `filled`.
 ExecutionReported ended(ClientOrderId id, std::int64_t filled, ExecutionType type = ExecutionType::canceled) {
@@ -71,22 +68,18 @@ TEST_CASE("An unanswered cancel is resent with exponential backoff, up to about 
   CHECK(session.state().looks.empty());
 }
 
-TEST_CASE("A slow cancel raises its alert after half a minute, and by older rules after seven seconds") {
-  for (const auto& [rules, seconds] : {std::pair<std::uint16_t, int>{newest_rules, 31}, {8, 7}}) {
-    Session session;
-    start(session, rules);
-    place_accepted_order(session);
-    session.take(CancelRequested{batch(1)});
-    const Time requested_at = session.now;
-    int wakes = 0;
-    while (!has<AlertTriggered>(fire_next_deadline(session))) REQUIRE(++wakes < 9);
-    CHECK(session.now - requested_at == seconds * ns_per_s);
-  }
+TEST_CASE("A slow cancel raises its alert after half a minute") {
+  Session session;
+  place_accepted_order(session);
+  session.take(CancelRequested{batch(1)});
+  const Time requested_at = session.now;
+  int wakes = 0;
+  while (!has<AlertTriggered>(fire_next_deadline(session))) REQUIRE(++wakes < 9);
+  CHECK(session.now - requested_at == 31 * ns_per_s);
 }
 
 TEST_CASE("A reconciliation that repeats a cancel does not skip its alert") {
   Session session;
-  start(session);
   const ClientOrderId id = place_accepted_order(session);
   session.take(CancelRequested{batch(1)});
   for (int i = 0; i < 4; ++i) fire_next_deadline(session);
@@ -130,6 +123,7 @@ TEST_CASE("An unacknowledged order is in doubt within seconds, and later raises 
   session.sent(id);
   CHECK(has<OrderInDoubt>(fire_next_deadline(session)));
   CHECK(session.now - sent <= 10 * ns_per_s);
+  CHECK(only<OrderStalled>(fire_next_deadline(session)).at(0).in_doubt);
   const Said escalation = fire_next_deadline(session);
   CHECK(only<AlertTriggered>(escalation).at(0).rule == RuleId("ORDER_UNANSWERED"));
   CHECK(session.state().looks.empty());
@@ -212,7 +206,6 @@ TEST_CASE("If the final status arrives before the last fills, the order ends wit
   const auto type = GENERATE(ExecutionType::canceled, ExecutionType::expired);
   CAPTURE(before);
   Session session;
-  start(session);
   const ClientOrderId id = session.order(1, lots(5));
   if (before == "submitted") session.sent(id);
   if (before == "in doubt") session.sent(id, SendOutcome::ambiguous);
@@ -235,7 +228,6 @@ TEST_CASE("If the final status arrives before the last fills, the order ends wit
 
 TEST_CASE("An order with a missing fill ends after a venue query, and the fill is still booked if it arrives later") {
   Session session;
-  start(session);
   const ClientOrderId id = place_accepted_order(session);
   session.take(ended(id, 2));
   CHECK(next_follow_up(session.at(id)) == Time{});  // the reconciliation queries the venue
@@ -245,7 +237,6 @@ TEST_CASE("An order with a missing fill ends after a venue query, and the fill i
 
 TEST_CASE("If the venue's records show a final status without the last fill, the venue is queried once more") {
   Session session;
-  start(session);
   const ClientOrderId id = place_accepted_order(session);
   const Said first = respond_to_state_query(session, 1, venue_state(1, {ended(id, 2)}));
   CHECK(has<OrderInDoubt>(first));
@@ -258,19 +249,11 @@ TEST_CASE("If the venue's records show a final status without the last fill, the
 
 TEST_CASE("An order that the venue ended but later lists as open is reported as a contradiction") {
   Session session;
-  start(session);
   const ClientOrderId id = place_accepted_order(session);
   session.take(ended(id, 2));
   const Said reported = respond_to_state_query(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
   CHECK(only<ReportMismatched>(reported).at(0).rule == RuleId("ILLEGAL_TRANSITION"));
   CHECK(has<OrderCanceled>(respond_to_state_query(session, 2, venue_state(2))));
-}
-
-TEST_CASE("Under older rules, an accepted order ends with its final status even if fills are missing") {
-  Session session;
-  start(session, 4);
-  const ClientOrderId id = place_accepted_order(session);
-  CHECK(only<OrderCanceled>(session.take(ended(id, 2))).at(0).unfilled == lots(5));
 }
 
 TEST_CASE("An entry that was queued for the stopped session is not sent, but an exit is") {

@@ -1,7 +1,6 @@
 // Tests of placements (the submissions of an order to the broker, each with a journaled id and deadline), and of the evidence
 // that is needed to end an order that the broker does not list.
 #include "messages/order_obstacle.hpp"
-#include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -12,7 +11,6 @@ namespace {
 
 struct SessionAtBroker : Session {
   SessionAtBroker() {
-    take(ShardStarted{"node", "build", now, 0, newest_rules});
     take(BrokerTermsReported{"first", 20'000});
     id = order(1, lots(5));
     sent(id);

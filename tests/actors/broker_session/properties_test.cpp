@@ -42,12 +42,12 @@ Said take_any(Session& session, const Message& message) {
 }
 
 // Any report at all about one of these orders, sensible or not.
-Message any_report(const std::vector<ClientOrderId>& ids) {
+Message any_report(const Session& session, const std::vector<ClientOrderId>& ids) {
   const ClientOrderId id = *rc::gen::elementOf(ids);
   const auto kind = *rc::gen::inRange(0, 10);
   if (kind == 0) return OrderSendReported{id, static_cast<SendOutcome>(*rc::gen::inRange(0, 3)), ""};
   if (kind == 1) return CancelRequested{batch(*rc::gen::inRange<std::uint64_t>(1, 4))};
-  if (kind == 2) return ShardStarted{"n", "b", Time{}};
+  if (kind == 2) return session.shard_started();
   ExecutionReported r = trade(id, "e" + std::to_string(*rc::gen::inRange(0, 12)), lots(*rc::gen::inRange(-1, 5)),
                               lots(*rc::gen::inRange(0, 8)), *rc::gen::inRange(0, 8) == 0 ? Side::sell : Side::buy);
   if (kind < 7) r.type = static_cast<ExecutionType>(*rc::gen::inRange(0, 7));
@@ -102,7 +102,7 @@ TEST_CASE("No report, however wrong, throws, fills twice or beyond the order, or
       if (*rc::gen::inRange(0, 10) == 0) {
         VenueStateReported records = venue_state(++request);
         for (int k = *rc::gen::inRange(0, 4); k > 0; --k)
-          if (Message one = any_report(ids); auto* r = get_if<ExecutionReported>(&one)) records.executions.push_back(*r);
+          if (Message one = any_report(session, ids); auto* r = get_if<ExecutionReported>(&one)) records.executions.push_back(*r);
         if (*rc::gen::arbitrary<bool>())
           records.open_orders.push_back(report(*rc::gen::elementOf(ids), ExecutionType::status, "s"));
         session.take(VenueStateRequested{request, "test", AccountId(account)});
@@ -111,7 +111,7 @@ TEST_CASE("No report, however wrong, throws, fills twice or beyond the order, or
         RC_ASSERT(std::ranges::count_if(said, answers) == 1);
         add_fills(said, fills);
       } else {
-        add_fills(take_any(session, any_report(ids)), fills);
+        add_fills(take_any(session, any_report(session, ids)), fills);
       }
       check_invariants(session, fills);
     }

@@ -1,5 +1,4 @@
 // Tests of protective stops in the broker session: halts, unknown status, orphaned orders, splits and renewal.
-#include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -10,12 +9,10 @@ namespace {
 
 struct ProtectedSession : Session {
   ProtectedSession() {
-    start(0);
     take(BrokerTermsReported{"host", 5'000});
     id = only<OrderCommanded>(request()).at(0).order;
     take(report(id, ExecutionType::accepted));
   }
-  Said start(std::uint64_t generation) { return take(ShardStarted{"node", "build", now, generation, newest_rules}); }
   Said request(OrderType type = OrderType::stop) {
     return take(NetOrderRequested{{btc, BatchKind::stop, ++stops}, Side::sell, lots(5), 1, type, {}, dollars(90)});
   }
@@ -39,7 +36,7 @@ TEST_CASE("A resting stop survives a halt and a restart, and only a stop order n
   halt.by = OperatorId("ada");
   REQUIRE(stops_all(halt));
   CHECK(session.take(halt).empty());
-  CHECK(session.start(0).empty());
+  CHECK(session.start().empty());
   CHECK(session.reconcile({session.id}).size() == 1);
   CHECK(session.state().looks.empty());
   CHECK(has<OrderRejected>(session.request(OrderType::market)));

@@ -1,5 +1,4 @@
 // Tests of the broker session's detection of a second copy of the account, and of the cases that must not count as one.
-#include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -14,17 +13,14 @@ ClientOrderId stop_of_copy(Symbol name = account) { return client_order_id(name,
 
 // A session that has reconciled, and has a resting stop and an open order.
 struct WatchingSession : Session {
-  explicit WatchingSession(std::uint16_t rules = newest_rules) {
-    start(1, rules);
+  WatchingSession() {
+    start(1);
     take(BrokerTermsReported{"host", 5'000});
     reconcile();
     stop = only<OrderCommanded>(request_stop()).at(0).order;
     open = order(1, lots(1));
     for (const ClientOrderId& id : {stop, open}) take(report(id, ExecutionType::accepted));
     now = now + ns_per_day;
-  }
-  Said start(std::uint64_t generation, std::uint16_t rules = newest_rules) {
-    return take(ShardStarted{"node", "build", now, generation, rules});
   }
   Said request_stop() {
     return take(NetOrderRequested{{btc, BatchKind::stop, ++stops}, Side::sell, lots(5), 1, OrderType::stop, {}, dollars(90)});
@@ -146,9 +142,10 @@ TEST_CASE("An order that another copy need not have sent since the last restore 
     REQUIRE_FALSE(session.state().find(session.open));
     session.take(fill);
   }
-  SECTION("Orders that the rules of an earlier release have accepted") {
-    session.start(1, 10);
-    session.reconcile({order_of_copy()});
+  SECTION("Orders from before an upgrade from rules 10, which did not look for a second copy") {
+    ShardStarted old_start = session.shard_started(1);
+    old_start.rules = 10;
+    session.fold(old_start);
     session.start(1);
     session.reconcile({order_of_copy()});
     session.reconcile({order_of_copy()});
@@ -157,11 +154,10 @@ TEST_CASE("An order that another copy need not have sent since the last restore 
 }
 
 TEST_CASE("A stop that has ended without a request is not placed again while the broker's orders are being read") {
-  const std::uint16_t rules = GENERATE(std::uint16_t{10}, newest_rules);
-  WatchingSession session(rules);
+  WatchingSession session;
   session.take(VenueStateRequested{++session.requests, "start", AccountId(account)});
   session.take(report(session.stop, GENERATE(ExecutionType::canceled, ExecutionType::expired)));
-  CHECK(has<OrderCommanded>(session.request_stop()) == (rules == 10));
+  CHECK_FALSE(has<OrderCommanded>(session.request_stop()));
   CHECK(has<OrderCommanded>(session.request_exit()));
   session.reconcile();
   CHECK(has<OrderCommanded>(session.request_stop()));

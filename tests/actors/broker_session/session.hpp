@@ -5,6 +5,7 @@
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/client_order_id.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::session_test {
 
@@ -32,6 +33,20 @@ class Session {
  public:
   Time now{1'700'000'000 * ns_per_s};
 
+  Session() { start(); }
+
+  ShardStarted shard_started(std::uint64_t generation = 0) const { return {"node", "build", now, generation, newest_rules}; }
+  Said start(std::uint64_t generation = 0) { return take(shard_started(generation)); }
+
+  // Applies an input without deciding, as a replay does.
+  void fold(Message message) {
+    Entry entry;
+    entry.events.push_back({{}, 0, std::move(message)});
+    const Delivery delivery;
+    cell_.fold(entry, {&delivery, 1});
+    history_.emplace_back(std::move(entry), std::vector<Event>{});
+  }
+
   template <class... Ms>
   Said take(Ms... messages) {
     Entry entry;
@@ -45,7 +60,7 @@ class Session {
     std::vector<Delivery> deliveries;
     for (std::uint32_t i = 0; i < entry.events.size(); ++i) deliveries.push_back({i, 0, true});
     std::vector<Event> out;
-    cell_.take(entry, deliveries, at.value_or(entry.at), out);
+    cell_.take(entry, deliveries, {at.value_or(entry.at), {}, newest_rules}, out);
     history_.emplace_back(std::move(entry), out);
     Said said;
     for (Event& event : out) said.push_back(std::move(event.body));

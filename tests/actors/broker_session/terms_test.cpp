@@ -86,7 +86,7 @@ TEST_CASE("After a failover, a pending amendment is resent, and a cancel overrid
   const ClientOrderId id = session.order(1, lots(5));
   session.take(report(id, ExecutionType::accepted));
   session.take(to_market);
-  session.take(ShardStarted{"node", "build", session.now});
+  session.start();
   CHECK(has<OrderChangeCommanded>(session.take(report(id, ExecutionType::status))));
   session.take(CancelRequested{batch(1)});
   session.take(amendment_response(id, true));
@@ -108,7 +108,6 @@ TEST_CASE("A fee in kind is valued at the fill price and reduces the quantity re
 
 TEST_CASE("The fee in kind of an external trade is deducted from the account's position") {
   Session session;
-  session.take(ShardStarted{"node", "build", session.now, 0, 4});
   TradeReported external_trade = trade_with_fee_in_kind(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
   external_trade.trade.at = session.now;
   CHECK(only<ReportMismatched>(session.take(external_trade)).at(0).quantity == Quantity::parse("1.998"));
@@ -117,7 +116,6 @@ TEST_CASE("The fee in kind of an external trade is deducted from the account's p
 
 TEST_CASE("A fee paid in another product of the account is booked with its fill and causes no drift") {
   Session session;
-  session.take(ShardStarted{"node", "build", session.now, 0, 6});
   TradeReported paid = trade_with_fee_in_kind(session.order(1, lots(5)), "e1", lots(5), "0");
   paid.fee_asset = "BNB";
   paid.fee_amount = Money::parse("0.01125");
@@ -130,7 +128,6 @@ TEST_CASE("A fee paid in another product of the account is booked with its fill 
 
 TEST_CASE("A fee in another asset is reported once, with the name of that asset") {
   Session session;
-  session.take(ShardStarted{"node", "build", session.now, 0, 4});
   const ClientOrderId id = session.order(1, lots(5));
   TradeReported paid = trade_with_fee_in_kind(id, "e1", lots(5), "0");
   paid.fee_asset = "BNB";

@@ -1,6 +1,5 @@
 // Tests of venue trades that no netting book can allocate. The session reports their quantity, so that they become a drift
 // (reconciliation break) at once.
-#include "messages/formats.hpp"
 #include "tests/actors/broker_session/session.hpp"
 #include "tests/support/catch.hpp"
 
@@ -11,10 +10,9 @@ namespace {
 
 Quantity fractional_lots(const char* text) { return Quantity::parse(text); }
 
-// A session under the newest rules. Its product has a lot size of 1 and a multiplier of 50.
+// A session whose product has a lot size of 1 and a multiplier of 50.
 struct WholeLotSession : Session {
   WholeLotSession() {
-    take(ShardStarted{"n", "b", now, 0, newest_rules});
     ProductDefined product;
     product.product = btc;
     product.lot = lots(1);
@@ -117,19 +115,6 @@ TEST_CASE("A trade on the wrong side or of a rejected order is reported with its
   CHECK(only<ReportMismatched>(session.take(trade(refused, "e2", lots(1)))).at(0).quantity == lots(1));
 }
 
-TEST_CASE("Under older rules, a mismatch has no quantity, and half a lot never reaches the netting book") {
-  Session session;
-  ProductDefined product;
-  product.product = btc;
-  product.lot = lots(1);
-  session.take(product);
-  const ClientOrderId id = session.order(1, lots(5));
-  const Said emitted = session.take(trade(id, "e1", fractional_lots("1.5")));
-  CHECK(only<OrderFilled>(emitted).at(0).last_quantity == lots(1));
-  CHECK(only<ReportMismatched>(emitted).at(0).product.empty());
-  CHECK(only<ReportMismatched>(emitted).at(0).quantity == Quantity{});
-}
-
 TEST_CASE("A duplicate trade with different values books nothing, and is reported to an operator once") {
   WholeLotSession session;
   const ClientOrderId id = session.order(1, lots(20));
@@ -164,14 +149,6 @@ TEST_CASE("If the venue's records list a trade twice with different values, the 
   CHECK(only<OrderFilled>(emitted).at(0).last_price == dollars(100));
   CHECK(only<ReportMismatched>(emitted).at(0).rule == RuleId("EXECUTION_CHANGED"));
   CHECK(session.take(first).empty());
-}
-
-TEST_CASE("Under older rules, a duplicate trade with different values is ignored") {
-  Session session;
-  session.take(ShardStarted{"n", "b", session.now, 0, 4});
-  const ClientOrderId id = session.order(1, lots(20));
-  session.take(trade(id, "e1", lots(5)));
-  CHECK(session.take(at(trade(id, "e1", lots(5)), "150")).empty());
 }
 
 TEST_CASE("A trade with both a fractional lot and a fee in kind is booked") {
@@ -256,7 +233,7 @@ TEST_CASE("A correction or bust also applies to the unbooked fractional lot of i
   CHECK(session.replayed().state().find(id)->odd.cost == session.at(id).odd.cost);
 }
 
-TEST_CASE("Trades without an id are deduplicated by time, while older rules took the second for a duplicate") {
+TEST_CASE("Trades without an id are deduplicated by time") {
   WholeLotSession session;
   const bool is_own_order = GENERATE(false, true);
   const ClientOrderId order = is_own_order ? session.order(1, lots(5)) : ClientOrderId("LIQUIDATION");
@@ -265,11 +242,6 @@ TEST_CASE("Trades without an id are deduplicated by time, while older rules took
   CHECK(session.take(sold).empty());
   sold.at = sold.at + 1;
   CHECK(has<ReportMismatched>(session.take(sold)));
-  session.take(ShardStarted{"n", "b", session.now, 0, 4});
-  sold.order = ClientOrderId("OTHER");
-  CHECK(has<ReportMismatched>(session.take(sold)));
-  sold.at = sold.at + 1;
-  CHECK(session.take(sold).empty());
 }
 
 TEST_CASE("A repeated trade of an order that was evicted from the session causes no drift") {

@@ -201,19 +201,10 @@ TEST_CASE("A group's capital, slots, activity and products can be changed") {
   CHECK(account.submit(change) == "OPERATOR_REQUIRED");
 }
 
-TEST_CASE("A group has at most 500 products and slots under earlier rules") {
+TEST_CASE("A group may have more than 500 slots") {
   Rotation account;
-  account.submit(ShardStarted{"node", "test", account.rig.now, 0, 6});
-  ChangeGroup wider = account.change();
-  for (int i = 4; i < 501; ++i) wider.products.emplace_back("P" + std::to_string(i));
-  REQUIRE(account.submit(wider) == "GROUP_OUT_OF_RANGE");
-  CHECK(account.rig.all<CommandDenied>().back().reason == "a group has at most 500 products");
   ChangeGroup more_slots = account.change();
   more_slots.slots = 501;
-  CHECK(account.submit(more_slots) == "GROUP_OUT_OF_RANGE");
-
-  account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules});
-  more_slots.key = account.key();
   CHECK(account.submit(more_slots) == "");
 }
 

@@ -220,10 +220,8 @@ TEST_CASE("A key counts within the investor for money in and out, within the sub
   CHECK(one<CommandDenied>(world.submit({allot_of("k", "10")})).rule == RuleId("KEY_REUSED"));
 }
 
-TEST_CASE("A release has no key of what its investor decided about the subscription, nor the other way round; rules before 5 let it") {
+TEST_CASE("A release has no key of what its investor decided about the subscription, nor the other way round") {
   Started world;
-  const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  world.start(rules);
   const auto is_denied = [&](const Message& command) {
     const auto denials = all<CommandDenied>(world.submit({command}));
     return denials.size() == 1 && denials[0].rule == RuleId("KEY_REUSED");
@@ -232,8 +230,8 @@ TEST_CASE("A release has no key of what its investor decided about the subscript
   REQUIRE_FALSE(is_denied(allot_of("a", "10")));
   REQUIRE_FALSE(is_denied(ChangeSubscription{key("c"), sub, ada, usual_terms()}));
   REQUIRE_FALSE(is_denied(release));
-  for (const char* taken : {"a", "c"}) CHECK(is_denied(ReleaseCapital{key(taken), ada, sub, Money::whole(10), cent}) == (rules >= 5));
-  CHECK(is_denied(allot_of("r", "10")) == (rules >= 5));
+  for (const char* taken : {"a", "c"}) CHECK(is_denied(ReleaseCapital{key(taken), ada, sub, Money::whole(10), cent}));
+  CHECK(is_denied(allot_of("r", "10")));
   CHECK(world.submit({release}).empty());  // a retry is one still
 }
 

@@ -94,10 +94,8 @@ TEST_CASE("More than everything closes everything and pays what that fetched") {
   CHECK(one<CommandDenied>(world.withdraw("ada", cent, "w2", hundred)).rule == RuleId("INSUFFICIENT_CASH"));
 }
 
-TEST_CASE("What one subscription cannot free of its part the others free; by rules before 5 it came when it was asked for again") {
+TEST_CASE("What one subscription cannot free of its part the others free") {
   Invested world;
-  const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  world.start(rules);
   world.withdraw("ada", Money::whole(1'950), "w1", hundred);  // 975 of each
   std::vector<Message> decided;
   for (const auto& [name, price] : {std::pair("ada-1", Price::whole(70)), std::pair("ada-2", hundred)}) {
@@ -107,17 +105,9 @@ TEST_CASE("What one subscription cannot free of its part the others free; by rul
       decided = world.fill(IntentId(order->first), order->second.left, price);
   }
   const auto settled = one<WithdrawalSettled>(decided);
-  const Money rest = settled.asked - settled.paid;
-  if (rules == 4) {
-    CHECK(rest > Money{});
-    CHECK(world.subscription("ada-2").position == Quantity::parse("0.5"));
-    world.withdraw("ada", rest, "w2", hundred);
-    CHECK(one<WithdrawalSettled>(world.fill_all(hundred)).paid == rest);
-  } else {
-    CHECK(rest == Money{});
-    CHECK(world.subscription("ada-2").position == Quantity::parse("0.4"));  // no more is sold than that needs
-    CHECK(world.investor("ada").unallotted == Money{});
-  }
+  CHECK(settled.paid == settled.asked);
+  CHECK(world.subscription("ada-2").position == Quantity::parse("0.4"));  // no more is sold than that needs
+  CHECK(world.investor("ada").unallotted == Money{});
 }
 
 TEST_CASE("However many subscriptions cannot free their part of a withdrawal, it ends and pays what there is") {
@@ -153,15 +143,13 @@ TEST_CASE("The others are asked for the rest as far as it is the investor's, wit
   holds("has", 0, 10);
   state.marks[ProductId("BTC-USD")] = hundred;
   state.withdrawal = {IdempotencyKey("w1"), Money::whole(900), cent, {}, {SubscriptionId("owes")}, 1};
-  const std::uint16_t rules = GENERATE(std::uint16_t{5}, newest_rules);
-  state.withdrawal->clearing = rules >= 6;
+  state.withdrawal->clearing = true;
   const auto last_decided = [&] {
     std::uint64_t sequence = 0;
     std::vector<Event> events;
     Out<Investor::Events> out({}, sequence, events);
-    const Moment moment{{}, Symbol("ada"), {}, {}, rules};
-    if (rules >= 6) Investor::decide(state, PayoutCleared{IdempotencyKey("w1"), InvestorId("ada"), {}, {}}, moment, out);
-    else Investor::decide(state, CapitalReleased{}, moment, out);
+    const Moment moment{{}, Symbol("ada"), {}, {}, newest_rules};
+    Investor::decide(state, PayoutCleared{IdempotencyKey("w1"), InvestorId("ada"), {}, {}}, moment, out);
     REQUIRE_FALSE(events.empty());
     return events.back().body;
   };

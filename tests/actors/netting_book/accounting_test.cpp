@@ -14,9 +14,8 @@ using Lines = Book::Lines;
 // Ann buys `ann` and Bob buys `bob`, in one order.
 Book book_with_order(const char* ann, const char* bob) {
   Book book = Book::ready();
-  book.rules = newest_rules;
   book.give({book.wish("ann", "0", ann), book.wish("bob", "0", bob)});
-  book.give({book.approved_now(book.batch(1))});
+  book.give({book.approved(1)});
   return book;
 }
 
@@ -72,7 +71,7 @@ TEST_CASE("A fill in a foreign product with a fractional multiplier carries both
   product.contract_size = Ratio::parse("0.01");
   product.currency = "EUR";
   book.give({product, book.wish("ann", "0", "3")});
-  book.give({book.approved_now(book.batch(1))});
+  book.give({book.approved(1)});
   const FillSplit split = allocate(book, "3", "2000", "0");
   CHECK(split.rows.at(0).cash == money("-60"));
   CHECK(split.currency == "EUR");
@@ -117,15 +116,14 @@ TEST_CASE("Nothing is opened in a settled product") {
   settled.product = book.product();
   book.give({settled});
   book.give({book.wish("ann", "0", "1")});
-  CHECK(book.give({book.approved_now(book.batch(1))}) == Lines{"returned BTC-USD#1 PRODUCT_ENDED ann#1=1"});
+  CHECK(book.give({book.approved(1)}) == Lines{"returned BTC-USD#1 PRODUCT_ENDED ann#1=1"});
 }
 
 TEST_CASE("The rounding of a fill stays with its owners, while a minimum commission is shared") {
   const bool has_commission = GENERATE(false, true);
   Book book = Book::ready();
-  book.rules = newest_rules;
   book.give({BrokerTermsReported{.cash_rounding = one_cent}, book.wish("ann", "0", "1"), book.wish("bob", "0", "1")});
-  book.give({book.approved_now(book.batch(1))});
+  book.give({book.approved(1)});
   const SplitRow first = allocate(book, "1", "30.004", has_commission ? "0.996" : "-0.004").rows.at(0);
   Money first_paid = first.fee, second_paid;
   for (const SplitRow& row : allocate(book, "1", "120.016", "0.004").rows)

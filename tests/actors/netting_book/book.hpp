@@ -70,15 +70,10 @@ class Book {
     approval.batch = id;
     approval.scope = scope;
     approval.buy = approval.sell = qty("1000000");
-    return approval;
-  }
-  RiskApproved approved(std::uint64_t number) const { return approved(batch(number)); }
-  // The same by the newest rules.
-  RiskApproved approved_now(const BatchId& id) const {
-    RiskApproved approval = approved(id);
     approval.rules = newest_rules;
     return approval;
   }
+  RiskApproved approved(std::uint64_t number) const { return approved(batch(number)); }
   OrderFilled fill(const BatchId& id, Side side, const char* quantity, const char* at = "100", const char* fee = "0") {
     OrderFilled filled;
     filled.order = ClientOrderId("order");
@@ -98,7 +93,7 @@ class Book {
     return {ClientOrderId("order"), batch(number), {}, qty(unfilled), false, "by the venue"};
   }
   OrderRejected order_rejected(std::uint64_t number, const char* unfilled) const {
-    return {ClientOrderId("order"), batch(number), qty(unfilled), RuleId("NO_MARGIN"), "not enough margin"};
+    return {ClientOrderId("order"), batch(number), qty(unfilled), RuleId("VENUE_REJECTED"), "not enough margin"};
   }
   DeadlineReached reached(const std::string& name) const { return {cell_.ref(), name, now}; }
 
@@ -113,7 +108,7 @@ class Book {
       entry.events.push_back({{}, 0, std::move(input)});
     }
     std::vector<Event> out;
-    cell_.take(entry, deliveries, {now, resumed, rules}, out);
+    cell_.take(entry, deliveries, {now, resumed, newest_rules}, out);
     return out;
   }
   Lines give(std::vector<Message> inputs) { return lines_of(step(std::move(inputs))); }
@@ -137,8 +132,7 @@ class Book {
   ProductId product() const { return product_; }
 
   Time now{1'700'000'000'000'000'000};
-  Time resumed;             // when an entity of the shard last was
-  std::uint16_t rules = 1;  // by which it decides
+  Time resumed;  // when an entity of the shard last was
   void wait_ms(std::int64_t ms) { now = now + ms * ns_per_ms; }
 
  private:

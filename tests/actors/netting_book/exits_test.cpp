@@ -18,14 +18,13 @@ const std::string lapse = "deadline hold in 180000";
 // Subscriptions a and b hold 40 each. The next batch has the number 2.
 struct TwoHolders : Book {
   TwoHolders() : Book("P") {
-    rules = newest_rules;
     define({});
     give({mid("100"), MarkCaptured{product(), price("100"), "test", now, {}}});
     give({wish("a", "0", "40"), wish("b", "0", "40")});
     approve(1);
     give({fill(1, Side::buy, "80")});
   }
-  Lines approve(std::uint64_t number, BatchKind kind = BatchKind::shared) { return give({approved_now(batch(number, kind))}); }
+  Lines approve(std::uint64_t number, BatchKind kind = BatchKind::shared) { return give({approved(batch(number, kind))}); }
   Lines exit(const char* name, std::uint64_t number = 2) { return give({wish(name, "-40", "0", number)}); }
   Lines trade_by_hand(const char* quantity) {
     DriftDetected drift{7, DriftKind::position, product(), {}, {}, qty(quantity), "", now};
@@ -85,10 +84,9 @@ TEST_CASE("An unassigned trade reduces the exits by its quantity only once, olde
   }
 }
 
-TEST_CASE("No sale is held back for a purchase, for less than a lot, or under older rules") {
-  for (const auto& [quantity, rules] : {std::pair{"40", 8}, {"-0.5", 8}, {"-40", 7}}) {
+TEST_CASE("No sale is held back for a purchase or for less than a lot") {
+  for (const char* quantity : {"40", "-0.5"}) {
     TwoHolders book;
-    book.rules = static_cast<std::uint16_t>(rules);
     book.trade_by_hand(quantity);
     book.exit("a");
     CHECK(book.approve(2) == Lines{"ordered P#2 sell 40"});
@@ -360,6 +358,6 @@ TEST_CASE("A withdrawal's sale in a closed market is returned with that cause") 
   InstrumentReported closed;
   closed.trades = false;
   book.give({closed, book.withdrawal("a", "-40", 2)});
-  const auto events = book.step({book.approved_now(book.batch(1, BatchKind::withdrawal))});
+  const auto events = book.step({book.approved(book.batch(1, BatchKind::withdrawal))});
   CHECK(std::get<IntentsReturned>(events.at(0).body).cause == OrderCause::market_closed);
 }

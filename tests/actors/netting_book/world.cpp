@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/formats.hpp"
+
 namespace tally {
 namespace {
 
@@ -125,6 +127,7 @@ void World::judge(std::vector<Message>& inputs, bool deny) {
   RiskRejected rejected{batch.batch, RuleId("POSITION_LIMIT_EXCEEDED"), "too much", {}};
   RiskApproved approved;
   approved.batch = batch.batch;
+  approved.rules = newest_rules;
   bool opens = false;
   bool rest = false;
   const bool all = random_.one_in(3);
@@ -277,7 +280,7 @@ World::Sequence World::sequence_of(const BatchId& batch, Side side) const {
 }
 
 void World::take_row(const SplitRow& row, Price price) {
-  law(row.quantity != Quantity{}, "no empty rows");
+  law(row.quantity != Quantity{} || row.fee != Money{}, "a row has a quantity or a fee");
   law(row.cash.units() % settings_.minimum_unit.units() == 0, "cash is whole units");
   law(row.residual >= Money{} && row.residual < settings_.minimum_unit, "a residual is below one unit");
   law(row.cash + row.residual + row.fee == -notional(price, row.quantity, settings_.multiplier), "a row is exact");
@@ -285,6 +288,7 @@ void World::take_row(const SplitRow& row, Price price) {
   law(row.investor == subscriber.investor, "a row names its investor");
   subscriber.position += row.quantity;
   subscriber.money += row.cash + row.residual;
+  if (row.quantity == Quantity{}) return;  // only its share of the order's commission has changed
   if (Working* intent = working(row.intent)) {
     law(sign(row.quantity) == sign(intent->close + intent->open), "nobody trades against their wish");
     intent->filled += row.quantity;

@@ -1,5 +1,4 @@
 // Tests of reconciliation with margined products, foreign currencies and booked corporate actions.
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
 
@@ -11,7 +10,7 @@ namespace {
 struct MarginAccount : Comparison {
   MarginAccount() {
     give(AccountConfigured{AccountId("acct"), {}, "USD", one_cent});
-    give(ShardStarted{"node", "build", now, 0, newest_rules});
+    start();
     give(InvestorLedgerUpdated{IdempotencyKey("d"), InvestorId("ann"), {}, LedgerReason::deposit, Money::whole(200'000), now});
     ProductDefined future{ProductId("ES"), Quantity::whole(1), Price::whole(1), 50, one_cent};
     future.margin = MarginTerms{Money::whole(12'000)};

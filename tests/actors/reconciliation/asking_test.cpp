@@ -18,10 +18,8 @@ TEST_CASE("One request at a time: who asks meanwhile joins it, and an answer to 
 
 TEST_CASE("A broker that reports no positions is sent the booked ones, and its adapter's own sum opens no drift") {
   Comparison ours;
-  ShardStarted started{"node", "build", ours.now};
-  started.rules = 6;
   ours.fill("o1", "BTC", 5);
-  CHECK_FALSE(only<VenueStateRequested>(ours.give(started)).booked);
+  CHECK_FALSE(only<VenueStateRequested>(ours.start()).booked);
   const auto unverified = [&](std::vector<Held> positions) {
     VenueStateFolded report = ours.report(std::move(positions));
     report.unverified = true;

@@ -1,6 +1,5 @@
 // Tests of cash reconciliation. Any part of the venue's balance that the ledgers do not explain becomes a drift (reconciliation
 // break) of that amount.
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
 
@@ -16,7 +15,7 @@ struct SpotCashAccount : Comparison {
     account.currency = "USDT";
     account.minimum_unit = one_cent;
     give(account);
-    give(ShardStarted{"node", "build", now, 0, newest_rules});
+    start();
     move("d1", LedgerReason::deposit, "1000");
   }
   void move(const char* key, LedgerReason reason, const char* amount) {

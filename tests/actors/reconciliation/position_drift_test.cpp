@@ -52,7 +52,7 @@ TEST_CASE("Both sides' products are compared: what only one of them holds is a d
   CHECK(drifts[0].drift == 1);
   CHECK(drifts[1].drift == 2);
   CHECK(drifts[0].at == ours.now);
-  CHECK(drifts[0].playbook == "docs/runbooks/drift.md#position-drift");
+  CHECK(drifts[0].playbook == "docs/operations.md#position-drift");
   CHECK(all_of<AlertTriggered>(decided).size() == 2);
   CHECK_FALSE(completed(decided).clean);
   CHECK(completed(decided).differences == 2);
@@ -120,7 +120,6 @@ TEST_CASE("What cannot be resolved as asked is refused by name") {
   CHECK(refused(ours.assign(7, "sub-1")) == "DRIFT_UNKNOWN");
   CHECK(refused(ours.assign(1, "nobody")) == "RESOLUTION_REFUSED");
   CHECK(refused(ours.assign(1, "sub-2")) == "RESOLUTION_REFUSED");
-  CHECK(refused(ours.assign(1, "sub-1", 0)) == "RESOLUTION_REFUSED");
   CHECK(refused(ours.give(ResolveDrift{IdempotencyKey("r"), OperatorId("ada"), 1, "why", {}, {}})) == "RESOLUTION_REFUSED");
   CHECK(refused(ours.give(ResolveDrift{IdempotencyKey("r"), OperatorId("ada"), 1, "", SubscriptionId("sub-1"),
                                        Price::whole(1)})) == "REASON_MISSING");

@@ -1,6 +1,5 @@
 // Tests that distinguish harmless differences at the broker, such as rounding and rewards, from reconciliation breaks.
 #include "actors/rules/drift_facts.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
 
@@ -14,10 +13,10 @@ struct CoinAccount : Comparison {
   BalanceNotes notes;
   std::vector<Remainder> booked;
 
-  explicit CoinAccount(bool of_coins = true, std::uint16_t rules = newest_rules) {
+  explicit CoinAccount(bool of_coins = true) {
     if (of_coins) notes.coins.emplace_back("COIN");
     give(AccountConfigured{AccountId("acct"), VenueId("broker"), "USDT", one_cent});
-    give(ShardStarted{"node", "build", now, 0, rules});
+    start();
     transfer("20000");
     breaks("20000", "0");
     fill("o", "COIN", 100);
@@ -56,7 +55,6 @@ TEST_CASE("Only a fraction of a cent or a small surplus at a coin exchange is no
     CAPTURE(row.of_coins, row.cash, row.coins);
     CHECK(CoinAccount(row.of_coins).breaks(row.cash, row.coins) == row.breaks);
   }
-  CHECK(CoinAccount(false, 7).breaks("10000.005") == "0.005");
 }
 
 TEST_CASE("A surplus that is round, or that came faster than interest, may be a deposit") {

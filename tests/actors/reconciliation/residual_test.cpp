@@ -14,7 +14,7 @@ TEST_CASE("fixture-intent-017: target +2, filled +1, confirmed +1, residual +1, 
   CHECK(drift.expected == Quantity::whole(2));
   CHECK(drift.reported == Quantity::whole(1));
   CHECK(drift.difference == Quantity::whole(1));
-  CHECK(drift.playbook == "docs/runbooks/drift.md#target-residual");
+  CHECK(drift.playbook == "docs/operations.md#target-residual");
   // It is no position drift: the venue holds what we hold.
   CHECK(only<ReconciliationCompleted>(ours.compare({{"BTC", 1}})).clean);
   CHECK(ours.state().drifts.size() == 1);

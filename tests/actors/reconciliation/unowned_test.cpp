@@ -1,6 +1,5 @@
 // Tests of broker activity that belongs to no investor. It becomes a drift (reconciliation break) at once, with its size and
 // cause.
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/reconciliation/venue.hpp"
 
@@ -10,13 +9,13 @@ using namespace tally::test;
 namespace {
 
 struct DriftAccount : Comparison {
-  explicit DriftAccount(std::uint16_t rules = newest_rules) {
+  DriftAccount() {
     AccountConfigured account;
     account.account = AccountId("acct");
     account.currency = "USD";
     account.minimum_unit = one_cent;
     give(account);
-    give(ShardStarted{"node", "build", now, 0, rules});
+    start();
     give(InvestorLedgerUpdated{IdempotencyKey("d"), InvestorId("ann"), {}, LedgerReason::deposit, Money::whole(10), now});
     subscribe("sub-1", "BTC");
     answer({});
@@ -216,11 +215,6 @@ TEST_CASE("A fill that cannot be allocated becomes a drift, including its fee") 
   CHECK(books.state().positions.at(ProductId("BTC")).ours == Quantity{});
 }
 
-TEST_CASE("Under older rules, an incomplete report triggers no venue query") {
-  DriftAccount books(4);
-  CHECK_FALSE(has<VenueStateRequested>(books.incomplete_report("UNKNOWN_ORDER")));
-}
-
 TEST_CASE("A drift cannot be assigned at a price that would overflow its value or that of the position") {
   DriftAccount books;
   books.fill("o1", "BTC", 900'000'000'000'000);
@@ -232,36 +226,22 @@ TEST_CASE("A drift cannot be assigned at a price that would overflow its value o
 }
 
 TEST_CASE("A position drift can be assigned at a price of zero") {
-  for (const std::uint16_t rules : {std::uint16_t{4}, newest_rules}) {
-    DriftAccount books(rules);
-    const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
-    CHECK_THAT(refused(books.resolve(drift, SubscriptionId("sub-1"), {})),
-               ContainsSubstring(rules == 4 ? "name both" : "Specify both a subscription and a price"));
-    const auto decided = books.resolve(drift, SubscriptionId("sub-1"), {}, Price{});
-    CHECK(has<DriftResolved>(decided) == (rules == newest_rules));
-  }
-}
-
-TEST_CASE("Under older rules, there is no cash drift, and a position drift has no cause") {
-  Comparison books;
-  FillCorrected unallocated_fill;
-  unallocated_fill.product = ProductId("BTC");
-  unallocated_fill.quantity = Quantity::whole(2);
-  unallocated_fill.fee = Money::whole(-3);
-  unallocated_fill.reason = "why";
-  CHECK(only<DriftDetected>(books.give(unallocated_fill)).cause.empty());
+  DriftAccount books;
+  const std::uint64_t drift = only<DriftDetected>(books.mismatch("e1", -5)).drift;
+  CHECK_THAT(refused(books.resolve(drift, SubscriptionId("sub-1"), {})),
+             ContainsSubstring("Specify both a subscription and a price"));
+  CHECK(has<DriftResolved>(books.resolve(drift, SubscriptionId("sub-1"), {}, Price{})));
 }
 
 TEST_CASE("A fill correction triggers a venue query, because the trade may have had an unbooked fractional lot") {
-  const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  DriftAccount books(rules);
+  DriftAccount books;
   books.fill("o1", "BTC", 10);
   books.mismatch("e1", 1, "0", "NOT_WHOLE_LOTS");
   FillCorrected busted;
   busted.product = ProductId("BTC");
   busted.quantity = Quantity::whole(10);
   busted.rows.resize(1);
-  CHECK(has<VenueStateRequested>(books.give(busted)) == (rules == newest_rules));
+  CHECK(has<VenueStateRequested>(books.give(busted)));
   CHECK(only<DriftResolved>(books.compare({})).resolution == DriftResolution::explained_by_fills);
   CHECK(books.state().drifts.empty());
 }

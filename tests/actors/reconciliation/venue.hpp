@@ -15,7 +15,6 @@ class Comparison : public OneEntity<Reconciliation> {
  public:
   Comparison() : OneEntity("acct") {}
 
-  std::vector<Message> start() { return give(ShardStarted{"node", "build", now}); }
   std::vector<Message> ask(const char* cause = "operator") { return give(RequestReconciliation{IdempotencyKey("k"), cause}); }
 
   // The venue answers the request that waits, or another where `request` is named.

@@ -1,6 +1,7 @@
 // An account's risk authority with words for what happens to it.
 #pragma once
 
+#include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "tests/actors/risk_authority/one_entity.hpp"
@@ -36,11 +37,12 @@ class Account : public OneEntity<RiskAuthority> {
  public:
   Account() : OneEntity("acct") {}
 
-  // Armed, with limits, money and a mark of BTC at 100.
+  // Armed, with limits, a deposit that is allotted to sub-1, and a mark of BTC at 100.
   static Account ready(RiskLimits limits = generous(), Money deposit = Money::whole(1'000'000)) {
     Account account;
     account.set(limits);
     account.deposit(deposit);
+    account.allot(deposit);
     account.give(ReconciliationCompleted{1, true, 0});
     account.mark("BTC", 100);
     return account;
@@ -55,6 +57,7 @@ class Account : public OneEntity<RiskAuthority> {
   }
   void key_picker(PickerKey key) { give(ChangeLimits{next_key(), OperatorId("ada"), state().limits, key}); }
   void deposit(Money amount) { flow(LedgerReason::deposit, amount); }
+  void allot(Money amount) { give(CapitalAllotted{next_key(), InvestorId("ann"), SubscriptionId("sub-1"), amount, now}); }
   void withdraw(Money amount) { flow(LedgerReason::withdrawal, -amount); }
   void flow(LedgerReason reason, Money amount) {
     give(InvestorLedgerUpdated{next_key(), InvestorId("ann"), {}, reason, amount, now});
@@ -141,6 +144,14 @@ inline std::string denied_by(const std::vector<Message>& decided) {
   const auto denials = all_of<RiskRejected>(decided);
   if (denials.empty()) return "";
   return denials.size() == 1 ? std::string(denials[0].rule.text()) : "several";
+}
+
+// The deadline at which reservations expire, if one was set. An approval may also set a deadline for the next day's start.
+inline std::optional<DeadlineSet> expiry_deadline(const std::vector<Message>& decided) {
+  std::vector<DeadlineSet> found = all_of<DeadlineSet>(decided);
+  std::erase_if(found, [](const DeadlineSet& set) { return set.name == deadlines::day_begin; });
+  if (found.size() > 1) throw std::runtime_error("expected at most one expiry deadline");
+  return found.empty() ? std::nullopt : std::optional(found.front());
 }
 
 }  // namespace tally::test

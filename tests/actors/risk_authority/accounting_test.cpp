@@ -1,7 +1,6 @@
 // Tests of splits, dividends, foreign currencies and written options in the account's risk measures. The fixture's judge() runs
 // the pre-trade risk check on a list of {exit, entry} quantities.
 #include "actors/risk_authority/exposure.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -9,14 +8,6 @@ using namespace tally;
 using namespace tally::test;
 
 namespace {
-
-Account account_with(RiskLimits limits, std::int64_t deposit) {
-  Account account = Account::ready(limits, Money::whole(deposit));
-  account.give(ShardStarted{"node", "build", account.now, 0, newest_rules});
-  account.give(ReconciliationCompleted{2, true, 0});
-  account.give(CapitalAllotted{account.next_key(), InvestorId("ann"), SubscriptionId("sub-1"), Money::whole(deposit)});
-  return account;
-}
 
 PositionsConverted split_of(const Account& account, std::int64_t before, std::int64_t after) {
   PositionsConverted split;
@@ -35,7 +26,7 @@ std::vector<Message> mark_in_dollars(Account& account, std::int64_t price, const
 }
 
 Account euro_account() {
-  Account account = account_with(generous(), 20'000);
+  Account account = Account::ready(generous(), Money::whole(20'000));
   ProductDefined share{ProductId("ACME"), Quantity::whole(1), Price::whole(1), 1, one_cent};
   ProductDefined pair = share;
   share.currency = pair.base_currency = "USD";
@@ -49,7 +40,7 @@ Account euro_account() {
 TEST_CASE("A split is no drawdown, and it reports that limits in shares are unchanged") {
   RiskLimits limits = generous();
   limits.drawdown_max = Ratio::parse("0.05");
-  Account account = account_with(limits, 1'000);
+  Account account = Account::ready(limits, Money::whole(1'000));
   account.hold("BTC", 10, 100);
   CHECK(only<AlertTriggered>(account.give(split_of(account, 10, 40))).rule == RuleId("LIMITS_NOT_SPLIT"));
   account.pass(1);
@@ -63,7 +54,7 @@ TEST_CASE("A split is no drawdown, and it reports that limits in shares are unch
 }
 
 TEST_CASE("A reverse split that is booked late leaves no false peak") {
-  Account account = account_with(generous(), 1'000);
+  Account account = Account::ready(generous(), Money::whole(1'000));
   account.hold("BTC", 10, 100);
   const PositionsConverted split = split_of(account, 10, 1);
   account.pass(1);
@@ -76,7 +67,7 @@ TEST_CASE("A reverse split that is booked late leaves no false peak") {
 }
 
 TEST_CASE("A dividend counts towards equity from its ex-date, and only once") {
-  Account account = account_with(generous(), 1'000);
+  Account account = Account::ready(generous(), Money::whole(1'000));
   CashAttributed dividend;
   dividend.rows = {{.investor = InvestorId("ann"), .subscription = SubscriptionId("sub-1"), .receivable = Money::whole(5)}};
   account.give(dividend);
@@ -126,7 +117,7 @@ TEST_CASE("A written option counts at its potential cost, and a bought option at
   }));
   RiskLimits limits = generous();
   limits.leverage_max = Ratio::whole(1);
-  Account account = account_with(limits, 100'000);
+  Account account = Account::ready(limits, Money::whole(100'000));
   ProductDefined option{ProductId("OPTION"), Quantity::whole(1), Price::whole(1), 100, one_cent};
   option.contract = ContractTerms{kind, account.now + ns_per_day, ProductId("BTC"), Price::whole(90)};
   account.give(option);

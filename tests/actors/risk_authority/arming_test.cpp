@@ -1,5 +1,4 @@
 // Tests of the reconciliation results that allow entries again after a node starts.
-#include "messages/formats.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 #include "tests/support/catch.hpp"
 
@@ -10,15 +9,8 @@ namespace {
 
 // Unless `is_new` is set, the account has an equity of 1,000,000 and is trading.
 struct RestartedAccount {
-  explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) {
-    account.give(
-        CapitalAllotted{account.next_key(), InvestorId("ann"), SubscriptionId("sub-1"), account.state().cash, account.now});
-    account.mark("ETH", 50);
-  }
+  explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) { account.mark("ETH", 50); }
 
-  void start(std::uint64_t generation = 0, std::uint16_t rules = newest_rules) {
-    account.give(ShardStarted{"node", "build", account.now, generation, rules});
-  }
   void drift(const char* product) {
     account.give(DriftDetected{++drifts, DriftKind::position, ProductId(product), {}, {}, Quantity::whole(-5), "", account.now});
   }
@@ -50,7 +42,7 @@ TEST_CASE("After a start, missing cash blocks entries only if it has grown by mo
     RestartedAccount restarted;
     restarted.compare(row.missing_before > 0 ? 1 : 0, row.missing_before, row.awaited_before);
     for (int start = 0; start < 2; ++start) {
-      restarted.start();
+      restarted.account.start();
       CHECK(restarted.denial() == "NOT_RECONCILED");
       restarted.compare(1, row.missing_after);
       CHECK(restarted.denial() == row.denial);
@@ -62,15 +54,15 @@ TEST_CASE("After a start, a known position drift blocks only its product, and a 
   RestartedAccount restarted;
   restarted.compare(1, 12);
   restarted.drift("ETH");
-  restarted.start();
-  restarted.start();
+  restarted.account.start();
+  restarted.account.start();
   restarted.compare(3);  // the third difference is inconclusive
   CHECK(restarted.denial() == "NOT_RECONCILED");
   restarted.compare(2);
   CHECK(restarted.denial() == "");
   CHECK(restarted.denial("ETH") == "DRIFT_OPEN");
   for (int start = 0; start < 2; ++start) {
-    restarted.start();
+    restarted.account.start();
     if (start == 0) restarted.drift("SOL");
     restarted.compare(3);
     CHECK(restarted.denial() == "NOT_RECONCILED");
@@ -94,24 +86,23 @@ TEST_CASE("A known position drift does not excuse cash that goes missing during 
     restarted.drift("ETH");
     compare(30'000, false);  // the cost of a purchase whose price is unknown
     compare(0, true);
-    restarted.start();
+    restarted.account.start();
     compare(deficit, false);
     CHECK(restarted.denial() == (deficit > 31'000 ? "NOT_RECONCILED" : ""));
   }
 }
 
-TEST_CASE("A new account, a restored journal and older rules need a clean reconciliation") {
+TEST_CASE("A new account and a restored journal need a clean reconciliation") {
   struct Row {
     bool is_new;
     std::uint64_t generation;
-    std::uint16_t rules;
   };
-  for (const Row& row : {Row{true, 0, newest_rules}, Row{false, 2, newest_rules}, Row{false, 0, 8}}) {
-    CAPTURE(row.is_new, row.generation, row.rules);
+  for (const Row& row : {Row{true, 0}, Row{false, 2}}) {
+    CAPTURE(row.is_new, row.generation);
     RestartedAccount restarted(row.is_new);
     restarted.compare(1, 12);
     for (int start = 0; start < 2; ++start) {
-      restarted.start(row.generation, row.rules);
+      restarted.account.start(row.generation);
       restarted.compare(1, 12);
       CHECK_FALSE(restarted.account.state().armed);
     }
@@ -122,10 +113,10 @@ TEST_CASE("A new account, a restored journal and older rules need a clean reconc
 
 TEST_CASE("An entry that waited during a start is released despite a known break, even long after a restore") {
   RestartedAccount restarted;
-  restarted.start(2);
+  restarted.account.start(2);
   restarted.compare(0, 0);
   restarted.compare(1, 12);
-  restarted.start(2);
+  restarted.account.start(2);
   EntryDeferred deferred;
   deferred.product = ProductId("BTC");
   deferred.obstacle = RuleId("NOT_RECONCILED");

@@ -313,7 +313,7 @@ class Race {
   }
 
   void see(const std::vector<Message>& decided) {
-    for (const DeadlineSet& set : all_of<DeadlineSet>(decided)) deadline_ = set;
+    if (const auto set = expiry_deadline(decided)) deadline_ = set;
   }
   void drop_ended() {
     std::erase_if(live_, [](const Live& live) { return live.ended && live.undivided.empty(); });

@@ -43,7 +43,7 @@ TEST_CASE("The denial says whose budget it is, how much would be open and how mu
   const RiskRejected rejected = only<RiskRejected>(account.judge("BTC", {{0, 11}}));
   CHECK(rejected.source == alpha);
   CHECK(rejected.reason ==
-        "What source alpha has open over all products, pending orders included, would be 1100, beyond the limit of 1000.");
+        "The gross exposure of source alpha, including open orders, would be 1,100.00. Its budget is 1,000.00.");
 }
 
 TEST_CASE("While budgets are on, a source without one opens nothing, and closes") {
@@ -258,8 +258,8 @@ TEST_CASE("A change of budgets that makes no sense is denied with what is wrong"
   const OperatorId ada("ada");
   CHECK(refused({{}, {}, true}).rule == RuleId("OPERATOR_MISSING"));
   CHECK(refused({{}, ada, {}, false, {{alpha, Ratio::parse("-0.1")}}}).reason == "the budget of source alpha is negative.");
-  CHECK(refused({{}, ada, {}, false, {{{}, Ratio::parse("0.1")}}}).reason == "a budget names no source.");
-  CHECK(refused({{}, ada, {}, false, {{alpha, Ratio::parse("0.1")}, {alpha, {}}}}).reason == "source alpha stands twice.");
+  CHECK(refused({{}, ada, {}, false, {{{}, Ratio::parse("0.1")}}}).reason == "a budget does not specify its source.");
+  CHECK(refused({{}, ada, {}, false, {{alpha, Ratio::parse("0.1")}, {alpha, {}}}}).reason == "source alpha is listed twice.");
   ChangeBudgets many{{}, ada};
   for (std::size_t i = 0; i <= budgets_max; ++i) many.budgets.push_back({SignalSourceId("s" + std::to_string(i)), Ratio{}});
   const CommandDenied denied = refused(many);

@@ -1,6 +1,5 @@
 // Tests that the leverage limit counts only the equity in subscriptions, not the investors' free cash. The fixture's judge() runs
 // the pre-trade risk check on a list of {exit, entry} quantities.
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -12,12 +11,11 @@ namespace {
 // Of a deposit of 10,000, a subscription has 1,000 and holds 5 at 100. The leverage limit is 1.
 struct PartlyAllotted : Account {
   PartlyAllotted() {
-    give(ShardStarted{"node", "build", now, 0, newest_rules});
     RiskLimits limits = generous();
     limits.leverage_max = Ratio::whole(1);
     set(limits);
     deposit(Money::whole(10'000));
-    give(CapitalAllotted{next_key(), InvestorId("ann"), SubscriptionId("sub-1"), Money::whole(1'000), now});
+    allot(Money::whole(1'000));
     give(ReconciliationCompleted{1, true, 0});
     mark("BTC", 100);
     hold("BTC", 5, 100);

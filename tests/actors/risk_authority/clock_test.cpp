@@ -2,7 +2,6 @@
 #include "actors/host/shard/shard_core.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -16,9 +15,6 @@ struct LosingAccount : Account {
   LosingAccount() : Account(Account::ready()) {
     now = Time{25'000 * ns_per_day + ns_per_day / 2};
     set_back(0);
-    CapitalAllotted allotted;
-    allotted.amount = money("1000000");
-    give(allotted);
     mark("BTC", 100);
     hold("BTC", 100, 100);
     mark("BTC", 90);
@@ -26,7 +22,10 @@ struct LosingAccount : Account {
 
   std::vector<Message> set_back(std::int64_t days) {
     now = now + -days * ns_per_day;
-    auto events = give(ShardStarted{"node", "test", now, 0, newest_rules, true, days * ns_per_day});
+    ShardStarted started = shard_started();
+    started.live_clock = true;
+    started.set_back_ns = days * ns_per_day;
+    auto events = give(started);
     give(ReconciliationCompleted{1, true, 0});
     return events;
   }
@@ -53,7 +52,7 @@ TEST_CASE("The daily loss survives a wrong date that was accepted") {
   SECTION("ahead") {
     account.jump(365, ClockVerdict::unanswered);
     CHECK(daily_loss(account.state()) == Money{});
-    CHECK(std::get<AlertTriggered>(account.set_back(365).back()).rule == RuleId("CLOCK_SET_BACK"));
+    CHECK(only<AlertTriggered>(account.set_back(365)).rule == RuleId("CLOCK_SET_BACK"));
     account.jump(0, ClockVerdict::corrected);
   }
   SECTION("behind") {

@@ -1,7 +1,6 @@
 // Limits as fractions of equity, the daily-loss pause, the reset of the peak, and unconfirmed price jumps.
 #include "actors/host/shard/price_watches.hpp"
 #include "actors/risk_authority/deadlines.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -18,7 +17,9 @@ struct GrowingAccount : Account {
 
   explicit GrowingAccount(std::int64_t position = 0, bool live = true) {
     now = Time{20'000 * ns_per_day + ns_per_day / 2};
-    give(ShardStarted{"node", "test", now, 0, newest_rules, live});
+    ShardStarted started = shard_started();
+    started.live_clock = live;
+    give(started);
     ChangeLimits change{next_key(), OperatorId("ada"), generous()};
     change.limits.order_notional_max = change.limits.gross_notional_max = change.limits.daily_loss_max = std::nullopt;
     change.limits.position_max = change.limits.order_quantity_max = Quantity::whole(1'000'000'000'000'000'000);
@@ -26,9 +27,7 @@ struct GrowingAccount : Account {
     change.equity_limits = {Ratio::whole(4), Ratio::whole(2), Ratio::parse("0.03"), true};
     give(change);
     deposit(money("100000"));
-    CapitalAllotted allotted;
-    allotted.amount = money("100000");
-    give(allotted);
+    allot(money("100000"));
     reconcile();
     mark("BTC", 100);
     if (position != 0) hold("BTC", position, 100);

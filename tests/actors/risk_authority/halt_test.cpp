@@ -1,5 +1,4 @@
 // Halts, re-arming, limits as events, arming by reconciliation, the reject-rate alert.
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -21,9 +20,9 @@ TEST_CASE("A halt stops openings, lets closings go on, and outlives a restart") 
   const TradingHalted halted = only<TradingHalted>(account.halt("strange fills"));
   CHECK(halted.rule == RuleId("TRADING_HALTED"));
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "TRADING_HALTED");
-  CHECK(only<RiskRejected>(account.judge("BTC", {{0, 1}})).reason == "Openings are halted by ada: strange fills");
+  CHECK(only<RiskRejected>(account.judge("BTC", {{0, 1}})).reason == "Entry orders are halted by ada: strange fills");
   CHECK(only<RiskApproved>(account.judge("BTC", {{-5, 0}})).scope == ApprovalScope::whole);
-  account.give(ShardStarted{"node", "build", account.now});
+  account.start();
   account.give(ReconciliationCompleted{2, true, 0});
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "TRADING_HALTED");
 }
@@ -79,8 +78,6 @@ TEST_CASE("Re-arming takes a request and the confirmation of its number") {
 
 TEST_CASE("What was said under a key long ago never comes back over what was said since") {
   Account account = Account::ready();
-  account.give(ShardStarted{"node", "build", account.now, 0, newest_rules});
-  account.give(ReconciliationCompleted{2, true, 0});
   RiskLimits wide = generous(), tight = generous();
   wide.position_max = Quantity::whole(100);
   tight.position_max = Quantity::whole(1);
@@ -176,6 +173,7 @@ TEST_CASE("Openings are disarmed from the start until the first clean comparison
   Account account;
   account.set(generous());
   account.deposit(Money::whole(1'000'000));
+  account.allot(Money::whole(1'000'000));
   account.mark("BTC", 100);
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "NOT_RECONCILED");
   account.give(ReconciliationCompleted{1, false, 2});
@@ -184,7 +182,7 @@ TEST_CASE("Openings are disarmed from the start until the first clean comparison
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "");
   account.give(ReconciliationCompleted{3, false, 1});   // drift shows on its own line; it disarms nobody
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "");
-  account.give(ShardStarted{"node", "build", account.now});
+  account.start();
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "NOT_RECONCILED");
 }
 
@@ -198,7 +196,8 @@ TEST_CASE("Openings of a product wait while its position drifts; those of others
   drift.difference = Quantity::whole(-5);
   account.give(drift);
   CHECK(only<RiskRejected>(account.judge("BTC", {{0, 1}})).reason ==
-        "The provider's position in BTC differs from the books by -5; openings there wait until that has an owner.");
+        "The broker's position in BTC differs from the recorded position by -5. Entry orders in this product are blocked until "
+        "the drift is resolved.");
   CHECK(denied_by(account.judge("BTC", {{-5, 0}})) == "");
   CHECK(denied_by(account.judge("ETH", {{0, 1}})) == "");
   DriftDetected residual = drift;
@@ -251,7 +250,7 @@ TEST_CASE("Many rejections in a short time raise one alert a window") {
   const auto decided = account.judge("BTC", {{0, 5, "a"}, {0, 5, "b"}});   // two intents, one batch, one rejection
   const AlertTriggered alert = only<AlertTriggered>(decided);
   CHECK(alert.rule == RuleId("REJECT_RATE"));
-  CHECK(alert.text == "3 rejections within 1000 ms.");
+  CHECK(alert.text == "There were 3 risk denials or broker rejections within 1000 ms.");
   CHECK_FALSE(deny());                // once per window
   account.pass(999);
   CHECK_FALSE(deny());

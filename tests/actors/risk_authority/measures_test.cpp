@@ -42,6 +42,10 @@ struct Naive {
     return sum;
   }
   void raise() { peak = std::max(peak, Exact(equity())); }
+  // While positions are open, a single mark or fill does not raise the peak, because the other marks may be out of date.
+  void raise_if_flat() {
+    if (std::ranges::all_of(holdings, [](const auto& holding) { return holding.second.position == 0; })) raise();
+  }
   void flow(const Big& amount) {
     const Big before = equity();
     cash += amount;
@@ -55,7 +59,7 @@ struct Naive {
     holding.position += quantity;
     if (holding.price == 0) holding.price = price;
     cash -= price * quantity * holding.multiplier + fee;
-    raise();
+    raise_if_flat();
   }
 };
 
@@ -91,6 +95,9 @@ TEST_CASE("Equity, peak and the day's start follow a naive recomputation through
           }
           account.mark(product, price);
           naive.holdings[product].price = Big(price) * 1'000'000'000;
+          naive.raise_if_flat();
+          if (*rc::gen::arbitrary<bool>()) break;
+          account.give(PriceReached{});  // all marks of this moment are known
           naive.raise();
           break;
         }

@@ -4,13 +4,23 @@
 #include <initializer_list>
 
 #include "actors/entity.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::test {
 
 template <class E>
 class OneEntity {
  public:
-  explicit OneEntity(std::string_view key) : cell_(Symbol(key)) {}
+  // The entity has applied its shard's start, but has decided nothing on it.
+  explicit OneEntity(std::string_view key) : cell_(Symbol(key)) {
+    Entry entry;
+    entry.events.push_back({EntityRef{}, 0, shard_started()});
+    const Delivery delivery;
+    cell_.fold(entry, {&delivery, 1});
+  }
+
+  ShardStarted shard_started(std::uint64_t generation = 0) const { return {"node", "build", now, generation, newest_rules}; }
+  std::vector<Message> start(std::uint64_t generation = 0) { return give(shard_started(generation)); }
 
   // Gives one entry and returns what was decided on it.
   std::vector<Message> give(std::vector<Message> messages) {
@@ -22,7 +32,7 @@ class OneEntity {
       entry.events.push_back({EntityRef{}, 0, std::move(message)});
     }
     std::vector<Event> decided;
-    cell_.take(entry, deliveries, now, decided);
+    cell_.take(entry, deliveries, {now, {}, newest_rules}, decided);
     for (const Event& event : decided) history.push_back(event);
     std::vector<Message> bodies;
     for (Event& event : decided) bodies.push_back(std::move(event.body));

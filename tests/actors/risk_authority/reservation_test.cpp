@@ -36,7 +36,7 @@ TEST_CASE("A reservation that was never commanded ends with its time to live, an
   Account account = Account::ready(limits);
   const auto decided = account.judge("BTC", {{0, 5}});
   const BatchId batch = account.last.batch;
-  const DeadlineSet deadline = only<DeadlineSet>(decided);
+  const DeadlineSet deadline = expiry_deadline(decided).value();
   CHECK(deadline.at == only<RiskApproved>(decided).expires_at);
   CHECK(deadline.target == EntityRef{EntityKind::risk_authority, Symbol("acct")});
 
@@ -88,7 +88,7 @@ TEST_CASE("A reservation that was never commanded ends with its time to live, an
 TEST_CASE("Closings are reserved but never expire") {
   Account account = Account::ready();
   const auto decided = account.judge("BTC", {{-5, 0}});
-  CHECK_FALSE(has<DeadlineSet>(decided));
+  CHECK_FALSE(expiry_deadline(decided));
   CHECK(reserved(account.state(), "BTC") == Quantity::whole(5));
   CHECK(account.state().totals.pending == 0);
 }
@@ -134,7 +134,7 @@ TEST_CASE("The sum of reservations is the sum of the leaves of approved orders, 
     Lane lanes[] = {{"BTC", BatchKind::shared, {}}, {"ETH", BatchKind::shared, {}}, {"BTC", BatchKind::withdrawal, {}}};
     std::optional<DeadlineSet> deadline;
     const auto see = [&](const std::vector<Message>& decided) {
-      for (const DeadlineSet& set : all_of<DeadlineSet>(decided)) deadline = set;
+      if (const auto set = expiry_deadline(decided)) deadline = set;
       return decided;
     };
     for (int step = 0; step < 80; ++step) {

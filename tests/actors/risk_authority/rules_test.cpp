@@ -65,7 +65,7 @@ std::vector<Message> judged(const Situation& situation) {
   account.judge("ETH", {{0, 1}});
   account.command(account.last.batch, Quantity::whole(1));
   account.fill(account.last.batch, Quantity::whole(1), 50, {}, Money::whole(1));
-  if (!situation.armed) account.give(ShardStarted{"node", "build", account.now});
+  if (!situation.armed) account.start();
   account.set(situation.limits);
   if (situation.weight) account.budget({{"alpha", situation.weight}}, {});
   if (situation.budgets) account.budget({}, true);
@@ -183,8 +183,8 @@ TEST_CASE("Each limit that is not set denies an opening and is named") {
   });
   Account account = Account::ready(RiskLimits{});
   const std::string reason = only<RiskRejected>(account.judge("BTC", {{0, 1}})).reason;
-  CHECK(reason == "An opening needs every limit; not set: position_max, order_quantity_max, order_notional_max, "
-                  "gross_notional_max, leverage_max, drawdown_max, daily_loss_max, open_positions_max.");
+  CHECK(reason == "Entry orders require all risk limits to be set. Missing: position_max, order_quantity_max, "
+                  "order_notional_max, gross_notional_max, leverage_max, drawdown_max, daily_loss_max, open_positions_max.");
 }
 
 TEST_CASE("A measure that cannot be computed is beyond every limit, and nothing is thrown") {

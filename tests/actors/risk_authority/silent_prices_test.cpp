@@ -5,7 +5,6 @@
 
 #include "actors/host/shard/price_watches.hpp"
 #include "actors/risk_authority/exposure.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 #include "tests/support/seed_rotation.hpp"
@@ -22,11 +21,10 @@ const EntityRef risk{EntityKind::risk_authority, Symbol("acct")};
 // An account that receives prices as in the live and backtest hosts. Only a price that triggers a watch is recorded.
 class WatchedAccount : public Account {
  public:
-  explicit WatchedAccount(RiskLimits limits, Money deposit = Money::whole(1'000'000), std::uint16_t rules = 2) {
+  explicit WatchedAccount(RiskLimits limits, Money deposit = Money::whole(1'000'000)) {
     set(limits);
     this->deposit(deposit);
-    give(CapitalAllotted{next_key(), InvestorId("ann"), SubscriptionId("sub-1"), deposit, now});
-    give(ShardStarted{"n", "b", now, 0, rules});
+    allot(deposit);
     give(ReconciliationCompleted{1, true, 0});
   }
 
@@ -130,7 +128,7 @@ TEST_CASE("With random prices and fills, price watches detect every breach at th
     };
     const char* const drawdown_max = any(0, 1) ? "0.1" : "0.03";  // compilers evaluate arguments in different orders
     const RiskLimits limits = limits_of(drawdown_max, any(0, 1) ? 20'000 : 60'000);
-    WatchedAccount account(limits, Money::whole(1'000'000), newest_rules);
+    WatchedAccount account(limits);
     const bool starts_before_midnight = (seed - 1) / 300 % 2 == 1;  // the others mostly breach a limit before their day ends
     account.now = {20'000 * ns_per_day + (starts_before_midnight ? any(1'380, 1'430) : any(0, 1'439)) * 60 * ns_per_s};
     EveryBar naive;

@@ -1,5 +1,6 @@
 // Tests of scoped halts (of one source, investor or subscription), and of the entries that a halt cancels. The fixture's judge()
 // runs the pre-trade risk check on a list of intents (Wish), each {exit quantity, entry quantity, subscription, source}.
+#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/actors/risk_authority/account.hpp"
 
@@ -24,13 +25,9 @@ void subscribe(Account& account, const char* subscription, const char* investor,
   account.give(updated);
 }
 
-// An account under the given rules version. Ann's sub-1 follows the source alpha, and her sub-2 follows beta.
-Account started(std::uint16_t rules = 2) {
+// Ann's sub-1 follows the source alpha, and her sub-2 follows beta.
+Account started() {
   Account account = Account::ready();
-  account.give(ShardStarted{"node", "build", account.now, 0, rules});
-  account.give(ReconciliationCompleted{2, true, 0});
-  account.give(
-      CapitalAllotted{account.next_key(), InvestorId("ann"), SubscriptionId("sub-1"), Money::whole(1'000'000), account.now});
   subscribe(account, "sub-1", "ann", "alpha");
   subscribe(account, "sub-2", "ann", "beta");
   return account;
@@ -82,7 +79,7 @@ TEST_CASE("A scoped halt survives a restart, and ends when that scope is resumed
   Account account = started();
   halt(account, of_sub_1);
   halt(account, of_alpha);
-  account.give(ShardStarted{"node", "build", account.now, 0, 2});
+  account.start();
   account.give(ReconciliationCompleted{3, true, 0});
   CHECK(account.state().scoped_halts.size() == 2);
   CHECK(only<CommandDenied>(account.give(RequestRearm{account.next_key(), OperatorId("ada"), "seen", of_ann})).rule ==
@@ -98,26 +95,21 @@ TEST_CASE("A halt of an unknown name is denied") {
   CHECK(account.state().scoped_halts.empty());
 }
 
-TEST_CASE("A halt cancels the pending entries in each affected product, and does so again if it is repeated") {
+TEST_CASE("A halt cancels the pending entries in every product, and does so again if it is repeated") {
   Account account = started();
   subscribe(account, "sub-3", "bob", "beta", "ETH");
   account.mark("ETH", 100);
   account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
   account.judge("ETH", {{0, 3, "sub-3", "beta"}});
   account.hold("SOL", 1, 100);
-  CHECK(cancelled(halt(account, of_sub_1)) == std::vector<std::string>{"BTC"});
-  CHECK(cancelled(halt(account, {})) == std::vector<std::string>{"BTC", "ETH"});
+  const std::vector<std::string> every{"BTC", "ETH", "SOL"};
+  const auto scoped = halt(account, of_sub_1);
+  CHECK(cancelled(scoped) == every);
+  for (const auto& cancel : all_of<OpeningsCancelRequested>(scoped)) CHECK(cancel.scope == of_sub_1);
+  CHECK(cancelled(halt(account, {})) == every);
   const auto again = halt(account, {});
   CHECK(only<CommandDenied>(again).rule == RuleId("ALREADY_HALTED"));
-  CHECK(cancelled(again) == std::vector<std::string>{"BTC", "ETH"});
-}
-
-TEST_CASE("Under rules version 1, a halt blocks entries without emitting the newer event types") {
-  Account account = started(1);
-  account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
-  const auto decided = halt(account, {});
-  CHECK(has<TradingHalted>(decided));
-  CHECK(cancelled(decided).empty());
+  CHECK(cancelled(again) == every);
 }
 
 TEST_CASE("A disabled strategy opens no positions until it is enabled again") {
@@ -128,7 +120,7 @@ TEST_CASE("A disabled strategy opens no positions until it is enabled again") {
   };
   CHECK(cancelled(set_strategy_enabled(false)) == std::vector<std::string>{"BTC"});
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "STRATEGY_OFF");
-  CHECK(set_strategy_enabled(true).empty());
+  CHECK(only<OpeningsCancelRequested>(set_strategy_enabled(true)).scope == of_alpha);
   CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "");
 }
 
@@ -154,8 +146,6 @@ TEST_CASE("A breach of the daily loss limit cancels pending entries") {
   CHECK(cancelled(account.mark("BTC", 50)) == std::vector<std::string>{"BTC"});
 }
 
-TEST_CASE("From rules version 4, an approval specifies the rules version for its batch") {
-  const auto rules = static_cast<std::uint16_t>(GENERATE(2, 3, 4));
-  Account account = started(rules);
-  CHECK(only<RiskApproved>(account.judge("BTC", {{0, 1}})).rules == (rules >= 4 ? rules : 1));
+TEST_CASE("An approval records the rules version for its batch") {
+  CHECK(only<RiskApproved>(started().judge("BTC", {{0, 1}})).rules == newest_rules);
 }

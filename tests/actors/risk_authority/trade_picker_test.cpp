@@ -103,11 +103,11 @@ TEST_CASE("An opening sell, by the three settings") {
       {true, true, -2, 1, ""},
       {false, false, 0, 1, "NO_OPEN_POSITION"},     // needs an open position on either side
       {false, false, 0, 0, "NO_OPEN_POSITION"},     // and is not counted as an opening
-      {false, false, 2, 1, ""},
-      {false, false, -2, 1, ""},
-      {false, false, 2, 0, ""},                     // open already: no slot is asked for
+      {false, false, 2, 1, "SHORT_NOT_ALLOWED"},    // with a position it is still a short of its subscription
+      {false, false, -2, 1, "SHORT_NOT_ALLOWED"},
+      {false, false, 2, 0, "SHORT_NOT_ALLOWED"},    // open already: no slot is asked for
       {false, true, 0, 1, "NO_OPEN_POSITION"},      // strictly a long one
-      {false, true, 2, 1, ""},
+      {false, true, 2, 1, "SHORT_NOT_ALLOWED"},
       {false, true, -2, 1, "NO_OPEN_POSITION"},
   };
   for (const Row& row : rows) {
@@ -152,7 +152,8 @@ TEST_CASE("Keyed by account and source, each source has its own slots, and takes
   CHECK(denials[0].rule == RuleId("OPEN_LIMIT_EXCEEDED"));
   CHECK(denials[0].source == SignalSourceId("alpha"));
   CHECK(denials[1].source == SignalSourceId("beta"));                    // ETH is pending
-  CHECK(denials[0].reason == "1 other products of source alpha are open or about to be, of 1 allowed; SOL is not open.");
+  CHECK(denials[0].reason ==
+        "Cannot open a position in SOL. The number of open or pending positions of source alpha is 1, and the limit is 1.");
   CHECK(only<RiskApproved>(decided).buy == Quantity::whole(1));
   CHECK(denied_by(account.judge("BTC", {{0, 1, "a", "alpha"}})) == "");   // open already
   CHECK(denied_by(account.judge("BTC", {{0, 1, "b", "beta"}})) == "OPEN_LIMIT_EXCEEDED");   // another's is no slot of its own
@@ -179,18 +180,18 @@ TEST_CASE("While a fill is not divided yet, the product counts as open, for the 
   }
 }
 
-TEST_CASE("Keyed by account and source, an opening sell needs the source's own position") {
+TEST_CASE("Keyed by account and source, only the source's own position counts for an opening sell") {
   Account account = with_marks(picker(3));
   account.hold("BTC", 2, 100, "alpha");
   account.hold("ETH", -2, 10, "beta");
   account.set(picker(3, false, true));
   account.key_picker(PickerKey::account_and_source);
-  CHECK(denied_by(account.judge("BTC", {{0, -1, "a", "alpha"}})) == "");
+  CHECK(denied_by(account.judge("BTC", {{0, -1, "a", "alpha"}})) == "SHORT_NOT_ALLOWED");   // the rule after NO_OPEN_POSITION
   CHECK(denied_by(account.judge("BTC", {{0, -1, "b", "beta"}}, BatchKind::withdrawal)) == "NO_OPEN_POSITION");
   CHECK(denied_by(account.judge("ETH", {{0, -1, "b", "beta"}})) == "NO_OPEN_POSITION");   // short
   RiskLimits loose = picker(3, false, false);
   account.set(loose);
-  CHECK(denied_by(account.judge("ETH", {{0, -1, "b", "beta"}})) == "");
+  CHECK(denied_by(account.judge("ETH", {{0, -1, "b", "beta"}})) == "SHORT_NOT_ALLOWED");
   CHECK(denied_by(account.judge("ETH", {{0, -1, "a", "alpha"}}, BatchKind::withdrawal)) == "NO_OPEN_POSITION");
 }
 

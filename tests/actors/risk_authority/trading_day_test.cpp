@@ -60,14 +60,13 @@ TEST_CASE("A late bar that takes its own day beyond the limit halts entries once
 TEST_CASE("A dividend that is booked before the first price of its ex-date offsets the fall of that price") {
   OvernightAccount account;
   account.state.prices.live = true;
-  account.state.rules = GENERATE(std::uint16_t{10}, newest_rules);
   CashAttributed dividend;
   dividend.effective_at = dividend.at = OvernightAccount::midnight(4);
   dividend.rows = {{.investor = InvestorId("ann"), .subscription = SubscriptionId("ann-SPY"), .receivable = Money::whole(110)}};
   account.begin_day(2);  // the node was off, so no later day has begun
   RiskAuthority::evolve(account.state, dividend);
   account.mark(89, dividend.at + ns_per_s);
-  CHECK(daily_loss(account.state) == Money::whole(account.state.rules == 10 ? 110 : 0));
+  CHECK(daily_loss(account.state) == Money{});
 }
 
 TEST_CASE("The days of an outage are measured one by one") {

@@ -39,7 +39,7 @@ Account any_account() {
   account.set(any_limits());
   account.mark("BTC", 60 + up_to(80));
   if (maybe()) account.halt();
-  if (maybe()) account.give(ShardStarted{"node", "build", account.now});
+  if (maybe()) account.start();
   if (maybe()) account.withdraw(Money::whole(up_to(1'500)));
   account.pass(up_to(400'000));
   return account;

@@ -16,6 +16,13 @@ const Symbol shard("account-1");
 struct Run {
   MemoryJournal journal;
   DeterministicHost host{program(), shard, [this](const Entry& entry) { journal.append(shard, entry); }, &journal};
+
+  Run() { host.submit(ShardStarted{"node", "test", {1}, 0, newest_rules}, {1}); }
+  // Recovers from a copy of the other run's journal.
+  Run(const Run& other, Offset upto) {
+    for_each_entry(other.journal, shard, 1, upto, [&](const Entry& entry) { journal.append(shard, entry); });
+    host.recover();
+  }
 };
 
 // Every state's bytes, by entity; a stopped entity has none.
@@ -42,14 +49,14 @@ SendSignal go_long(const char* key) {
 TEST_CASE("A cascade is one entry a step, each caused by the one before it") {
   Run run;
   run.host.submit(go_long("s1"), {1000});
-  const auto entries = run.journal.read(shard, 1, 10);
+  const auto entries = run.journal.read(shard, 2, 10);
   REQUIRE(entries.size() == 3);
   CHECK(entries[0]->is_input());
   CHECK(std::holds_alternative<SignalReceived>(entries[1]->events.at(0).body));
   CHECK(std::holds_alternative<OrderCommanded>(entries[2]->events.at(0).body));
   for (std::size_t i = 1; i < entries.size(); ++i) {
-    CHECK(entries[i]->causation == i);
-    CHECK(entries[i]->correlation == 1);
+    CHECK(entries[i]->causation == entries[i - 1]->offset);
+    CHECK(entries[i]->correlation == entries[0]->offset);
     CHECK(entries[i]->at == Time{1000});
   }
   CHECK(run.host.core().idle());
@@ -59,7 +66,7 @@ TEST_CASE("Time never runs backwards within a shard") {
   Run run;
   run.host.submit(go_long("s1"), {1000});
   run.host.submit(go_long("s2"), {400});
-  CHECK(run.journal.read(shard, 4, 1).at(0)->at == Time{1000});
+  CHECK(run.journal.read(shard, 5, 1).at(0)->at == Time{1000});
 }
 
 TEST_CASE("A deadline fires once, at its own time, before what comes later") {
@@ -85,9 +92,7 @@ TEST_CASE("Replaying any prefix of a journal and going on gives the same journal
     const auto expected = essence_of(whole.journal, shard);
     const Offset end = whole.journal.end(shard);
     const Offset cut = 1 + random() % end;
-    Run resumed;
-    for_each_entry(whole.journal, shard, 1, cut, [&](const Entry& entry) { resumed.journal.append(shard, entry); });
-    resumed.host.recover();
+    Run resumed(whole, cut);
     for (Offset offset = resumed.journal.end(shard) + 1; offset <= end; offset = resumed.journal.end(shard) + 1) {
       const EntryPtr input = whole.journal.read(shard, offset, 1).at(0);
       REQUIRE(input->is_input());
@@ -129,10 +134,10 @@ TEST_CASE("An entity that fails too often stops, its inputs wait, and it takes t
   run.host.submit(go_long("s1"), {1000});
   const EntityRef book{EntityKind::netting_book, Symbol("SPY")};
   REQUIRE(run.host.core().stopped(book));
-  const auto& stopped = std::get<EntityStopped>(run.journal.read(shard, 3, 1).at(0)->events.at(0).body);
+  const auto& stopped = std::get<EntityStopped>(run.journal.read(shard, 4, 1).at(0)->events.at(0).body);
   CHECK(stopped.cause == "poison");
   CHECK(stopped.attempt == 3);
-  CHECK(stopped.waiting == std::vector<Offset>{2});
+  CHECK(stopped.waiting == std::vector<Offset>{3});
   SendSignal flat = go_long("s2");
   flat.direction = {0};
   run.host.submit(flat, {2000});
@@ -149,26 +154,23 @@ TEST_CASE("An entity that fails too often stops, its inputs wait, and it takes t
   }
   SECTION("without the one that was set aside") {
     broken = false;
-    run.host.submit(InputQuarantined{book, 2, "poison"}, {3000});
+    run.host.submit(InputQuarantined{book, 3, "poison"}, {3000});
     run.host.submit(EntityResumed{IdempotencyKey("r1"), OperatorId("ada"), book}, {3000});
     CHECK(run.host.state<Book>("SPY").orders == 0);  // a flat without a position asks for nothing
   }
   SECTION("and stops again where it still fails") {
     run.host.submit(EntityResumed{IdempotencyKey("r1"), OperatorId("ada"), book}, {3000});
-    CHECK(run.host.core().state().stopped.at(book) == std::vector<Offset>{5});  // it got through the first, not the second
+    CHECK(run.host.core().state().stopped.at(book) == std::vector<Offset>{6});  // it got through the first, not the second
   }
   // Whatever happened, a replay finds the same states.
   const auto found = states(run.host);
-  Run again;
-  for_each_entry(run.journal, shard, 1, run.journal.end(shard), [&](const Entry& entry) { again.journal.append(shard, entry); });
-  again.host.recover();
+  Run again(run, run.journal.end(shard));
   CHECK(states(again.host) == found);
   CHECK(again.host.core().stopped(book) == run.host.core().stopped(book));
 }
 
 TEST_CASE("What is set aside once is folded and not decided; set aside again it is not taken") {
   Run run;
-  run.host.submit(ShardStarted{"node", "test", {500}, 0, newest_rules}, {500});
   run.host.submit(go_long("s1"), {1000});
   const EntityRef ledger{EntityKind::subscription, Symbol("SPY")};
   bool broken = true;
@@ -190,10 +192,7 @@ TEST_CASE("What is set aside once is folded and not decided; set aside again it 
   CHECK(run.host.state<Ledger>("SPY").fills == (again ? 0 : 1));
 
   const auto found = states(run.host);
-  Run replayed;
-  for_each_entry(run.journal, shard, 1, run.journal.end(shard),
-                 [&](const Entry& entry) { replayed.journal.append(shard, entry); });
-  replayed.host.recover();
+  Run replayed(run, run.journal.end(shard));
   CHECK(states(replayed.host) == found);
   run.host.submit(go_long("s2"), {4000});  // a rebuilt entity is as it was before it took the last entry
   CHECK(Rebuilder(program(), run.journal, shard, run.host.core().state().folds_aside_from)

@@ -3,6 +3,7 @@
 
 #include <rapidcheck.h>
 
+#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -19,11 +20,10 @@ class Rig {
     const Entry entry{1, 1, 0, 1, now, now, {}, {{{}, 0, std::move(input)}}};
     const Delivery delivery{0, 0, true};
     std::vector<Event> out;
-    cell_.take(entry, {&delivery, 1}, When(now, {}, rules), out);
+    cell_.take(entry, {&delivery, 1}, When(now, {}, newest_rules), out);
     return out;
   }
   const Signal::State& state() const { return cell_.state(); }
-  std::uint16_t rules = 1;
 
   void define_product() {
     ProductDefined defined;
@@ -127,26 +127,23 @@ TEST_CASE("Every refusal of a signal has its rule") {
 TEST_CASE("A bad stop ratio denies an entry, and never an exit") {
   for (const char* text : {"-0.02", "0", "1.000000001"})
     for (const int held : {-1, 0, 1})
-      for (const int wanted : {-1, 0, 1})
-        for (const std::uint16_t rules : {std::uint16_t{8}, std::uint16_t{9}}) {
-          CAPTURE(text, held, wanted, rules);
-          Rig rig;
-          rig.rules = rules;
-          rig.define_product();
-          rig.take(signal("before", held));
-          const std::vector<Event> out = rig.take(signal("bad", wanted, Ratio::parse(text)));
-          const bool exits = rules == 9 && (wanted == 0 || wanted == -held), is_denied = rules == 8 || wanted != 0;
-          REQUIRE(std::ssize(out) == int{exits} + int{is_denied});
-          if (is_denied) CHECK(std::get<CommandDenied>(out.back().body).rule.text() == "STOP_LOSS_RATIO_OUT_OF_RANGE");
-          if (!exits) continue;
-          CHECK(std::get<SignalReceived>(out.front().body).direction.value == 0);
-          CHECK_FALSE(std::get<SignalReceived>(out.front().body).stop_loss_ratio);
-        }
+      for (const int wanted : {-1, 0, 1}) {
+        CAPTURE(text, held, wanted);
+        Rig rig;
+        rig.define_product();
+        rig.take(signal("before", held));
+        const std::vector<Event> out = rig.take(signal("bad", wanted, Ratio::parse(text)));
+        const bool exits = wanted == 0 || wanted == -held, is_denied = wanted != 0;
+        REQUIRE(std::ssize(out) == int{exits} + int{is_denied});
+        if (is_denied) CHECK(std::get<CommandDenied>(out.back().body).rule.text() == "STOP_LOSS_RATIO_OUT_OF_RANGE");
+        if (!exits) continue;
+        CHECK(std::get<SignalReceived>(out.front().body).direction.value == 0);
+        CHECK_FALSE(std::get<SignalReceived>(out.front().body).stop_loss_ratio);
+      }
 }
 
 TEST_CASE("A retry of a reversal with a bad stop ratio is denied again, and does not close a later position") {
   Rig rig;
-  rig.rules = 9;
   rig.define_product();
   rig.take(signal("first", 1));
   const SendSignal reversal = signal("bad", -1, Ratio{});

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/simulated_exchange/simulated_exchange.hpp"
+#include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"
 
 namespace tally::exchange_test {
@@ -47,8 +48,6 @@ inline OrderCancelCommanded cancel(std::string_view id, Time at, AccountId accou
   return {ClientOrderId(id), btc, account, at};
 }
 
-inline ShardStarted started_by(std::uint16_t rules) { return {"node", "build", start, 0, rules}; }
-
 using Reports = std::vector<ExecutionReported>;
 
 class Exchange {
@@ -57,6 +56,7 @@ class Exchange {
 
   explicit Exchange(VenueConfigured settings = {}, const std::optional<VenueModelsConfigured>& models = {}) {
     settings.venue = VenueId(venue);
+    start_shard();
     take(settings);
     if (models) take(*models);
     ProductDefined product;
@@ -82,6 +82,8 @@ class Exchange {
     }
     return said;
   }
+
+  void start_shard() { take(ShardStarted{"node", "test", now, 0, newest_rules}); }
 
   // Deadlines up to then, each at its own time.
   Reports advance(Time to) {

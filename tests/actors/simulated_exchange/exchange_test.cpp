@@ -2,7 +2,6 @@
 
 #include "actors/simulated_exchange/liquidation.hpp"
 #include "actors/simulated_exchange/matching.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -62,16 +61,9 @@ TEST_CASE("A bar that was believed before its time had come does not stand in th
   exchange.take(bar(0, "100", "100", "100", "100", "5"));
   exchange.take(bar(40'000'000, "100", "100", "100", "100", "5"));  // in 76 years
   exchange.now = start + minute;
-  exchange.take(ShardStarted{"node", "test", start + minute, 0, 2});
+  exchange.start_shard();
   exchange.take(market("A", Side::buy, qty("1"), start + minute));
   CHECK(exchange.take(bar(1, "101", "101", "101", "101", "5")).size() == 1);
-}
-
-TEST_CASE("An order does not trade in a bar that opened before it arrived") {
-  Exchange exchange;
-  exchange.take(market("A", Side::buy, qty("1"), start + 1));
-  REQUIRE(exchange.take(bar(0, "100", "101", "99", "100", "5")).empty());
-  REQUIRE(exchange.take(bar(1, "100", "101", "99", "100", "5")).size() == 1);
 }
 
 TEST_CASE("With next_close an order fills at the close of the first bar that closes later than it arrived") {
@@ -160,8 +152,7 @@ TEST_CASE("Latency delays an order's arrival by that much") {
   Exchange exchange(settings);
   REQUIRE(exchange.take(market("A", Side::buy, qty("1")))[0].at == start + 60'001 * ns_per_ms);
   REQUIRE(exchange.take(bar(0, "100", "101", "99", "100", "5")).empty());
-  REQUIRE(exchange.take(bar(1, "100", "101", "99", "100", "5")).empty());
-  REQUIRE(exchange.take(bar(2, "100", "101", "99", "100", "5")).size() == 1);
+  REQUIRE(exchange.take(bar(1, "100", "101", "99", "100", "5")).at(0).at == start + 60'001 * ns_per_ms);
 }
 
 TEST_CASE("An order that arrives while a bar is under way trades in it: at its open for a second, later where its path is") {
@@ -177,7 +168,6 @@ TEST_CASE("An order that arrives while a bar is under way trades in it: at its o
   settings.half_spread_ticks = 0;
   settings.latency_ms = row.late_ms;
   Exchange exchange(settings);
-  exchange.take(started_by(newest_rules));
   exchange.take(bar(-1, "100", "100", "100", "100", "5"));
   const Reports at_once = exchange.take(market("A", Side::buy, qty("1")));
   if (fills == FillModel::same_close && row.late_ms == 0) {  // the bar that closed then
@@ -189,16 +179,6 @@ TEST_CASE("An order that arrives while a bar is under way trades in it: at its o
   REQUIRE(trades.size() == 1);
   CHECK(trades[0].last_price == price(row.price));
   CHECK(trades[0].at == start + row.late_ms * ns_per_ms);
-}
-
-TEST_CASE("A venue that was started by earlier rules lets an order that arrives within a bar wait for the next") {
-  VenueConfigured settings;
-  settings.latency_ms = 1;
-  Exchange exchange(settings);
-  exchange.take(started_by(2));
-  exchange.take(market("A", Side::buy, qty("1")));
-  CHECK(exchange.take(bar(0, "100", "110", "98", "104", "5")).empty());
-  CHECK(exchange.take(bar(1, "104", "110", "98", "104", "5")).size() == 1);
 }
 
 TEST_CASE("What a liquidated account still has working is cancelled, and its position is gone; others keep theirs") {
@@ -227,7 +207,7 @@ TEST_CASE("What a liquidated account still has working is cancelled, and its pos
   CHECK(exchange.bytes() == exchange.replayed_bytes());
 }
 
-TEST_CASE("With same_close an order fills at the close of the bar that closed at its very moment, else of the next") {
+TEST_CASE("With same_close an order fills at the close of the bar that closed at its very moment, else on arrival") {
   VenueConfigured settings;
   settings.fills = FillModel::same_close;
   Exchange exchange(settings);
@@ -236,14 +216,14 @@ TEST_CASE("With same_close an order fills at the close of the bar that closed at
   REQUIRE(at_once.size() == 2);
   REQUIRE(at_once[1].last_price == price("105.5"));
   REQUIRE(exchange.take(market("B", Side::sell, qty("1"), start + minute + 1)).size() == 1);
-  REQUIRE(exchange.take(bar(1, "105", "110", "90", "95", "5"))[0].last_price == price("94.5"));
+  REQUIRE(exchange.take(bar(1, "105", "110", "90", "95", "5"))[0].last_price == price("104.5"));
 }
 
 TEST_CASE("A limit order is not filled by a range that the bar may have reached before the order arrived") {
   VenueConfigured settings;
   settings.fills = FillModel::same_close;
   Exchange exchange(settings);
-  exchange.take(limit("A", Side::buy, qty("1"), price("90"), start + 1));  // within bar 0
+  exchange.take(limit("A", Side::buy, qty("1"), price("90"), start + 2 * ns_per_s));  // after the first second of bar 0
   REQUIRE(exchange.take(bar(0, "100", "110", "90", "105", "5")).empty());
   REQUIRE(exchange.take(bar(1, "105", "110", "90", "105", "5")).at(0).last_price == price("90"));
 }
@@ -452,7 +432,7 @@ TEST_CASE("Another order under a known id is told so and does not exist") {
   exchange.take(market("A", Side::buy, qty("1")));
   const Reports other = exchange.take(market("A", Side::sell, qty("2")));
   REQUIRE(other.at(0).type == ExecutionType::status);
-  REQUIRE(other[0].text == "this id names another order");
+  REQUIRE(other[0].text == "the client order id is already used by a different order");
   exchange.take(bar(0, "100", "101", "99", "100", "5"));
   REQUIRE(exchange.ask().positions.at(0).quantity == qty("1"));
 }

@@ -181,7 +181,7 @@ TEST_CASE("The schedule says when a product does not trade, and when it does aga
   CHECK(halts::resumption(&models, ProductId("SPY"), Time{49}) == Time{50});
 }
 
-TEST_CASE("An order that arrives in a halt is rejected, or held until the first bar that opens after it") {
+TEST_CASE("An order that arrives in a halt is rejected, or held until the halt ends") {
   const HaltedOrders orders = GENERATE(HaltedOrders::rejected, HaltedOrders::held);
   Exchange exchange(without_spread(), halted(30, 90, orders));
   const Reports said = exchange.take(market("A", Side::buy, qty("1"), start + 30 * ns_per_s));
@@ -193,8 +193,9 @@ TEST_CASE("An order that arrives in a halt is rejected, or held until the first 
   }
   CHECK(said[0].type == ExecutionType::accepted);
   CHECK(exchange.take(bar(0, "100", "101", "99", "100", "5")).empty());
-  CHECK(exchange.take(bar(1, "100", "101", "99", "100", "5")).empty());  // opens within it
-  CHECK(exchange.take(bar(2, "102", "103", "99", "100", "5")).at(0).last_price == price("102"));
+  const ExecutionReported trade = exchange.take(bar(1, "102", "103", "99", "100", "5")).at(0);
+  CHECK(trade.at == start + 90 * ns_per_s);
+  CHECK(trade.last_price == price("101"));  // halfway from the high to the low
 }
 
 TEST_CASE("A halt is judged by when the order arrives, not by when it was commanded") {

@@ -33,7 +33,6 @@ TEST_CASE("A protective stop fills at its level, or at the open after a gap, als
   Exchange resting(settings), entering(settings);
   resting.take(protective_stop(side, level));
   CHECK(stop_fill_price(resting.take(wide)) == expected);
-  entering.take(started_by(8));
   entering.take(market("entry", side == Side::sell ? Side::buy : Side::sell, qty("1")));
   entering.take(wide);
   CHECK(stop_fill_price(entering.take(protective_stop(side, level, wide.closed_at))) == expected);
@@ -44,7 +43,6 @@ TEST_CASE("A stop is cancelled without latency, and its replacement after a spli
   VenueConfigured settings;
   settings.latency_ms = 500;
   Exchange exchange(settings);
-  exchange.take(started_by(8));
   exchange.take(market("entry", Side::buy, qty("1")));
   exchange.take(bar(0, "100", "101", "99", "100", "0"));
   exchange.take(protective_stop(Side::sell, "90", exchange.now));

@@ -47,14 +47,14 @@ struct RefusedExit {
   std::vector<Message> reach(const DeadlineSet& deadline) {
     return world.submit({DeadlineReached{deadline.target, deadline.name, deadline.at}});
   }
-  std::vector<Message> split(std::int64_t new_shares, std::int64_t old_shares, bool ends_dust = true, bool reversal = false) {
+  std::vector<Message> split(std::int64_t new_shares, std::int64_t old_shares, bool reversal = false) {
     PositionsConverted event;
     event.product = product;
     event.new_shares = new_shares;
     event.old_shares = old_shares;
     const Quantity after = Quantity::from_units(ada().position.units() * new_shares / old_shares);
     event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
-    event.ends_dust = ends_dust;
+    event.ends_dust = true;
     event.reversal = reversal;
     event.at = world.now;
     return world.submit({event});
@@ -119,17 +119,14 @@ TEST_CASE_METHOD(RefusedExit, "A remainder below the venue's minimum notional is
   CHECK(one<IntentCreated>(enter("k3")).close == Quantity{});
 }
 
-TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold a minute later, except under earlier rules") {
-  const bool ends_dust = GENERATE(false, true);
-  CHECK_FALSE(has_event<DeadlineSet>(split(2, 1, ends_dust)));  // its value is still below the minimum
-  CHECK_FALSE(has_event<DeadlineSet>(split(1, 10'000, ends_dust)));
+TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold a minute later") {
+  CHECK_FALSE(has_event<DeadlineSet>(split(2, 1)));  // its value is still below the minimum
+  CHECK_FALSE(has_event<DeadlineSet>(split(1, 10'000)));
   REQUIRE(ada().position < ada().lot);
-  const std::vector<Message> emitted = split(10'000, 1, ends_dust);
+  const std::vector<Message> emitted = split(10'000, 1);
   CHECK_FALSE(has_event<AlertTriggered>(emitted));
-  CHECK((held(ada()) != Quantity{}) == ends_dust);
+  CHECK(held(ada()) != Quantity{});
   CHECK_FALSE(has_event<EntryDeferred>(emitted));  // the product's timer could end the wait early
-  REQUIRE(has_event<DeadlineSet>(emitted) == ends_dust);
-  if (!ends_dust) return;
   CHECK(one<DeadlineSet>(emitted).at >= world.now + 60 * ns_per_s);
   CHECK(one<IntentCreated>(reach(one<DeadlineSet>(emitted))).close == -ada().position);
 }
@@ -137,7 +134,7 @@ TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold
 TEST_CASE_METHOD(RefusedExit, "An undone split leaves dust again, and the lot of the corrected split is sold") {
   split(1, 10'000);
   const DeadlineSet mistaken_sale = one<DeadlineSet>(split(10'000, 1));
-  split(1, 10'000, true, true);
+  split(1, 10'000, true);
   CHECK(held(ada()) == Quantity{});
   if (GENERATE(false, true)) CHECK_FALSE(has_event<IntentCreated>(reach(mistaken_sale)));
   const DeadlineSet sale = one<DeadlineSet>(split(5'000, 1));
@@ -168,7 +165,7 @@ TEST_CASE_METHOD(RefusedExit, "The wait for a lot's sale ends with the lot, and 
   if (GENERATE(false, true)) {
     reach(sale);
     split(1, 10'000);
-    CHECK(one<DeadlineSet>(split(10'000, 1, true, true)).name != sale.name);
+    CHECK(one<DeadlineSet>(split(10'000, 1, true)).name != sale.name);
   } else {
     DriftResolved sold_by_hand;
     sold_by_hand.resolution = DriftResolution::assigned;
@@ -217,7 +214,7 @@ TEST_CASE_METHOD(RefusedExit, "A split that was booked the wrong way round and u
   const Quantity position = held(ada());
   REQUIRE(position > Quantity{});
   split(1, 10'000);
-  split(10'000, 1, true, true);
+  split(10'000, 1, true);
   CHECK(held(ada()) == position);
 }
 

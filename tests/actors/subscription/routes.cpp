@@ -82,7 +82,8 @@ using Routes = route_list<
     decides<DeadlineReached, Subscription, to_target>, decides<FlattenPositions, Subscription, to_flattened>,
     decides<PriceReached, Subscription, to_watching_subscription>, decides<PayoutRequested, Treasury, of_account>,
     decides<PayoutCleared, Investor, of_investor>, decides<PayoutHeld, Investor, of_investor>,
-    folds<WithdrawalSettled, Treasury, of_account>, decides<PositionsConverted, Subscription, to_converted>>;
+    folds<WithdrawalSettled, Treasury, of_account>, decides<PositionsConverted, Subscription, to_converted>,
+    folds<ShardStarted, Treasury, of_account>>;
 struct WorldTopology : Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes> {};
 
 // Reuses the account program's cells (type-erased entity wrappers). ProgramOf would instantiate them again.

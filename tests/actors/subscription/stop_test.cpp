@@ -104,8 +104,6 @@ TEST_CASE("A halt keeps a flat signal that waits for an entry order, so a late f
 
 TEST_CASE("A signal received while inactive does not enter after reactivation, but the next signal does") {
   HaltableSubscription world;
-  const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
-  world.start(rules);
   const auto active = [&](bool now, const char* key) {
     SubscriptionTerms terms = usual_terms();
     terms.active = now;
@@ -120,7 +118,7 @@ TEST_CASE("A signal received while inactive does not enter after reactivation, b
   const bool next = GENERATE(false, true);
   if (next) world.signal(-1, "s4", hundred);
   world.fill_all(hundred);
-  CHECK(world.state().position == (next || rules == 4 ? Quantity::whole(-1) : Quantity{}));
+  CHECK(world.state().position == (next ? Quantity::whole(-1) : Quantity{}));
 }
 
 TEST_CASE("The exit of a rejected reversal is retried, at once and then with backoff") {

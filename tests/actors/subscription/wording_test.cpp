@@ -1,5 +1,4 @@
-// Tests of the texts that a subscription writes to the journal. Version 6 of the decision rules uses the current wording. Version
-// 5 must keep its exact bytes, so that old journals replay.
+// Tests of the texts that a subscription writes to the journal.
 #include "tests/support/catch.hpp"
 #include "tests/actors/subscription/world.hpp"
 
@@ -7,14 +6,11 @@ using namespace tally;
 using namespace tally::world;
 
 TEST_CASE("A denied release blames a position only if there is one") {
-  const std::uint16_t version = GENERATE(std::uint16_t{5}, std::uint16_t{6});
   World account;
-  account.start(version);
   account.deposit("ada", Money::whole(10'000), "d1");
   account.add("ada-1", "ada", Money::whole(1'000));
   const std::vector<Message> decided = account.release("ada-1", "ada", Money::whole(2'000), "r1");
   REQUIRE(decided.size() == 1);
   CHECK(std::get<CommandDenied>(decided.front()).reason ==
-        (version == 5 ? "the open position needs that cash"
-                      : "the amount exceeds the subscription's cash. At most 1,000.00 can be released"));
+        "the amount exceeds the subscription's cash. At most 1,000.00 can be released");
 }

@@ -44,12 +44,10 @@ class World {
     defined.product = product;
     defined.lot = lot;
     defined.multiplier = multiplier;
+    submit({ShardStarted{"node", "test", now, 0, newest_rules}});
     submit({defined});
-    start(newest_rules);
   }
   World(const World&) = delete;
-
-  void start(std::uint16_t rules) { submit({ShardStarted{"node", "test", now, 0, rules}}); }
 
   // ---- commands; each returns what its whole cascade decided ----
   std::vector<Message> submit(std::vector<Message> input) {

@@ -4,8 +4,6 @@
 #include <functional>
 
 #include "actors/rules/payments/paper_funding.hpp"
-#include "actors/transfers/in_transit.hpp"
-#include "messages/formats.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 #include "tests/actors/risk_authority/one_entity.hpp"
 
@@ -111,21 +109,6 @@ TEST_CASE("Without a policy, the announcement of a recorded deposit cannot be co
   CHECK(account.rig.all<InvestorLedgerUpdated>().size() == 1);
   REQUIRE(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::deposit, 1, "a mistake"}).empty());
   CHECK(confirm().empty());
-  account.check_replay();
-}
-
-TEST_CASE("Under rules version 8, a second equal payment is credited with a warning") {
-  const std::string recorded = GENERATE("before the confirmation", "after it", "a week later");
-  CAPTURE(recorded);
-  GuardedAccount account;
-  account.submit(ShardStarted{"node", "test", account.rig.now, 0, 8});
-  account.announce("ann", "500");
-  if (recorded.starts_with("before")) account.deposit("ann", 500);
-  CHECK(account.advance(Action::confirm).empty());
-  if (recorded == "a week later") account.rig.advance(7 * ns_per_day);
-  if (!recorded.starts_with("before")) account.deposit("ann", 500);
-  CHECK(account.cash("ann") == Money::whole(101'000));
-  CHECK(account.alerts("DEPOSIT_DUPLICATE") == (recorded == "a week later" ? 0 : 1));
   account.check_replay();
 }
 
@@ -366,14 +349,6 @@ TEST_CASE("Money in transit is not drift, however long it takes, and another dif
   CHECK(drift_at(91'988) == Money::whole(-12));
 }
 
-TEST_CASE("Open withdrawals explain the broker's balance only as whole amounts") {
-  TransfersInTransit transit{{}, {{1, Money::whole(500)}, {2, Money::whole(70)}}};
-  for (const auto& [unbooked, explained] : {std::pair{0, 0}, {70, 70}, {570, 570}, {490, 500}, {600, 570}, {-20, 0}})
-    CHECK(transit.explained(Money::whole(unbooked)) == Money::whole(explained));
-  for (std::uint64_t number = 3; number < 100; ++number) transit.withdrawals[number] = Money::whole(1);
-  CHECK(transit.explained(Money::whole(300)) == Money::whole(300));
-}
-
 TEST_CASE("The transfers that wait are bounded, and the workflows stay on while one is open") {
   GuardedAccount account;
   for (std::size_t i = 0; i < Transfers::waiting_per_investor_max; ++i) REQUIRE(account.announce("bob", "1").empty());
@@ -392,8 +367,6 @@ TEST_CASE("Only a paper account funds a deposit from another investor, and only 
     const auto* denied = get_if<CommandDenied>(&events.at(0));
     return denied ? denied->reason : "";
   };
-  CHECK(denial("a", ann, Money::whole(1)).empty());  // under older rules, the payee means nothing
-  entity.give(ShardStarted{"node", "build", entity.now, 0, newest_rules});
   CHECK(denial("b", ann, amount).starts_with("the broker has reported no cash"));
   const PendingTransfer deposit{bob, IdempotencyKey("d"), PendingKind::deposit, amount, entity.now};
   entity.give(ReconciliationCompleted{.range = CashRange{.pending = {deposit}}});
@@ -405,6 +378,6 @@ TEST_CASE("Only a paper account funds a deposit from another investor, and only 
   CHECK(denial("c", InvestorId("cy"), amount).starts_with("a withdrawal for this deposit"));
   const Money paid = GENERATE(Money::whole(500), Money::whole(499));
   entity.give(WithdrawalSettled{IdempotencyKey("b"), ann, amount, paid, true, entity.now});
-  CHECK(entity.state().find(2)->status == (paid == amount ? Status::confirmed : Status::collected));
+  CHECK(entity.state().find(1)->status == (paid == amount ? Status::confirmed : Status::collected));
   CHECK(entity.state().open.contains(first_automatic_transfer) == (paid != amount));
 }

@@ -4,6 +4,7 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/formats.hpp"
 #include "persistence/leadership_lost.hpp"
 #include "persistence/replication/mutations.hpp"
 
@@ -73,7 +74,7 @@ HostedAccount::HostedAccount(Journal& journal, Hands hands, const std::string& n
   // What stood there before this leadership is offered to the gate, too; it is never released.
   const Offset stood = journal.end(the_account::shard);
   for_each_entry(journal, the_account::shard, stood > 64 ? stood - 64 : 1, stood, [&](const Entry& entry) { release(entry); });
-  inlet_.offer({ShardStarted{node, "simulated", hands_.now()}, 0});
+  inlet_.offer({ShardStarted{node, "simulated", hands_.now(), 0, newest_rules}, 0});
   try {
     host_.recover();
   } catch (const LeadershipLost&) {

@@ -2,6 +2,7 @@
 
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::cluster_simulation {
 namespace {
@@ -20,6 +21,7 @@ VirtualVenue::VirtualVenue(Personality personality, std::uint64_t seed, Time now
   settings.reject_probability = personality.rejects;
   settings.duplicate_probability = personality.duplicates;
   settings.taker_fee = Ratio::from_units(400'000);
+  host_.submit(ShardStarted{"venue", "simulated", now, 0, newest_rules}, now);
   host_.submit(Message(settings), now);
   host_.submit(Message(product), now);
 }

@@ -114,34 +114,8 @@ TEST_CASE("A position drift does not hide missing cash, and its purchase cost do
   CHECK(account.solvency("bob").held_back() == Money{});
 }
 
-TEST_CASE("Under rules version 8, a transfer in transit does not hide a loss from a payout or a period close") {
-  const std::string transfer = GENERATE("announced", "recorded", "unsent");
-  const bool has_drift = GENERATE(false, true);
-  CAPTURE(transfer, has_drift);
-  CheckedAccount account(8);
-  account.deposit("cy", 30'000);
-  account.agree();
-  if (transfer == "announced")
-    account.submit(AnnounceDeposit{account.key(), OperatorId("cy"), InvestorId("cy"), Money::whole(30'000)});
-  if (transfer == "recorded") account.deposit("cy", 30'000);
-  if (transfer == "unsent") account.withdraw("cy", "30000");
-  account.broker_has((transfer == "recorded" ? 0 : 30'000) - 12'000);
-  account.reconcile();
-  if (has_drift) {
-    *account.balance -= Money::whole(100);
-    account.broker_trades(1, 100);
-  }
-  account.reconcile();
-  CHECK(account.submit(account.seal({})) == "CASH_MISSING");
-  account.close("bob");
-  const bool waits = has_drift && transfer != "unsent";
-  CHECK(account.paid("bob") == Money::whole(waits ? 0 : 38'000));
-  CHECK(account.alerts(waits ? "WITHDRAWAL_WAITING" : "CASH_MISSING") > 0);
-  account.check_books();
-}
-
 TEST_CASE("Small income during a position drift is not mistaken for an announced deposit") {
-  CheckedAccount account(8);
+  CheckedAccount account;
   account.deposit("cy", 30'000);
   account.agree();
   REQUIRE(account.submit(AnnounceDeposit{account.key(), OperatorId("cy"), InvestorId("cy"), Money::whole(40'000)}).empty());

@@ -109,21 +109,20 @@ TEST_CASE("An uncovered reserve keeps its allocation among investors when the br
 }
 
 TEST_CASE("A reserve covers 75 days of costs, and is released in a single payout") {
-  const std::uint16_t rules = GENERATE(8, 9);
-  LeavingAccount account(nullptr, rules);
+  LeavingAccount account;
   account.at_real_broker();
   account.join("cy", 90'000);
   account.signal("cy", -1);
   account.days(300);
   account.close("cy");
-  CHECK(account.equity("cy") == money(rules == 8 ? "11250" : "2812.5"));
+  CHECK(account.equity("cy") == money("2812.5"));
   for (int day = 0; day < 45; ++day) {
     account.days(1);
     account.reconcile();
   }
-  CHECK(account.alerts("RESERVE_RELEASED") == (rules == 8 ? 1 : 0));
-  CHECK(account.rig.all<WithdrawalSettled>().size() == (rules == 8 ? 1 : 2));
-  CHECK((account.equity("cy") == Money{}) == (rules == 9));
+  CHECK(account.alerts("RESERVE_RELEASED") == 0);
+  CHECK(account.rig.all<WithdrawalSettled>().size() == 2);
+  CHECK(account.equity("cy") == Money{});
   account.check_books();
 }
 
@@ -275,26 +274,6 @@ TEST_CASE("Departing investors are paid for their fractional shares, long or sho
     account.trade(name, (side + quantity).c_str());
   for (const char* name : {"ann", "bob", "cy"}) {
     account.close(name);
-    CHECK(account.of(name).position == Quantity{});
-    CHECK(account.paid(name) == Money::whole(FactAccount::capital));
-  }
-  CHECK(account.reconcile());
-  account.check_books();
-}
-
-TEST_CASE("Under rules 10, departing investors' fractional shares are pooled and sold, and other investors keep theirs") {
-  const std::string side = GENERATE("", "-");
-  LeavingAccount account(nullptr, 10);
-  for (const auto& [name, quantity] : {std::pair{"ann", "3.6"}, {"bob", "3.7"}, {"cy", "0.7"}})
-    account.trade(name, (side + quantity).c_str());
-  account.close("ann");
-  CHECK(account.of("ann").position == Quantity::parse(side + "0.6"));
-  account.close("bob");
-  CHECK(account.of("ann").position == Quantity::parse(side + "0.3"));
-  CHECK(account.of("cy").position == Quantity::parse(side + "0.7"));
-  account.close("cy");
-  account.close("ann");
-  for (const char* name : {"ann", "bob", "cy"}) {
     CHECK(account.of(name).position == Quantity{});
     CHECK(account.paid(name) == Money::whole(FactAccount::capital));
   }

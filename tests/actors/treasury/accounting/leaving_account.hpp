@@ -57,7 +57,7 @@ struct LeavingAccount : FactAccount {
 
 // Ann has 1,000 shares and 20,000 of free cash, and Bob has 50,000. The broker's balance matches the books.
 struct CheckedAccount : LeavingAccount {
-  explicit CheckedAccount(std::uint16_t rules = newest_rules) : LeavingAccount(nullptr, rules) {
+  CheckedAccount() {
     deposit("bob", 50'000);
     deposit("ann", 20'000);
     join("ann", 100'000);

@@ -16,7 +16,7 @@ namespace {
 struct BankAccount : FactAccount {
   const OperatorId ada{"ada"};
 
-  explicit BankAccount(std::uint16_t rules = newest_rules) : FactAccount(nullptr, rules) {
+  BankAccount() {
     deposit("bob", 50'000);
     deposit("cy", 50'000);
     join("ann", 100'000);
@@ -282,9 +282,8 @@ TEST_CASE("A pending transfer follows its booking to another investor") {
 
 TEST_CASE("A deposit is credited once whatever the order of its steps, and an equal one only if it is marked as separate") {
   const std::string order = GENERATE("ARC", "RAC", "ACR", "ADC", "DAC", "ACD");  // announce, record, confirm, record with a date
-  const bool declares = GENERATE(false, true);
-  CAPTURE(order, declares);
-  BankAccount account(declares ? newest_rules : 9);
+  CAPTURE(order);
+  BankAccount account;
   if (GENERATE(false, true)) account.submit(SetTransferPolicy{account.key(), account.ada, {true}});
   std::uint64_t transfer = 0;
   const auto take = [&](char action, const IdempotencyKey& key, bool another = false) {
@@ -293,7 +292,7 @@ TEST_CASE("A deposit is credited once whatever the order of its steps, and an eq
     if (action == 'A') return void(transfer = account.announce("bob", 5'000));
     Payment payment{key, dated.investor, dated.amount, action == 'D' ? dated.date : "", "", another};
     if (action == 'C') std::tie(payment.kind, payment.transfer) = std::pair(PaymentType::confirmation, transfer);
-    if (declares && !account.submit(DeclarePayment{key, payment}).empty()) return;
+    if (!account.submit(DeclarePayment{key, payment}).empty()) return;
     account.submit(action == 'C'   ? Message(AdvanceTransfer{key, account.ada, transfer, TransferAction::confirm})
                    : action == 'R' ? Message(DepositFunds{key, dated.investor, dated.amount})
                                    : Message(dated));
@@ -306,7 +305,7 @@ TEST_CASE("A deposit is credited once whatever the order of its steps, and an eq
   CHECK(account.rig.last<CommandDenied>().rule == Code::DEPOSIT_DUPLICATE);
   CHECK(account.equity("bob") == Money::whole(55'000));
   const IdempotencyKey key = account.key();
-  take(order.back(), declares ? key : another_payment_key(key), true);
+  take(order.back(), key, true);
   take(order.back(), key);  // the client retries with its own key
   CHECK(account.rig.all<CommandDenied>().size() == 1);
   CHECK(account.drift_after_balance_change(5'000) == 0);
@@ -431,21 +430,92 @@ TEST_CASE("A period close lists only the pending deposits from before the period
   CHECK(seal_remark(account.treasury(), {}, account.rig.now).starts_with("Deposits of 700.00 USD had not"));
 }
 
-TEST_CASE("Transfers that are open under rules version 8 are migrated, however old they are") {
-  BankAccount account(8);
-  account.withdraw("cy", "300");
-  account.drift_after_balance_change(-300);
-  account.deposit("bob", 1'000);
-  account.withdraw("cy", "20000");
-  account.days(GENERATE(1, 10));
-  account.drift_after_balance_change(0);
-  account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules});
+TEST_CASE("A deposit that is undone and booked to another investor is not pending") {
+  BankAccount account;
+  REQUIRE(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::deposit, 1, "it was Cy's"}).empty());
+  if (GENERATE(false, true)) account.drift_after_balance_change(0);
+  account.deposit("cy", 50'000);
   CHECK(account.drift_after_balance_change(0) == 0);
-  CHECK(account.open().size() == 2);
-  CHECK(account.held("bob") == 1'000);
-  CHECK(account.drift_after_balance_change(-19'000) == 0);
-  CHECK(account.open().empty());
-  account.check_books();
+  CHECK(account.solvency("cy").available == Money::whole(100'000));
+}
+
+TEST_CASE("Another transfer does not hide a mistyped deposit") {
+  const bool is_announced = GENERATE(false, true);
+  BankAccount account;
+  if (is_announced)
+    account.announce("ann", 30'000);
+  else
+    account.withdraw("cy", "30000");
+  account.deposit("bob", 20'000);  // 2,000 has arrived
+  account.drift_after_balance_change(is_announced ? 32'000 : 2'000);
+  CHECK(account.held("bob") == (is_announced ? 24'090 : 24'736));  // the deposit, and his share of the possible loss
+}
+
+TEST_CASE("Equal transfers among several others do not prove that a deposit has arrived") {
+  BankAccount account;
+  for (int i = 0; i < 8; ++i) account.withdraw("cy", "250");
+  account.withdraw("cy", "5000");
+  std::int64_t change = -2'000, held = 5'000;  // only the small withdrawals have left
+  SECTION("One deposit") { account.deposit("bob", 5'000); }
+  SECTION("Two of three deposits") {
+    account.deposit("ann", 1'100);
+    account.deposit("bob", held = 3'900);
+    account.deposit("bob", 300);
+    change += 300;
+  }
+  SECTION("No amounts are equal, so all transfers are complete") {
+    account.deposit("bob", 4'000);
+    change = -3'000;
+    held = 0;
+  }
+  for (const std::int64_t amount : {change, std::int64_t{0}}) {
+    CHECK(account.drift_after_balance_change(amount) == 0);
+    CHECK(account.held("bob") == held);
+    CHECK(account.held("cy") == 0);
+  }
+  account.drift_after_balance_change(5'000);
+  account.drift_after_balance_change(-5'000);
+  CHECK(account.held("bob") == 0);
+}
+
+TEST_CASE("During a position drift, one of two announced deposits may arrive in full, but hides no loss") {
+  const std::int64_t other = GENERATE(8'000, 1'000'000), lost = GENERATE(0, 2'000);
+  CAPTURE(other, lost);
+  BankAccount account;
+  account.announce("ann", other);
+  account.announce("ann", 5'000);
+  *account.balance += Money::whole(5'000 - 100 - lost);
+  account.broker_trades(1, 100);
+  account.withdraw("bob", "50000");
+  CHECK(account.paid("bob") == Money::whole(lost == 0 ? 50'000 : 0));
+}
+
+TEST_CASE("While a difference is open, the last of several quick bookings is compared with the broker's balance") {
+  BankAccount account;
+  REQUIRE(account.drift_after_balance_change(-70) == -70);
+  account.broker_responds = false;
+  const auto respond = [&] {
+    VenueStateReported report = account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now);
+    report.cash = account.balance;
+    account.submit(report);
+  };
+  for (int i = 0; i < 3; ++i) {
+    account.deposit("bob", 100);
+    account.submit(RequestReconciliation{account.key(), "cash booked"});
+    if (i > 0) respond();
+  }
+  CHECK(account.treasury().cash_check.awaited == Money::whole(300));
+}
+
+TEST_CASE("Without an open difference, a booking is compared after 30 seconds") {
+  BankAccount account;
+  const std::uint64_t before = account.rig.last<VenueStateRequested>().request;
+  account.deposit("bob", 100);
+  account.submit(RequestReconciliation{account.key(), "cash booked"});
+  account.rig.advance(29 * ns_per_s);
+  CHECK(account.rig.last<VenueStateRequested>().request == before);
+  account.rig.advance(ns_per_s);
+  CHECK(account.rig.last<VenueStateRequested>().request == before + 1);
 }
 
 TEST_CASE("Deposits that record a surplus at the broker are posted") {

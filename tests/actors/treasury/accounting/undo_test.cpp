@@ -241,6 +241,7 @@ TEST_CASE("Reversals and large charges wait for a second operator, and are valid
 
 TEST_CASE("The treasury keeps a bounded number of bookings, for a bounded time") {
   TreasuryState state;
+  Treasury::evolve(state, ShardStarted{"node", "test", {}, 0, newest_rules});
   InvestorLedgerUpdated deposit{{}, InvestorId("ann"), {}, LedgerReason::deposit, money("1"), Time{ns_per_day}};
   for (std::size_t i = 0; i <= bookings_kept_max; ++i) Treasury::evolve(state, deposit);
   CHECK(state.bookings.kept.size() == bookings_kept_max);

@@ -196,6 +196,7 @@ TEST_CASE("The days before the first bar accrue nothing") {
   FeeAccount a;
   Stage bars;
   bars.now = {};
+  bars.submit(ShardStarted{"node", "test", bars.now, 0, newest_rules});
   bars.submit(a.account);
   bars.submit(DepositFunds{a.key(), InvestorId("ann"), Money::whole(36'500)});
   bars.submit(SetFeeTerms{a.key(), OperatorId("ada"), {a.terms_of(management, "0.01", 3)}});

@@ -11,10 +11,9 @@ namespace {
 // It is 29 January. Ann has gained 10,000 on 1,000 shares. She pays 0.01 % a day, and 20 % of her gain at the month's end.
 class RestatedAccount : public FactAccount {
  public:
-  explicit RestatedAccount(std::uint16_t rules = newest_rules) {
+  RestatedAccount() {
     days(27);
     hold({{"ann", "1000"}});
-    submit(ShardStarted{"node", "test", rig.now, 0, rules});
     set_fees("manager");
     price("110");
   }
@@ -37,8 +36,8 @@ class RestatedAccount : public FactAccount {
 
 }  // namespace
 
-TEST_CASE("A late dividend is charged the fees of its own period, even if older rules charged that period") {
-  RestatedAccount a(GENERATE(std::uint16_t{6}, newest_rules));
+TEST_CASE("A late dividend is charged the fees of its own period") {
+  RestatedAccount a;
   const AccountFact dividend = a.dividend("10");
   a.days(3);
   a.down_for_days(0);

@@ -47,16 +47,6 @@ TEST_CASE("A rebalance of a dry run is completed when it ends") {
   account.check_settled();
 }
 
-TEST_CASE("Under rules 10, a dry run refuses a deposit's purchases for good") {
-  HeldAccount account;
-  account.start_rules(10);
-  account.restart_broker(true);
-  account.add("bob", 10'000);
-  account.restart_broker(false);
-  CHECK(account.holds() == "0 free");
-  CHECK_FALSE(resize_refusal(account.part_in("F")).empty());
-}
-
 TEST_CASE("A withdrawal during a dry run waits for the approval, and is paid in full") {
   HeldAccount account;
   account.add("bob", 10'000);

@@ -122,10 +122,14 @@ TEST_CASE_METHOD(ClubAccount, "A holder whose purchase was rejected pays for a f
 
 TEST_CASE_METHOD(ClubAccount, "A leaver's late dividend sells nobody's fraction") {
   found(0);
-  submit(ShardStarted{"node", "test", rig.now, 0, 10});
+  const auto report_minimum = [&](std::int64_t shares) {
+    submit(InstrumentReported{ProductId("C"), AccountId(rig.shard()), Quantity::whole(1), Price::parse("0.01"),
+                              Quantity::whole(shares), Quantity::whole(1'000), Money{}, true, "TRADING", rig.now});
+  };
+  report_minimum(2);  // so that completing a lot would not help
   run(CloseInvestor{key(), ada, cy});
   REQUIRE(shares("cy") == "0.9");
-  submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
+  report_minimum(1);
   dividend("C", "2");
   pass(20);
   CHECK(paid() == "1.8");

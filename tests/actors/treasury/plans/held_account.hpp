@@ -42,7 +42,6 @@ struct HeldAccount : PlanAccount {
     price("USDEUR", "0.5");
     price("US", "100", "0.5");
   }
-  void start_rules(std::uint16_t rules) { submit(ShardStarted{"node", "test", rig.now, 0, rules}); }
   void connect(bool simulated) { submit(VenueConnected{venue, "127.0.0.1:1", simulated, rig.now}); }
   // The new broker process logs in.
   void restart_broker(bool as_dry_run) {

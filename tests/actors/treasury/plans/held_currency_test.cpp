@@ -60,23 +60,21 @@ TEST_CASE("A plan with a held foreign fund is refused if the account or the brok
   CHECK(account.dollars() == Money::whole(-2'000));
 }
 
-TEST_CASE("A plan of rules 10 converts once the account has the pair, and its next purchase repays the loan") {
+TEST_CASE("A plan that was recorded under rules 10 converts once the account has the pair") {
   const bool has_pair = GENERATE(false, true);
   HeldAccount account(has_pair);
-  account.start_rules(10);
   account.change({account.holding("F", "0.5", false), account.holding("US", "0.5", false)});
-  account.add("bob", 1'000);
-  account.start_rules(11);
-  const auto stored = [&] { return account.treasury().plans.offered.at(account.main); };
+  TreasuryState state = account.treasury();
+  Treasury::evolve(state, ShardStarted{"node", "test", account.rig.now, 0, 10});
+  Treasury::evolve(state, account.rig.last<PlanSet>());
+  Treasury::evolve(state, ShardStarted{"node", "test", account.rig.now, 0, newest_rules});
+  const auto stored = [&] { return state.plans.offered.at(account.main); };
   CHECK(stored().parts[1].auto_convert == has_pair);
   account.define_dollar_fund(true);
+  for (const ProductDefined& product : account.rig.all<ProductDefined>()) Treasury::evolve(state, product);
+  CHECK(stored().parts[1].auto_convert);
   CHECK_FALSE(stored().parts[0].auto_convert);
-  CHECK(plan_as_written(account.treasury(), stored()).parts[0].auto_convert);
-  CHECK(account.dollars() == Money::whole(-1'000));
-  account.deposit(1'000);
-  CHECK(account.holds() == "10 F, 20 US, 0 free");
-  CHECK(account.dollars() == Money{});
-  account.check_settled();
+  CHECK(plan_as_written(state, stored()).parts[0].auto_convert);
 }
 
 TEST_CASE("A held part keeps the cash for its conversion's commission") {

@@ -124,7 +124,7 @@ TEST_CASE_METHOD(SavingAccount, "The income of an imported holding outside the p
   CHECK(position("dee-hold-B") == "2");
 }
 
-TEST_CASE_METHOD(SavingAccount, "A reinvestment needs a plan and the present rules, and its retry changes nothing") {
+TEST_CASE_METHOD(SavingAccount, "A reinvestment needs a plan, and its retry changes nothing") {
   CHECK(run(ReinvestIncome{key(), ada, PlanId("mian")}) == "UNKNOWN_PLAN");
   const ReinvestIncome command{key(), ada, main};
   run(command);
@@ -132,9 +132,6 @@ TEST_CASE_METHOD(SavingAccount, "A reinvestment needs a plan and the present rul
   CHECK(run(command) == "");
   CHECK(holds() == "60 A, 40 B, 0 free");
   CHECK(run(ReinvestIncome{command.key, ada, main, Reinvestment::always}) == "KEY_REUSED");
-  submit(ShardStarted{"node", "test", rig.now, 0, 10});
-  CHECK(reinvest(Reinvestment::always) == "UPGRADE_PENDING");
-  CHECK(collect() == "UPGRADE_PENDING");
 }
 
 TEST_CASE_METHOD(SavingAccount, "A dividend does not make a leveraged part buy with its gains") {

@@ -264,12 +264,3 @@ TEST_CASE("The cash cap counts the minimum commission that the broker reports") 
   account.signal("F", 1, "1");
   CHECK(account.position("F") == "1");  // 100.50 with the reserve
 }
-
-TEST_CASE("Under rules 10, the treasury states no fixed costs") {
-  ChargedAccount account(CostSource::own_orders);
-  account.start_rules(10);
-  account.add("bob", 30'000);
-  account.take_out("600");
-  CHECK(account.rig.last<PayoutCleared>().costs.empty());
-  CHECK(account.sales_of("F") > 1);
-}

@@ -111,8 +111,7 @@ TEST_CASE_METHOD(PayoutAccount, "A payout that has waited for a fill is a transf
   CHECK(open.begin()->second.status == TransferStatus::collected);
 }
 
-TEST_CASE_METHOD(PayoutAccount, "A payout that began under rules 9 is completed under the new rules") {
-  submit(ShardStarted{"node", "test", rig.now, 0, 9});
+TEST_CASE_METHOD(PayoutAccount, "A payout that waits for its sales is completed after a restart") {
   add("bob", 10'000);
   SECTION("the markets are closed") {
     for (const char* product : {"A", "B"}) set_market(product, false);
@@ -121,7 +120,6 @@ TEST_CASE_METHOD(PayoutAccount, "A payout that began under rules 9 is completed 
   run(WithdrawFunds{key(), bob, Money::whole(1'000), true});
   REQUIRE(rig.all<WithdrawalSettled>().empty());
   restart();
-  submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
   unfilled.clear();
   for (const char* product : {"A", "B"}) set_market(product, true);
   pass(60);
