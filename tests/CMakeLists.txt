@@ -95,6 +95,7 @@ foreach(folder app/backtest app/metrics app/replay node/cluster node/feeds node/
   tally_test(${folder} PROGRAMS HEADERS node LIBRARIES tally_app)
 endforeach()
 tally_test(system/drill PROGRAMS HEADERS node SLOTS 3 LIBRARIES tally_app)
+tally_test(system/old_journals PROGRAMS HEADERS entities LIBRARIES tally_entities tally_persistence)
 tally_test(system/account_simulation COMPUTES HEADERS node LIBRARIES tally_gateway test_fixture_account_history)
 # The linker keeps the first copy of each inline function. With the optimized copies and jemalloc, the simulation takes a third less time.
 target_link_options(test_account_simulation PRIVATE
