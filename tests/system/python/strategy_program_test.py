@@ -57,7 +57,7 @@ class StrategyProgramTest(ProgramTest):
 
     def test_the_python_example_emits_the_same_intents_as_the_rule_based_strategy_on_real_bars(self):
         if not SHARED.exists():
-            self.skipTest("../shared is missing")
+            self.skipTest("needs ../shared")
         rules = self.write("rules.yaml", RULES)
         for file, count in (("equity_us/SPY_ninjatrader_2011-01_trade.csv.gz", 545),
                             ("crypto/BTCUSD_coinbase_trade.csv.gz", 486)):

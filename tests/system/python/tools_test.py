@@ -120,6 +120,17 @@ class Skips(FakeProjectTest):
                 self.assertEqual(finished.returncode, 1)
                 self.assertIn(f"not in allowed:\na: hides ({reason})\n", finished.stdout)
 
+    def test_ci_accepts_a_skip_for_the_shared_folder_only_if_that_folder_is_missing(self):
+        shared = self.folder / "shared"
+        self.folder /= "project"
+        self.run_tests({"bars": "echo SKIPPED: needs ../shared/data && exit 77"})
+        self.put(".ci/run", (ROOT / ".ci/run").read_text(), executable=True)
+        self.put(".ci/allowed_skips", "no tmpfs\n")
+        self.put("tools/lint", "#!/bin/sh\n", executable=True)
+        self.assertIn("were skipped:\n  a: bars (needs ../shared/data)", self.output(".ci/run"))
+        shared.mkdir()
+        self.assertEqual(self.run_script(".ci/run").returncode, 1)
+
 
 class Selection(FakeProjectTest):
     def ran(self, *arguments, **variables):
@@ -213,7 +224,7 @@ class Lint(ScriptTest):
             name = program.split("/")[-1]
             self.put(program, f'#!/bin/sh\necho "$@" >calls/{name}\n[ "$BROKEN" != {name} ]\n', executable=True)
         (self.folder / "calls").mkdir()
-        self.put("tools/lint", (ROOT / "tools/lint").read_text().replace("3434294", self.commit()), executable=True)
+        self.put("tools/lint", (ROOT / "tools/lint").read_text().replace("ed3cc77", self.commit()), executable=True)
         self.put(".ci/linted", self.commit())
 
     def given_to(self, linter):
