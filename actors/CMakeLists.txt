@@ -11,7 +11,7 @@ if(BUILDS_actors)
           treasury/facts/fact_questions.cpp treasury/facts/remainder_booking.cpp treasury/fees/fee_replay.cpp
           treasury/fees/fee_revisions.cpp treasury/interest/posting*.cpp treasury/payouts/leavers.cpp treasury/payouts/write_off.cpp
           treasury/periods/seal_check.cpp treasury/plans/lost_flows.cpp treasury/plans/restore_hold.cpp
-          investor/fee_sale.cpp treasury/payouts/fractions.cpp treasury/plans/fee_collection.cpp treasury/legacy/*_pooling.cpp"
+          investor/fee_sale.cpp treasury/payouts/fractions.cpp treasury/plans/fee_collection.cpp"
     # Entities in the same unity file must not both declare a private `State` or `Output`.
     "-O3 rules/*.cpp rules/keys/*.cpp rules/payments/*.cpp rules/tables/*.cpp signal/*.cpp investor/*.cpp"
     "-O3 subscription/*.cpp reconciliation/*.cpp"

@@ -66,16 +66,13 @@ struct Moment {
   Symbol self;     // the entity's own key
   Time since{};    // when the input came in: earlier than `now` where it waited for a stopped entity
   Time resumed{};  // when an entity of the shard was last resumed: what came before may have waited; ns 0: never
-  std::uint16_t rules = 1;  // by which the shard decides (messages/formats.hpp)
 };
 
 // The same of an entry, as a host knows it.
 struct When {
   Time now;
   Time resumed{};
-  std::uint16_t rules = 1;
-  When(Time moment, Time last_resumed = {}, std::uint16_t by_rules = 1)
-      : now(moment), resumed(last_resumed), rules(by_rules) {}
+  When(Time moment, Time last_resumed = {}) : now(moment), resumed(last_resumed) {}
 };
 
 // Which row of a compact event is meant.
@@ -132,7 +129,7 @@ class Cell {
   void take(const Entry& entry, std::span<const Delivery> deliveries, When when, std::vector<Event>& out) {
     fold(entry, deliveries);
     Out<typename E::Events> writer(ref_, sequence_, out);
-    const Moment moment{when.now, ref_.key, entry.at, when.resumed, when.rules};
+    const Moment moment{when.now, ref_.key, entry.at, when.resumed};
     [[maybe_unused]] bool decided = false;
     for (const Delivery& delivery : deliveries) {
       if (!delivery.decides) continue;

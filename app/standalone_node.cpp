@@ -64,7 +64,7 @@ AccountConfiguration::Ports StandaloneNode::with_own_ports(AccountConfiguration:
 const AccountNode& StandaloneNode::account() const { return *running_->node; }
 
 AccountNode& StandaloneNode::build(Profile profile) {
-  service_.prepare(profile, journal_);
+  service_.prepare(profile, journal_, ServiceHooks::NodeKind::standalone);
   auto running = std::make_unique<RunningAccount>();
   AccountNode& node = *(running->node = std::make_unique<AccountNode>(std::move(profile), journal_, "tallyd"));
   running->feeds = follow_feeds(node);

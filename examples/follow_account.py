@@ -2,7 +2,7 @@
 """Monitors an account through the HTTP API, or sends a signal. Uses only the Python standard library.
 
     tally user add robot --role operator --data DATA
-    export TALLY_TOKEN=$(tally user token robot --what "an example" --data DATA)
+    export TALLY_TOKEN=$(tally user token robot --description "an example" --data DATA)
     python3 examples/follow_account.py demo                          # print the account whenever it changes
     python3 examples/follow_account.py demo --signal crossing BTC-USD long 0.02
 """

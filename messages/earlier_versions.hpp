@@ -1,5 +1,5 @@
-// What earlier versions of a message had, so that it is written in the oldest one that can say it: a program that does not know
-// the newest yet reads it, and an entry has the same stored bytes whichever program writes it again.
+// The fields that earlier versions of a message had. A message is written in the oldest version that can express it, so an entry
+// keeps its stored bytes when an export or a replica encodes it again.
 #pragma once
 
 #include "messages/message.hpp"

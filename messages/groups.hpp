@@ -9,7 +9,7 @@
 
 namespace tally {
 
-inline constexpr std::size_t group_products_max = 2'000;  // 500 before rules version 7
+inline constexpr std::size_t group_products_max = 2'000;
 
 // "GROUP.PRODUCT". Throws NameError if that is too long for a name.
 inline SubscriptionId member_of_group(GroupId group, ProductId product) {

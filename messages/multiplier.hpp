@@ -29,12 +29,6 @@ struct Multiplier {
   constexpr bool operator==(const Multiplier&) const = default;
   constexpr bool operator==(std::integral auto value) const { return is_whole() && whole == value; }
 
-  // For source compatibility with earlier releases, in which the multiplier was an integer. Throws DecimalError for a fraction.
-  [[deprecated("a multiplier may be a fraction")]] operator std::int64_t() const {
-    if (!is_whole()) throw DecimalError("the multiplier " + text() + " is not an integer");
-    return whole;
-  }
-
   static constexpr std::int64_t ratio_one = Ratio::whole(1).units();
 };
 BOOST_DESCRIBE_STRUCT(Multiplier, (), (whole, fraction))

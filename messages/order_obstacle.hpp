@@ -59,8 +59,7 @@ constexpr OrderCause cause_of_unsent(std::string_view report) {
 
 inline constexpr const char* accepted_order_missing = "the broker accepted the order but no longer lists it";
 
-// Starts the rejection of a protective stop whose level is outside the broker's price band. Its cause is OrderCause::other, so a
-// node of an earlier release raises an alert and retries.
+// Starts the rejection of a protective stop whose level is outside the broker's price band. Its cause is OrderCause::other.
 inline constexpr std::string_view stop_too_far = "the level is too far from the price";
 constexpr bool is_stop_too_far(std::string_view reason) { return reason.starts_with(stop_too_far); }
 

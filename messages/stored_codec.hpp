@@ -42,8 +42,7 @@ using namespace shape;
 inline constexpr std::size_t unbounded = std::numeric_limits<std::size_t>::max();
 
 // A nested struct that has gained one optional member at its end. That member has no presence byte. Instead, the enumerator
-// T::extension_tag is stored with `extension_flag`, so a value without the member keeps its released bytes. format_of must know
-// each such member, because an older program rejects the flag.
+// T::extension_tag is stored with `extension_flag`, so a value without the member keeps its released bytes.
 template <class T>
 concept Extended = requires { T::extension_tag; };
 inline constexpr std::uint64_t extension_flag = 256;

@@ -72,7 +72,7 @@ struct ShardStarted {
   std::string build;
   Time at;
   std::uint64_t generation = 0;   // of a log that goes on from a backup, or without its majority; 0: as it was founded
-  std::uint16_t rules = 1;        // by which entities decide from here on (messages/formats.hpp)
+  std::uint16_t rules = 1;        // of the program that started. A host sets it (messages/formats.hpp)
   bool live_clock = false;        // an account that trades in real time; recorded from rules 8 on
   std::int64_t set_back_ns = 0;   // the journal's time was this far ahead of `at`, and continues from `at`
   bool from_copy = false;         // `generation` began with a restore, an import or a forced recovery

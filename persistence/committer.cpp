@@ -26,11 +26,6 @@ void Committer::start() {
   thread_ = std::thread([this] { run(); });
 }
 
-void Committer::pack() {
-  packs_ = true;
-  log_.write_ahead();
-}
-
 void Committer::check_room(std::size_t bytes) const {
   if (waiting_bytes_.load() + bytes > limits_.waiting_bytes_max)
     throw JournalError("the journal's write queue is full: more than " + std::to_string(limits_.waiting_bytes_max >> 20) +
@@ -115,7 +110,7 @@ void Committer::write(std::vector<RoundPart>& parts) {
 
 bool Committer::put_entries(const std::vector<RoundPart>& parts, RowBatch& rows) {
   try {
-    return add_rows(parts, log_, rows, packs_.load());
+    return add_rows(parts, log_, rows);
   } catch (const RowsUnreadable& unreadable) {
     storage_failed(unreadable.what());
   }

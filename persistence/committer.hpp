@@ -37,8 +37,7 @@ class Committer {
 
   // Called after every round, from the committer's thread.
   void on_round(std::function<void()> call) { round_call_ = std::move(call); }
-  // From now on entries that wait together share rows. `first` is called once, before the first such row is written.
-  void pack();
+  // Entries that wait together share rows. `first` is called once, before the first such row is written.
   void on_packing(std::function<void()> first) { packing_call_ = std::move(first); }
   void start();
 
@@ -64,7 +63,6 @@ class Committer {
   const Limits limits_;
   std::function<void()> round_call_, packing_call_ = [] {};
   rocksdb::WriteBatch batch_;  // its memory serves again for the next round
-  std::atomic<bool> packs_{false};
   bool packed_ = false;
 
   std::mutex mutex_;

@@ -46,11 +46,11 @@ void EntryChanges::add(const ValueBlock& block) {
 }
 
 // Writes the collected entries. Returns whether any row holds several.
-bool EntryChanges::put(RowBatch& batch, bool allow_packing) const {
+bool EntryChanges::put(RowBatch& batch) const {
   bool packed = false;
   for (std::size_t at = 0, count = 0; at < values_.size(); at += count) {
     std::size_t bytes = values_[at].size();
-    for (count = 1; allow_packing && at + count < values_.size(); ++count) {
+    for (count = 1; at + count < values_.size(); ++count) {
       bytes += values_[at + count].size();
       if (bytes > packed_row_bytes_max) break;
     }

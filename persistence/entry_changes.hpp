@@ -19,8 +19,8 @@ class EntryChanges {
   void drop(Offset from, Offset to, RowBatch& batch);
   // Appends entries. Their bytes must stay valid until put().
   void add(const ValueBlock& block);
-  // Writes the added entries, several to a row if `allow_packing` is set. Returns whether any row has several.
-  bool put(RowBatch& batch, bool allow_packing) const;
+  // Writes the added entries, several to a row. Returns whether any row has several.
+  bool put(RowBatch& batch) const;
 
  private:
   void retain_entries_before(Offset offset);

@@ -8,7 +8,6 @@ namespace tally {
 struct JournalLocked : JournalError {  // another process is writing to the journal
   using JournalError::JournalError;
 };
-using JournalHeld = JournalLocked;      // alias kept for compatibility with earlier releases
 struct JournalCorrupt : JournalError {  // corrupt data outside any shard's log
   using JournalError::JournalError;
 };

@@ -58,7 +58,7 @@ RocksDbJournal::Parts::Parts(const fs::path& its_directory, const RocksDbOptions
   for (const auto& [number, name] : directory_rows) recover(number, name);
   committer.on_round([this] { land_snapshots(); });
   committer.on_packing([this] { mark_as_packed(directory); });
-  if (alone() || is_packed(directory)) committer.pack();
+  log.write_ahead();
   committer.start();
   if (!alone()) connect();
 }
@@ -144,7 +144,7 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::add(Symbol name, ShardNumbe
   hands.write = [this, &shard](GroupWrite write, Commit when) { committer.push(shard.log, std::move(write), when); };
   hands.send = [this](replication::NodeId to, const replication::GroupFrame& frame) {
     if (alone()) return;
-    if (auto packed = slow_link_frames ? replication::compressed_catch_up(frame) : std::nullopt)
+    if (auto packed = replication::compressed_catch_up(frame))
       return options.replication.transport->send(to, replication::lane_of(frame), *std::move(packed));
     beats.send(to, frame);
   };
@@ -207,7 +207,7 @@ void RocksDbJournal::Parts::tick_until_stopped() {
     lock.unlock();
     {
       const replication::Beats::Pass pass(beats);
-      const consensus::Links links{options.replication.transport->round_trips(), slow_link_frames};
+      const consensus::Links links{options.replication.transport->round_trips()};
       // A node whose disk is filling up takes no commands: others lead, as long as there are any.
       each([&troubles, &links, aside = reserve.reached() || stands_aside](Shard& shard) {
         try {

@@ -100,7 +100,6 @@ struct RocksDbJournal::Parts {
   std::condition_variable ticking_ends;
   bool ticking = false;
   std::atomic<bool> stands_aside{false};
-  std::atomic<bool> slow_link_frames{false};  // every node decodes vote holds and compressed frames
   std::thread ticker;
 
   Committer committer;  // last: its thread ends before anything it uses

@@ -33,7 +33,7 @@ class LogDatabase final : public LogRows {
   rocksdb::DB& db() const { return *db_; }
   rocksdb::ColumnFamilyHandle* handle(Family family) const { return families_[static_cast<std::size_t>(family)]; }
 
-  // From now on its log is written over zeros (wal_files.hpp), which programs before format 4 do not expect.
+  // From now on its log is written over zeros (wal_files.hpp).
   void write_ahead();
   // Ends the process where it fails. When it returns the batch is on disk.
   void write(rocksdb::WriteBatch& batch);

@@ -55,7 +55,6 @@ class ReadOnlyJournal final : public Journal {
   mutable ReadOnlyJournalCache cache_;  // saves its rows before the lock is released
   std::map<Symbol, Shard> shards_;
 };
-using JournalAtRest = ReadOnlyJournal;  // alias kept for compatibility with earlier releases
 
 // Size of the write-ahead log that has not been flushed to table files. Every read-only open has to read all of it.
 std::uint64_t untabled_bytes(const std::filesystem::path& journal_directory);

@@ -17,7 +17,6 @@ using replication::Replica;
 constexpr std::size_t read_bytes_max = std::size_t{8} << 20;       // of one read()
 constexpr std::size_t visited_bytes_max = std::size_t{64} << 20;  // by one iterator: it keeps old files
 constexpr std::size_t tail_piece = 256;
-constexpr std::uint16_t packed_since_format = 4;
 
 }  // namespace
 
@@ -194,11 +193,6 @@ RocksDbJournal::ChainHead RocksDbJournal::chain_head(Symbol name) const {
   if (!shard) return {};
   const Link link = last_link(parts_->log, shard->log.number, name);
   return {link.last, link.digest};
-}
-
-void RocksDbJournal::write_format(std::uint16_t format) {
-  if (format >= packed_since_format) parts_->committer.pack();
-  parts_->slow_link_frames = format >= replication::slow_link_frames_since_format;
 }
 
 std::uint64_t RocksDbJournal::syncs() const { return parts_->committer.rounds(); }

@@ -114,9 +114,6 @@ class RocksDbJournal final : public Journal {
   std::map<Symbol, Offset> checkpoint() const;
   static std::filesystem::path checkpoint_of(const std::filesystem::path& directory) { return directory / "checkpoint"; }
 
-  // Of several nodes: the format that all of them know (messages/formats.hpp). A node alone writes what its program knows.
-  void write_format(std::uint16_t format);
-
   std::uint64_t syncs() const;       // synced batches since it was opened
   std::uint64_t free_bytes() const;  // of the disk, as last asked
   // This node had better not lead, for reasons that the journal does not know: as where its disk is filling up.

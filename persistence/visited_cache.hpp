@@ -29,7 +29,4 @@ class ReadOnlyJournalCache final : public Cache {
   std::map<std::string, std::optional<std::string>, std::less<>> pending_;  // nullopt marks a removed row
 };
 
-// Names of earlier releases.
-using VisitedCache = ReadOnlyJournalCache;
-
 }  // namespace tally

@@ -21,7 +21,7 @@ void lower_marks(const std::vector<RoundPart>& parts, DurableMarks& entries) {
   }
 }
 
-bool add_rows(const std::vector<RoundPart>& parts, const LogRows& log, RowBatch& batch, bool packs) {
+bool add_rows(const std::vector<RoundPart>& parts, const LogRows& log, RowBatch& batch) {
   std::list<EntryChanges> shards;
   for (const RoundPart& part : parts) {
     const GroupWrite& write = part.write;
@@ -37,7 +37,7 @@ bool add_rows(const std::vector<RoundPart>& parts, const LogRows& log, RowBatch&
     changes->add(*write.block);
   }
   bool packed = false;
-  for (const EntryChanges& changes : shards) packed |= changes.put(batch, packs);
+  for (const EntryChanges& changes : shards) packed |= changes.put(batch);
   return packed;
 }
 

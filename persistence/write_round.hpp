@@ -24,9 +24,8 @@ struct RoundPart {
 
 // `parts` in the order in which they were pushed.
 void lower_marks(const std::vector<RoundPart>& parts, DurableMarks& entries);
-// `log`: what stands before the round. Answers whether a row of it holds many entries, which only happens where `packs`. Throws
-// RowsUnreadable.
-bool add_rows(const std::vector<RoundPart>& parts, const LogRows& log, RowBatch& batch, bool packs);
+// `log`: what stands before the round. Answers whether a row of it holds many entries. Throws RowsUnreadable.
+bool add_rows(const std::vector<RoundPart>& parts, const LogRows& log, RowBatch& batch);
 void report(const std::vector<RoundPart>& parts, DurableMarks& entries, DurableMarks& promises);
 
 }  // namespace tally

@@ -118,6 +118,9 @@ add_test(NAME "${title}, from the package" COMMAND ${check_manual} --package)
 set_tests_properties("${title}, in a checkout" "${title}, from the package" PROPERTIES SKIP_RETURN_CODE 77 LABELS script
                      RESOURCE_LOCK console_port)
 
+add_test(NAME "library: an outside project builds from an installation and through FetchContent"
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/library/check_library ${PROJECT_BINARY_DIR})
+
 # Tests in Python: one ctest test for each file. Debian's interpreter is preferred, because it has Debian's pandas.
 find_program(TEST_PYTHON python3 HINTS /usr/bin)
 # The tests put this folder first on their PATH. /usr/bin itself would also bring Debian's older compiler and Node.js.

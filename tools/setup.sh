@@ -8,6 +8,8 @@ packages_to_build=(
   "libcaf-dev|actors of the live host"
   "libboost1.81-dev/libboost1.83-dev/libboost-dev|Describe, Container, wide integers"
   "libboost-json1.81-dev/libboost-json1.83-dev/libboost-json-dev|JSON"
+  "libboost-url1.81-dev/libboost-url1.83-dev/libboost-url-dev|URLs"
+  "libicu-dev|text encodings"
   "librocksdb-dev|the journal on disk"
   "libsqlite3-dev|indexes of the account's history"
   "libjemalloc-dev|the memory allocator"

@@ -2,10 +2,9 @@
 
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
-#include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/assert.hpp"
 #include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
@@ -19,42 +18,36 @@ namespace {
 constexpr const char* watch = "orders";
 
 // Not while the venue has a cancel of it and has not answered: it is said again by the watch alone.
-bool cancellable(const Order& order, std::uint16_t rules) {
-  if (withdraws_doubtful(order, rules)) return true;
+bool cancellable(const Order& order) {
+  if (withdraws_doubtful(order)) return true;
   const bool under_way = order.cancel_sent && order.standing.status == OrderStatus::pending_cancel;
   return !under_way && order.allows(OrderChange::ask_cancel);
 }
 
 // Says the cancel again; an operator hears of one that does not help.
-void repeat_cancel(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment,
-                   Out<BrokerSession::Events>& out) {
+void repeat_cancel(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   out(cancel_command(id, order, moment));
-  if (auto alert = cancel_alert(id, order, rules, moment)) out(*std::move(alert));
+  if (auto alert = cancel_alert(id, order, moment)) out(*std::move(alert));
 }
 
 // Says a change again; one that the venue never answers has not been made.
 void repeat_change(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   if (order.change->tries < change_tries_max) return out(change_command(id, order, moment));
-  out(OrderChanged{id, order.batch, order.change->number, false,
-                   worded(moment.rules, legacy::change_unanswered, "the broker did not respond")});
+  out(OrderChanged{id, order.batch, order.change->number, false, "the broker did not respond"});
 }
 
-void see_to(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment,
-            Out<BrokerSession::Events>& out) {
+void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   if (order.stalls_at != Time{} && order.stalls_at <= moment.now) {
     out(OrderStalled{id, order.batch, !order.answered || order.standing.status == OrderStatus::unknown});
     if (const Time due = next_follow_up(order); due == Time{} || due > moment.now) return;
   }
   if (order.answered && order.cancels == 0) return repeat_change(id, order, moment, out);
-  if (order.answered) return repeat_cancel(id, order, rules, moment, out);
+  if (order.answered) return repeat_cancel(id, order, moment, out);
   if (order.standing.status != OrderStatus::unknown)
-    return out(OrderInDoubt{
-        id, order.batch,
-        worded(moment.rules, legacy::order_unacknowledged, "the broker has not responded since the order was sent")});
+    return out(OrderInDoubt{id, order.batch, "the broker has not responded since the order was sent"});
   out(AlertTriggered{
       rule::order_unanswered, Severity::critical, std::string(id.text()),
-      worded(moment.rules, legacy::order_unanswered,
-             "The state of this order is unknown. The broker has neither acknowledged it nor responded to a status request."),
+      "The state of this order is unknown. The broker has neither acknowledged it nor responded to a status request.",
       moment.now});
 }
 
@@ -67,20 +60,23 @@ Placement new_placement(const BrokerSessionState& state, std::string_view client
 bool admit_approved(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& ask, const Moment& moment,
                     Out<BrokerSession::Events>& out) {
   const auto deny = [&](std::string reason) {
-    out(OrderRejected{id, ask.batch, ask.quantity, rule::not_approved, std::move(reason), stated_cause(OrderCause::other, state.rules)});
+    out(OrderRejected{id, ask.batch, ask.quantity, rule::not_approved, std::move(reason), OrderCause::other});
     return false;
   };
   const auto approval = state.approvals.find(ask.batch);
-  if (approval == state.approvals.end())
-    return deny(worded(state.rules, legacy::approval_missing, "the batch has no unused risk approval"));
+  if (approval == state.approvals.end()) return deny("the batch has no unused risk approval");
   const auto& [buy, sell, expires_at] = approval->second;
   if (expires_at != Time{} && moment.now >= expires_at) return deny("the approval has expired");
-  if (expires_at != Time{} && moment.since < moment.now)
-    return deny(worded(state.rules, legacy::entry_delayed, "the entry order was delayed by a stopped entity"));
+  if (expires_at != Time{} && moment.since < moment.now) return deny("the entry order was delayed by a stopped entity");
   if (ask.quantity <= Quantity{}) return deny("the quantity is not positive");
-  if (ask.quantity > (ask.side == Side::buy ? buy : sell))
-    return deny(worded(state.rules, legacy::above_approval, "the quantity exceeds the risk approval"));
+  if (ask.quantity > (ask.side == Side::buy ? buy : sell)) return deny("the quantity exceeds the risk approval");
   return true;
+}
+
+// The cause of an order that the broker process has not sent.
+OrderCause cause_of_refusal(std::string_view report) {
+  const OrderCause cause = order_obstacle::cause_of_unsent(report);
+  return cause == OrderCause::other ? OrderCause::dry_run : cause;
 }
 
 }  // namespace
@@ -137,7 +133,7 @@ void BrokerSession::decide(const State& state, const PlacementRequested& request
 void BrokerSession::decide(const State& state, const CancelRequested& request, const Moment& moment, Out<Events>& out) {
   if (state.has_second_copy()) return;
   for (const auto& [id, order] : state.open)
-    if (order.batch == request.batch && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
+    if (order.batch == request.batch && cancellable(order)) out(cancel_command(id, order, moment));
   if (state.restored_since && request.batch.kind == BatchKind::stop)
     resting_stops::cancel_orphans(state, request.batch.product, moment, out);
 }
@@ -154,7 +150,7 @@ void BrokerSession::decide(const State& state, const OrderChangeReported& report
   if (!order) {
     Draft draft(state, moment, out, Draft::Copies::none);
     return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning,
-                          worded(state.rules, legacy::change_of_unknown_order, "received a change report for an unknown order"));
+                          "received a change report for an unknown order");
   }
   if (order->closed() || !order->change || order->change->number != report.number) return;  // told late
   out(OrderChanged{report.order, order->batch, report.number, report.changed, report.text});
@@ -167,20 +163,19 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
   const Order* order = state.find(trade.order);
   const bool known = order ? order->judged(trade.execution) != nullptr
                            : draft.disputed(trade.order, known_by(trade)) ||
-                                 // then somebody has its fee
-                                 (tracks_forgotten_orders(draft.rules()) && draft.may_be_forgotten(trade.at));
+                                 draft.may_be_forgotten(trade.at);  // then somebody has its fee
   if (order && judge_trade(*order, report, draft)) return;
   if (!order) judge_stranger(trade, draft, report.kept);
   if (known || report.fee_asset.empty() || report.fee_amount == Money{}) return;
   draft.unbooked(trade.order, trade.execution, rule::fee_in_other_asset,
-                 worded(state.rules, legacy::fee_in_other_asset, "the broker charged its fee in {}", report.fee_asset),
+                 worded("the broker charged its fee in {}", report.fee_asset),
                  {trade.product, {}, {}, report.fee_amount, trade.at, report.fee_asset});
 }
 
 void BrokerSession::decide(const State& state, const HaltTrading& halt, const Moment& moment, Out<Events>& out) {
   if (!stops_all(halt) || state.has_second_copy()) return;
   for (const auto& [id, order] : state.open)
-    if (order.opens && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
+    if (order.opens && cancellable(order)) out(cancel_command(id, order, moment));
 }
 
 void BrokerSession::decide(const State& state, const OrderSendReported& report, const Moment& moment, Out<Events>& out) {
@@ -188,7 +183,7 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
   const Order* order = state.find(report.order);
   if (!order)
     return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning,
-                          worded(state.rules, legacy::send_of_unknown_order, "received a send report for an unknown order"));
+                          "received a send report for an unknown order");
   const OrderStatus status = order->standing.status;
   const bool waiting = !order->answered && !order->closed();
   switch (report.outcome) {
@@ -203,10 +198,9 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
       if (!waiting)
         return draft.mismatch(
             report.order, {}, rule::illegal_transition, Severity::critical,
-            worded(state.rules, legacy::reported_as_not_sent, "the order was reported as not sent, but its status is {}",
-                   boost::describe::enum_to_string(status, "?")));
+            worded("the order was reported as not sent, but its status is {}", boost::describe::enum_to_string(status, "?")));
       out(OrderRejected{report.order, order->batch, order->leaves(), rule::send_refused, report.text,
-                        cause_of_refusal(report.text, state.rules)});
+                        cause_of_refusal(report.text)});
       return;
   }
 }
@@ -215,8 +209,7 @@ void BrokerSession::decide(const State& state, const ExecutionReported& report, 
   Draft draft(state, moment, out, Draft::Copies::none);
   if (const Order* order = state.find(report.order)) return judge(*order, report, draft);
   if (report.type == ExecutionType::trade) draft.check_origin(report);
-  // an orphan
-  if (cancels_orphan_stops(state.rules) && report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;
+  if (report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;  // an orphan
   judge_stranger(report, draft);
 }
 
@@ -246,8 +239,7 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
   for (const auto& [id, before] : state.open) {
     const Order& order = *draft.find(id);
     if (order.closed() || at_venue.contains(id) || before.asked >= report.request) continue;
-    // in doubt since this answer
-    if (order.lacks_fills() && !before.lacks_fills() && awaits_missing_fills(state.rules)) continue;
+    if (order.lacks_fills() && !before.lacks_fills()) continue;  // in doubt since this answer
     judge_absence(id, order, report, draft);
   }
   out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices,
@@ -257,16 +249,14 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
 void BrokerSession::decide(const State& state, const ShardStarted&, const Moment&, Out<Events>& out) {
   for (const auto& [id, order] : state.open)
     if (!order.answered && order.standing.status != OrderStatus::unknown)
-      out(OrderInDoubt{
-          id, order.batch,
-          worded(state.rules, legacy::unacknowledged_at_restart, "the node restarted before the broker acknowledged the order")});
+      out(OrderInDoubt{id, order.batch, "the node restarted before the broker acknowledged the order"});
 }
 
 void BrokerSession::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
   if (reached.name != watch || state.has_second_copy()) return;
   for (const Look& look : state.looks) {
     if (look.at > moment.now) return;
-    see_to(look.order, state.open.at(look.order), state.rules, moment, out);
+    see_to(look.order, state.open.at(look.order), moment, out);
   }
 }
 

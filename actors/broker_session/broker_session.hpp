@@ -93,7 +93,7 @@ struct BrokerSessionState {
   std::deque<Dispute> disputes_in_order;    // oldest first
   std::uint64_t last_question = 0;          // number of the newest VenueStateRequested
   std::uint64_t generation = 0;             // of the log, as the newest ShardStarted said; part of order ids
-  std::uint16_t rules = 1;                  // as it said: what ReportMismatched may carry
+  std::uint16_t rules = 1;                  // as it said: how old events are folded
   boost::container::flat_map<ProductId, LotSize> lots;
   std::set<Look> looks;                     // at open orders: Order::look_at
   Time watch_at;                            // when the session wakes to see to them; ns 0: not set

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "actors/broker_session/broker_session.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
@@ -27,7 +26,6 @@ class Draft {
       : state_(state), moment_(moment), out_(out), keeps_(copies == Copies::touched), is_silent_(state.has_second_copy()) {}
 
   const Moment& moment() const { return moment_; }
-  std::uint16_t rules() const { return state_.rules; }
 
   bool is_restoring() const { return state_.restored_since.has_value() || is_silent_; }
   // Whether another copy of the account trades. This draft then drops its cancels and changes, which stay wanted.
@@ -68,17 +66,15 @@ class Draft {
     out_(AlertTriggered{why, severity, std::string(order.text()), std::move(reason), moment_.now});
   }
 
-  // Records without an alert. What older rules could not say stays unsaid: the next comparison finds it.
+  // Records without an alert.
   void unbooked(const ClientOrderId& order, const ExecutionId& execution, RuleId why, std::string reason, const Unbooked& fact) {
     ReportMismatched event{order, execution, why, std::move(reason)};
-    if (details_mismatches(state_.rules)) {
-      event.product = fact.product;
-      event.quantity = fact.quantity;
-      event.price = fact.price;
-      event.fee = fact.fee;
-      event.at = fact.at;
-      event.currency = fact.currency;
-    }
+    event.product = fact.product;
+    event.quantity = fact.quantity;
+    event.price = fact.price;
+    event.fee = fact.fee;
+    event.at = fact.at;
+    event.currency = fact.currency;
     if (find(order)) return (*this)(std::move(event));
     out_(std::move(event));
   }
@@ -96,7 +92,7 @@ class Draft {
   bool may_be_forgotten(Time at) const {
     // A backup forgets nothing while it is not in use, and neither does a replaced node.
     const Time known_to = state_.restored_since.value_or(is_silent_ ? Time{} : moment_.now);
-    return at < known_to + -state_.closed_kept_ns || (tracks_forgotten_orders(state_.rules) && at <= state_.forgotten_to);
+    return at < known_to + -state_.closed_kept_ns || at <= state_.forgotten_to;
   }
 
  private:

@@ -3,7 +3,7 @@
 #include <ranges>
 #include <utility>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/resting_stops.hpp"
@@ -160,7 +160,8 @@ void BrokerSession::evolve(State& state, const VenueStateReported& report) {
     orphan = is_listed ? orphan + 1 : state.orphan_stops.erase(orphan);
   }
   for (const ExecutionReported& listed : report.open_orders)
-    if (state.restored_since && resting_stops::is_orphan(state, report.account.symbol(), listed, report))
+    if (cancels_orphan_stops(state.rules) && state.restored_since &&
+        resting_stops::is_orphan(state, report.account.symbol(), listed, report))
       state.orphan_stops.emplace(listed.order, listed.product);
   for (const ExecutionReported& execution : report.executions | std::views::reverse)  // of two with one id the first is judged
     note_trade(state, execution);

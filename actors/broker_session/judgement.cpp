@@ -4,10 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -19,8 +18,8 @@ std::string name_of(auto value) { return boost::describe::enum_to_string(value, 
 
 void illegal(const ExecutionReported& report, const Order& order, Severity severity, Draft& draft) {
   draft.mismatch(report.order, report.execution, rule::illegal_transition, severity,
-                 worded(draft.rules(), legacy::illegal_report, "the broker reported '{}' for an order whose status is {}",
-                        name_of(report.type), name_of(order.standing.status)),
+                 worded("the broker reported '{}' for an order whose status is {}", name_of(report.type),
+                        name_of(order.standing.status)),
                  unbooked_of(report));
 }
 
@@ -49,20 +48,16 @@ void judge_known(const Order& order, const ExecutionReported& report, Draft& dra
   if (newly_known || change_is_due(order)) draft(change_command(report.order, order, draft.moment()));
 }
 
-// By older rules the second trade without an id was taken for the first.
-ExecutionId name_of_trade(const ExecutionReported& report, const Draft& draft) {
-  return report.type == ExecutionType::trade && identifies_unnamed_trades(draft.rules()) ? known_by(report) : report.execution;
+ExecutionId name_of_trade(const ExecutionReported& report) {
+  return report.type == ExecutionType::trade ? known_by(report) : report.execution;
 }
 
 // Why this trade cannot be a fill of this order; empty where it can.
-std::string contradiction(const Order& order, const ExecutionReported& trade, const Draft& draft) {
-  if (trade.execution.empty())
-    return worded(draft.rules(), legacy::trade_without_id, "the trade has no execution id, so duplicates cannot be detected");
+std::string contradiction(const Order& order, const ExecutionReported& trade) {
+  if (trade.execution.empty()) return "the trade has no execution id, so duplicates cannot be detected";
   if (trade.last_quantity <= Quantity{}) return "the trade's quantity is not positive";
-  if (trade.side != order.side)
-    return worded(draft.rules(), legacy::trade_side_differs, "the trade's side differs from the order's");
-  if (!trade.product.empty() && trade.product != order.batch.product)
-    return worded(draft.rules(), legacy::trade_product_differs, "the trade's product differs from the order's");
+  if (trade.side != order.side) return "the trade's side differs from the order's";
+  if (!trade.product.empty() && trade.product != order.batch.product) return "the trade's product differs from the order's";
   return {};
 }
 
@@ -115,7 +110,7 @@ struct Rest {
   std::string reason;
 };
 
-std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, const Fitting& fits, const Draft& draft) {
+std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, const Fitting& fits) {
   if (fits.quantity == trade.last_quantity) return std::nullopt;
   Rest rest{rule::not_whole_lots, unbooked_of(trade), {}};
   rest.fact.product = order.batch.product;
@@ -125,11 +120,9 @@ std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, 
   const Quantity unbooked = order.odd.quantity + trade.last_quantity - fits.quantity;
   if (unbooked >= std::max(order.lot, Quantity::from_units(1))) {
     rest.why = rule::overfill;
-    rest.reason = worded(draft.rules(), legacy::overfill, "the fill of {} exceeds the remaining quantity of {}",
-                         trade.last_quantity, order.leaves());
+    rest.reason = worded("the fill of {} exceeds the remaining quantity of {}", trade.last_quantity, order.leaves());
   } else {
-    rest.reason = worded(draft.rules(), legacy::odd_lot_fill, "the fill of {} is not a multiple of the lot size {}",
-                         trade.last_quantity, order.lot);
+    rest.reason = worded("the fill of {} is not a multiple of the lot size {}", trade.last_quantity, order.lot);
   }
   return rest;
 }
@@ -138,15 +131,14 @@ void tell_kept(const ExecutionReported& trade, Quantity kept, Multiplier multipl
   if (kept == Quantity{}) return;
   const Money worth = notional(trade.last_price, kept, multiplier);
   draft.unbooked(trade.order, trade.execution, rule::fee_in_kind,
-                 worded(draft.rules(), legacy::fee_in_kind, "the broker deducted {} from the traded quantity as its fee", kept),
+                 worded("the broker deducted {} from the traded quantity as its fee", kept),
                  {trade.product, -kept, trade.last_price, worth, trade.at, {}});
 }
 
 void tell(const Rest& rest, const ExecutionReported& trade, const Fitting& fits, Draft& draft) {
   if (fits.uses_odd && rest.why == rule::not_whole_lots)
-    return draft.unbooked(
-        trade.order, trade.execution, rest.why,
-        worded(draft.rules(), legacy::odd_lots_completed, "this trade completes earlier odd-lot fills to whole lots"), rest.fact);
+    return draft.unbooked(trade.order, trade.execution, rest.why, "this trade completes earlier odd-lot fills to whole lots",
+                          rest.fact);
   const Severity severity = rest.why == rule::overfill ? Severity::critical : Severity::warning;
   draft.mismatch(trade.order, trade.execution, rest.why, severity, rest.reason, rest.fact);
 }
@@ -158,11 +150,9 @@ std::string text_of(const ToldTrade& trade) {
 // It counts once, as it was told first.
 void judge_again(const ToldTrade& first, const ExecutionReported& trade, Draft& draft) {
   const ToldTrade now = told(trade);
-  const bool same = now.quantity == first.quantity && now.price == first.price && now.fee == first.fee;
-  if (same || !disputes_changed_fills(draft.rules())) return;
+  if (now.quantity == first.quantity && now.price == first.price && now.fee == first.fee) return;
   draft.mismatch(trade.order, trade.execution, rule::execution_changed, Severity::critical,
-                 worded(draft.rules(), legacy::execution_changed,
-                        "the broker now reports this execution as {}, but it was booked as {}. If the broker corrected the "
+                 worded("the broker now reports this execution as {}, but it was booked as {}. If the broker corrected the "
                         "trade, correct the fill unless you already have",
                         text_of(now), text_of(first)));
 }
@@ -175,12 +165,12 @@ struct FeeInProduct {
 
 void book_trade(const Order& order, const ExecutionReported& trade, Quantity kept, FeeInProduct& fee, Draft& draft) {
   if (const ToldTrade* first = order.judged(trade.execution)) return judge_again(*first, trade, draft);
-  if (std::string why = contradiction(order, trade, draft); !why.empty())
-    return draft.mismatch(trade.order, name_of_trade(trade, draft), rule::contradicts_order, Severity::critical, std::move(why),
+  if (std::string why = contradiction(order, trade); !why.empty())
+    return draft.mismatch(trade.order, name_of_trade(trade), rule::contradicts_order, Severity::critical, std::move(why),
                           unbooked_of(trade, kept, order.multiplier));
   const Fitting fits = fitting(order, trade.last_quantity);
   const bool left_us = order.standing.status != OrderStatus::denied && order.standing.status != OrderStatus::rejected;
-  const std::optional<Rest> rest = left_us ? rest_of(order, trade, fits, draft) : std::nullopt;
+  const std::optional<Rest> rest = left_us ? rest_of(order, trade, fits) : std::nullopt;
   if (rest) tell_kept(trade, std::exchange(kept, {}), order.multiplier, draft);  // of a part that no book has: the account's
   if (rest && fits.quantity == Quantity{}) return tell(*rest, trade, fits, draft);
   const bool whole = fits.quantity == order.leaves();
@@ -200,17 +190,13 @@ void book_trade(const Order& order, const ExecutionReported& trade, Quantity kep
   if (rest) tell(*rest, trade, fits, draft);
   if (trade.cumulative_quantity != Quantity{} && trade.cumulative_quantity != known)
     draft(ReportMismatched{trade.order, trade.execution, rule::quantity_mismatch,
-                           worded(draft.rules(), legacy::cumulative_mismatch,
-                                  "the broker reports a cumulative quantity of {}, but the executions add up to {}",
+                           worded("the broker reports a cumulative quantity of {}, but the executions add up to {}",
                                   trade.cumulative_quantity, known)});
   if (!whole && !order.closed() && order.ended_with && known >= *order.ended_with)
-    return draft(
-        OrderCanceled{trade.order, order.batch, ours, order.quantity - ours, false,
-                      worded(draft.rules(), legacy::closed_after_last_fill, "the last fill arrived after the order was closed")});
-  if (ended && !whole && !order.closed() && awaits_missing_fills(draft.rules()))
-    return draft(OrderInDoubt{
-        trade.order, order.batch,
-        worded(draft.rules(), legacy::fills_missing, "the broker closed the order but has not reported all its fills")});
+    return draft(OrderCanceled{trade.order, order.batch, ours, order.quantity - ours, false,
+                               "the last fill arrived after the order was closed"});
+  if (ended && !whole && !order.closed())
+    return draft(OrderInDoubt{trade.order, order.batch, "the broker closed the order but has not reported all its fills"});
   if (resend_cancel) draft(cancel);
 }
 
@@ -223,7 +209,7 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
 
 bool judge_trade(const Order& order, const TradeReported& report, Draft& draft) {
   const Quantity quantity = Quantity::from_units(report.fee_amount.units() / Multiplier::ratio_one);
-  const bool in_asset = books_fees_in_assets(draft.rules()) && !report.fee_asset.empty() && quantity > Quantity{};
+  const bool in_asset = !report.fee_asset.empty() && quantity > Quantity{};
   const bool in_product = in_asset && !report.fee_product.empty();
   FeeInProduct fee = in_asset ? FeeInProduct{report.fee_product, quantity} : FeeInProduct{};
   book_trade(order, report.trade, report.kept, fee, draft);
@@ -238,14 +224,7 @@ void judge_rejection(const Order& order, const ExecutionReported& report, Draft&
     return illegal(report, order, Severity::warning, draft);
   note_submission(order, report, draft);
   draft(OrderRejected{report.order, order.batch, order.leaves(), rule::venue_rejected, report.text,
- stated_cause(order_obstacle::cause_in(report.text), draft.rules())});
-}
-
-// By older rules one that was accepted, and is not to be cancelled, ends at once, and so does one that is in doubt.
-bool waits_for_fills(const Order& order, std::uint16_t rules) {
-  const OrderStatus status = order.standing.status;
-  return awaits_missing_fills(rules) || status == OrderStatus::pending_cancel ||
-         (!order.answered && status != OrderStatus::unknown);
+                      order_obstacle::cause_in(report.text)});
 }
 
 void judge_close(const Order& order, const ExecutionReported& report, Draft& draft) {
@@ -255,17 +234,16 @@ void judge_close(const Order& order, const ExecutionReported& report, Draft& dra
   // Whoever ordered the rest again before they are known would trade it twice.
   const bool untold = report.cumulative_quantity > order.cumulative + order.odd.quantity;
   if (untold && order.lacks_fills()) return;  // the venue is being asked
-  if (untold && waits_for_fills(order, draft.rules())) {
+  if (untold) {
     OrderInDoubt doubt{report.order, order.batch,
-                       worded(draft.rules(), legacy::fills_missing_at_close,
-                              "the broker closed the order with {} filled, but has reported fills for only {}",
+                       worded("the broker closed the order with {} filled, but has reported fills for only {}",
                               report.cumulative_quantity, order.cumulative)};
-    if (awaits_missing_fills(draft.rules())) note_answer(order, report, draft);
+    note_answer(order, report, draft);
     return draft(std::move(doubt));
   }
   note_submission(order, report, draft);
   const OrderCause cause = expired ? OrderCause::other : order_obstacle::cause_in(report.text);
-  draft(OrderCanceled{report.order, order.batch, order.cumulative, order.leaves(), expired, report.text, stated_cause(cause, draft.rules())});
+  draft(OrderCanceled{report.order, order.batch, order.cumulative, order.leaves(), expired, report.text, cause});
 }
 
 // Where the order closed meanwhile the refusal is what one expects of a race.
@@ -276,9 +254,9 @@ void judge_cancel_rejection(const Order& order, const ExecutionReported& report,
 
 }  // namespace
 
-bool withdraws_doubtful(const Order& order, std::uint16_t rules) {
-  return cancels_doubtful_orders(rules) && order.cancel_wanted && (!order.answered || order.is_missing()) &&
-         order.standing.status == OrderStatus::unknown && !order.placements.empty();
+bool withdraws_doubtful(const Order& order) {
+  return order.cancel_wanted && (!order.answered || order.is_missing()) && order.standing.status == OrderStatus::unknown &&
+         !order.placements.empty();
 }
 
 bool change_is_due(const Order& order) { return order.change_can_be_told() && order.change->tries == 0; }
@@ -293,21 +271,13 @@ OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order,
   return {id, order.batch.product, AccountId(moment.self), moment.now};
 }
 
-std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules,
-                                           const Moment& moment) {
-  const std::uint32_t cancels_before_alert = tolerates_slow_cancels(rules) ? 5 : 3;
+std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, const Moment& moment) {
+  constexpr std::uint32_t cancels_before_alert = 5;  // about half a minute
   if (order.cancels != cancels_before_alert) return std::nullopt;
-  if (tolerates_slow_cancels(rules))
-    return AlertTriggered{rule::cancel_without_effect, Severity::critical, std::string(id.text()),
-                          "The broker has not confirmed the cancel of this order in " + std::string(order.batch.product.text()) +
-                              ", so it may still be open. The node keeps trying, and an exit may wait for it.",
-                          moment.now};
-  return AlertTriggered{
-      rule::cancel_without_effect, Severity::critical, std::string(id.text()),
-      worded(moment.rules, legacy::cancel_without_effect,
-             "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.",
-             order.cancels),
-      moment.now};
+  return AlertTriggered{rule::cancel_without_effect, Severity::critical, std::string(id.text()),
+                        "The broker has not confirmed the cancel of this order in " + std::string(order.batch.product.text()) +
+                            ", so it may still be open. The node keeps trying, and an exit may wait for it.",
+                        moment.now};
 }
 
 Unbooked unbooked_of(const ExecutionReported& report, Quantity kept, Multiplier multiplier) {
@@ -348,31 +318,28 @@ void judge_orphan(const ExecutionReported& report, Draft& draft) {
   Unbooked fact = unbooked_of(report);
   fact.quantity = {};  // the positions of the same records have it
   draft.mismatch(report.order, report.execution, rule::orphan, Severity::critical,
-                 trade ? worded(draft.rules(), legacy::orphan_trade, "the broker reports a trade that matches no known order: {}",
-                                text_of(report))
-                       : worded(draft.rules(), legacy::orphan_order, "the broker reports an unknown open order in this account"),
+                 trade ? worded("the broker reports a trade that matches no known order: {}", text_of(report))
+                       : "the broker reports an unknown open order in this account",
                  fact);
 }
 
 void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept) {
   const bool trade = report.type == ExecutionType::trade;
-  const ExecutionId name = name_of_trade(report, draft);
+  const ExecutionId name = name_of_trade(report);
   if (trade && draft.disputed(report.order, name)) return;
   // Its order may have been ours: then somebody has it, and a comparison tells.
-  const Multiplier multiplier = values_unknown_trades(draft.rules()) ? draft.multiplier_of(report.product) : Multiplier{};
-  const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, multiplier);
+  const Unbooked fact =
+      draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, draft.multiplier_of(report.product));
   std::string reason =
-      trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
-                     "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
-            : worded(draft.rules(), legacy::report_of_unknown_order,
-                     "received a report for an order that is unknown or was closed too long ago: {}", report.text);
-  if (omits_empty_broker_text(draft.rules()) && report.text.empty()) reason.resize(reason.rfind(':'));
+      trade ? worded("{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
+            : worded("received a report for an order that is unknown or was closed too long ago: {}", report.text);
+  if (report.text.empty()) reason.resize(reason.rfind(':'));
   draft.mismatch(report.order, name, rule::unknown_order, trade ? Severity::critical : Severity::warning,
                  std::move(reason), fact);
 }
 
 void judge_presence(const Order* before, const ExecutionReported& open, std::uint64_t request, Draft& draft) {
-  const bool ended = before && (before->closed() || (before->lacks_fills() && awaits_missing_fills(draft.rules())));
+  const bool ended = before && (before->closed() || before->lacks_fills());
   if (!ended || before->asked >= request) return;
   if (before->standing.status == OrderStatus::denied || before->standing.status == OrderStatus::rejected) return;  // said already
   illegal(open, *before, Severity::critical, draft);
@@ -383,9 +350,9 @@ void judge_cancel(const Order* before, const ExecutionReported& open, std::uint6
   if (!before || !before->cancel_sent || before->asked >= request || draft.is_silent()) return;
   const Order& order = *draft.find(open.order);
   if (order.closed() || !order.allows(OrderChange::ask_cancel)) return;
-  auto alert = cancel_alert(open.order, order, draft.rules(), draft.moment());
+  auto alert = cancel_alert(open.order, order, draft.moment());
   draft(cancel_command(open.order, order, draft.moment()));
-  if (alert && tolerates_slow_cancels(draft.rules())) draft(*std::move(alert));
+  if (alert) draft(*std::move(alert));
 }
 
 namespace {
@@ -404,41 +371,34 @@ bool lookup_is_pending(const Order& order, Time now) {
 void judge_absence(const ClientOrderId& id, const Order& order, const VenueStateReported& report, Draft& draft) {
   const auto reject = [&](std::string reason) {
     const OrderCause cause = order.answered ? OrderCause::other : OrderCause::not_at_venue;
-    draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason), stated_cause(cause, draft.rules())});
+    draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason), cause});
   };
   // A simulated venue has no placements. Its state lists every fill, so it proves that a stop has ended.
   const bool has_rested = order.is_protective() && order.answered;
   if (has_rested && !order.placements.empty()) return resting_stops::put_in_doubt(id, order, draft);
-  if (doubts_unlisted_orders(draft.rules()) && std::max(order.commanded_at, order.listed_at) < report.since) {
-    if (withdraws_doubtful(order, draft.rules())) draft(cancel_command(id, order, draft.moment()));
+  if (std::max(order.commanded_at, order.listed_at) < report.since) {
+    if (withdraws_doubtful(order)) draft(cancel_command(id, order, draft.moment()));
     if (lookup_is_pending(order, draft.moment().now)) return;
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
-                                "The broker's records do not show how this order ended, so further " +
-                                    std::string(lets_exits_pass_doubt(draft.rules()) ? "entries in " : "orders in ") +
+                                "The broker's records do not show how this order ended, so further entries in " +
                                     std::string(order.batch.product.text()) +
                                     " wait. See docs/reference/brokers.md#an-order-that-stays-unknown",
                                 draft.moment().now});
   }
   const OrderStatus status = order.standing.status;
-  const bool ended =
-      (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && awaits_missing_fills(draft.rules()));
+  const bool ended = (order.answered && status == OrderStatus::pending_cancel) || order.lacks_fills();
   if (order.cumulative > Quantity{} || ended || has_rested)
     return draft(OrderCanceled{id, order.batch, order.cumulative, order.leaves(), false, "no longer open at the venue"});
-  if (order.answered)
-    return reject(worded(draft.rules(), legacy::accepted_order_missing, order_obstacle::accepted_order_missing));
+  if (order.answered) return reject(order_obstacle::accepted_order_missing);
   if (order.commanded_at < report.since)
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
-                                worded(draft.rules(), legacy::history_too_short,
-                                       "the broker's order history does not go back far enough to include this order"),
+                                "the broker's order history does not go back far enough to include this order",
                                 draft.moment().now});
   if (draft.moment().now - order.commanded_at < order_in_flight_ns) return;  // it may still be on its way
   const auto may_still_leave = [&](const Placement& placement) { return draft.moment().now < placement.deadline; };
   if (std::ranges::any_of(order.placements, may_still_leave)) return;
-  if (status == OrderStatus::unknown)
-    return reject(worded(draft.rules(), legacy::doubtful_order_missing,
-                         "the order's state was unknown, and the broker has no record of it"));
-  if (status == OrderStatus::submitted)
-    return reject(worded(draft.rules(), legacy::sent_order_missing, "the order was sent, but the broker has no record of it"));
+  if (status == OrderStatus::unknown) return reject("the order's state was unknown, and the broker has no record of it");
+  if (status == OrderStatus::submitted) return reject("the order was sent, but the broker has no record of it");
 }
 
 }  // namespace tally

@@ -2,8 +2,6 @@
 #pragma once
 
 #include "actors/broker_session/draft.hpp"
-#include "actors/rules/rule_changes.hpp"
-#include "messages/order_obstacle.hpp"
 
 namespace tally {
 
@@ -32,24 +30,13 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
 
 OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order, const Moment& moment);
 // The alert that is due if the cancel is repeated now.
-std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules,
-                                           const Moment& moment);
+std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, const Moment& moment);
 // Of the change that it waits for.
 OrderChangeCommanded change_command(const ClientOrderId& id, const Order& order, const Moment& moment);
 // Whether the venue has not been told of it, and may be.
 bool change_is_due(const Order& order);
 
 // Whether a broker process has to learn that an order in doubt is no longer wanted, so that it can end the order.
-bool withdraws_doubtful(const Order& order, std::uint16_t rules);
-
-constexpr OrderCause stated_cause(OrderCause cause, std::uint16_t rules) {
-  return records_order_causes(rules) ? cause : OrderCause::unstated;
-}
-
-// The cause of an order that the broker process has not sent.
-constexpr OrderCause cause_of_refusal(std::string_view report, std::uint16_t rules) {
-  const OrderCause cause = order_obstacle::cause_of_unsent(report);
-  return stated_cause(cause == OrderCause::other && completes_plan_trades(rules) ? OrderCause::dry_run : cause, rules);
-}
+bool withdraws_doubtful(const Order& order);
 
 }  // namespace tally

@@ -7,7 +7,6 @@
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally::resting_stops {
 namespace {
@@ -63,7 +62,7 @@ bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOr
 
 bool is_orphan(const BrokerSessionState& state, Symbol account, const ExecutionReported& listed,
                const VenueStateReported& report) {
-  if (!cancels_orphan_stops(state.rules) || !is_stop_of(account, listed.order)) return false;
+  if (!is_stop_of(account, listed.order)) return false;
   const Order* known = state.find(listed.order);
   return !known || (known->closed() && known->asked < report.request);
 }

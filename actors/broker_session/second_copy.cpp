@@ -4,7 +4,6 @@
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/client_order_id.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/stop_order_id.hpp"
 
 namespace tally::second_copy {
@@ -19,7 +18,7 @@ constexpr std::size_t inherited_orders_max = 4'096;      // besides those of the
 bool is_evidence(const BrokerSessionState& state, Symbol account, const ExecutionReported& report) {
   const CopyWatch& watch = state.copies;
   const ClientOrderId& id = report.order;
-  if (!detects_second_copies(state.rules) || state.generation == 0 || !watch.since || state.restored_since) return false;
+  if (state.generation == 0 || !watch.since || state.restored_since) return false;
   if (!is_order_id(id.text()) || (is_stop_id(id.text()) && !is_stop_of(account, id))) return false;
   if (state.find(id) || state.orphan_stops.contains(id) || watch.inherited.contains(id)) return false;
   return report.type != ExecutionType::trade || report.at > std::max(*watch.since, state.forgotten_to) + clocks_apart_ns;

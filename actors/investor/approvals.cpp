@@ -50,8 +50,8 @@ void Investor::decide(const State& state, const CommandApproved& approved, const
   if (command.ceiling) decide(unguarded, *command.ceiling, moment, out);
   if (!command.withdrawal) return;
   WithdrawFunds withdrawal = *command.withdrawal;
-  withdrawal.by = {};  // an investor's own request would start another transfer
-  if (is_paper_funding(withdrawal, moment.rules)) withdrawal.payee.clear();  // so would this payee
+  withdrawal.by = {};                                          // an investor's own request would start another transfer
+  if (is_paper_funding(withdrawal)) withdrawal.payee.clear();  // so would this payee
   if (const auto denied = withdrawal_denial(unguarded, withdrawal, moment))
     out(ApprovedWithdrawalDenied{approved.transfer, denied->reason});
   decide(unguarded, withdrawal, moment, out);

@@ -4,9 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/settings.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::investor_checks {
@@ -16,11 +15,11 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
 }
 
 // Whether the idempotency key was used before. Denies the command if the key was used with other content.
-bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
+bool repeats(const State& state, const IdempotencyKey& key, const Content& content, Outlet& out) {
   const ScopedKey scoped{content.subscription.symbol(), key};
   KeyMatch match = state.answered.look(scoped, content);
   if (const IdempotencyKey typed = unescaped_key(key);
-      match == KeyMatch::no && typed != key && declares_payments(moment.rules) &&
+      match == KeyMatch::no && typed != key &&
       state.answered.look({content.subscription.symbol(), typed}, content) == KeyMatch::same)
     return true;  // it was booked before the upgrade
   if (const auto& open = state.withdrawal; match == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
@@ -28,23 +27,17 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
         content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
     match = same ? KeyMatch::same : KeyMatch::other;
   }
-  if (match == KeyMatch::no && shares_release_keys(moment.rules) && state.released.find(fingerprint_of(scoped)))
-    match = KeyMatch::other;
+  if (match == KeyMatch::no && state.released.find(fingerprint_of(scoped))) match = KeyMatch::other;
   if (match == KeyMatch::other)
-    deny(key,
-         {Code::KEY_REUSED,
-          worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
-         out);
+    deny(key, {Code::KEY_REUSED, "this idempotency key was already used for a different command"}, out);
   return match != KeyMatch::no;
 }
 
 // Builds the denial for insufficient cash. If the investor owns nothing, the name is probably mistyped, and the text says so.
-Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
-                           Money available) {
+Denial investor_cash_short(const State& state, const Moment& moment, const char* pattern, Money requested, Money available) {
   if (state.holdings.empty() && state.unallotted == Money{})
     pattern = "the account holds no money for investor '{0}'. Check the name, or deposit first with `tally investor deposit`";
-  return {Code::INSUFFICIENT_CASH,
-          worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
+  return {Code::INSUFFICIENT_CASH, worded(pattern, moment.self, requested, std::max(available, Money{}))};
 }
 
 Money debt_of(const State& state, const Investor::Holding& holding) {
@@ -74,24 +67,6 @@ Money unfunded_deliveries(const State& state) {
   return sum;
 }
 
-bool resembles_confirmed_deposit(const State& state, Money amount, const Moment& moment) {
-  return std::ranges::any_of(state.confirmed, [&](const RecentDeposit& deposit) {
-    return deposit.is_recent(moment.now) &&
-           (denies_duplicate_deposits(moment.rules) ? may_differ_by_fee(deposit.amount, amount) : deposit.resembles(amount));
-  });
-}
-
-void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out) {
-  const bool warns = warns_of_duplicate_deposits(moment.rules) && !denies_duplicate_deposits(moment.rules);
-  if (!warns || !resembles_confirmed_deposit(state, amount, moment)) return;
-  const std::string name(moment.self.text());
-  out(AlertTriggered{
-      Code::DEPOSIT_DUPLICATE, Severity::warning, name,
-      "The deposit of " + recorded_money_text(amount) + " by " + name +
-          " resembles a transfer that is confirmed already. If they are one payment, reverse one with `tally undo`.",
-      moment.now});
-}
-
 Money allottable(const State& state) {
   return state.unallotted - pooled_cash(state) - state.payable - unfunded_deliveries(state);
 }
@@ -114,8 +89,7 @@ Denial check_debt_coverage(const State& state, SubscriptionId target, Money amou
 // No cash is allotted while a withdrawal is collecting it.
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
   if (amount > Money{} && (state.withdrawal || state.closing))
-    return {Code::WITHDRAWAL_IN_PROGRESS,
-            worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
+    return {Code::WITHDRAWAL_IN_PROGRESS, "the free cash is reserved for a withdrawal. Retry after it is paid"};
   const Money unfunded = amount > Money{} ? unfunded_deliveries(state) : Money{};
   if (unfunded > Money{} && amount <= allottable(state) + unfunded) {
     const auto holding = state.holdings.find(target);
@@ -126,11 +100,11 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
                   " of the free cash. Allot it to their subscription, or close them with `tally flatten`"};
   }
   if (amount > (amount > Money{} ? allottable(state) : state.unallotted))
-    return investor_cash_short(state, moment, legacy::unallotted_cash_short,
+    return investor_cash_short(state, moment,
                                "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
                                "subscription with `tally subscription release`",
                                amount, allottable(state));
-  return covers_debts_first(moment.rules) ? check_debt_coverage(state, target, amount) : Denial{};
+  return check_debt_coverage(state, target, amount);
 }
 
 // A loss limit above the current equity would close the subscription at once, so it is denied as a probable typing error.

@@ -3,7 +3,6 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/rules/term_checks.hpp"
-#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::investor_checks {
@@ -15,10 +14,7 @@ using Outlet = Out<Investor::Events>;
 void deny(const IdempotencyKey& key, Denial denial, Outlet& out);
 
 // Whether the key was used before. A retry changes nothing, and other content under the same key is denied here.
-bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out);
-
-// Raises an alert if the deposit resembles a recently confirmed one. It may be a second payment, so it is not denied here.
-void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out);
+bool repeats(const State& state, const IdempotencyKey& key, const Content& content, Outlet& out);
 
 // A holding's negative equity, as a positive amount. The investor's free cash must cover it.
 Money debt_of(const State& state, const Investor::Holding& holding);
@@ -36,8 +32,7 @@ Denial check_debt_coverage(const State& state, SubscriptionId target, Money amou
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment);
 Denial judge_loss_limit(const std::optional<Money>& level, Money equity);
 Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling);
-Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
-                           Money available);
+Denial investor_cash_short(const State& state, const Moment& moment, const char* pattern, Money requested, Money available);
 
 // The upper limits for the terms of a subscription that the investor adds. Leverage above 1 needs an operator's consent.
 SubscriptionTerms ceiling_of_new(const State& state);
@@ -45,7 +40,5 @@ SubscriptionTerms ceiling_of_new(const State& state);
 // The next version of a subscription, with these terms and its other settings unchanged.
 SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
                                  const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment);
-
-bool resembles_confirmed_deposit(const State& state, Money amount, const Moment& moment);
 
 }  // namespace tally::investor_checks

@@ -8,7 +8,6 @@
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/rules/wording.hpp"
@@ -25,9 +24,7 @@ void repay_subscription_debts(const Investor::State& state, const IdempotencyKey
   Money free = investor_checks::allottable(state);
   const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(cause.text())));
   for (const auto& [subscription, holding] : state.holdings) {
-    Money amount = std::min(free, debt_in(holding));
-    if (!pays_fractions_at_closing(moment.rules) && state.closing)
-      amount = whole_units(amount, state.closing->minimum_unit).whole;
+    const Money amount = std::min(free, debt_in(holding));
     if (amount <= Money{}) continue;
     out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
     free -= amount;
@@ -58,8 +55,8 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   repay_subscription_debts(state, closing.key, overdraft, moment, out);
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
-  if (pays_leavers(moment.rules) && is_supplementary_payout(closing.key)) return;  // the payout's transfer raises the alert
-  const bool is_routine = pays_leavers(moment.rules) && -remaining < small_balance_limit(closing.minimum_unit);
+  if (is_supplementary_payout(closing.key)) return;  // the payout's transfer raises the alert
+  const bool is_routine = -remaining < small_balance_limit(closing.minimum_unit);
   const bool settled = abs(remaining) < closing.minimum_unit;
   out(AlertTriggered{Code::INVESTOR_CLOSED, settled || is_routine ? Severity::info : Severity::warning, name,
                      "Investor " + name + " is closed, with a payout of " + recorded_money_text(*closing.paid) + '.' +
@@ -83,7 +80,7 @@ void exit_pooled_fractions(const Investor::State& state, const Moment& moment, O
 
 void Investor::decide(const State& state, const CloseInvestor& command, const Moment& moment, Out<Events>& out) {
   const auto refuse = [&](Code rule, std::string reason) { out(CommandDenied{command.key, RuleId(rule), std::move(reason)}); };
-  if (investor_checks::repeats(state, command.key, closing_content(), moment, out)) return;
+  if (investor_checks::repeats(state, command.key, closing_content(), out)) return;
   if (command.by.empty()) return refuse(Code::OPERATOR_MISSING, "the command names no operator");
   if (state.holdings.empty() && state.unallotted == Money{} && state.receivable == Money{})
     return refuse(Code::UNKNOWN_INVESTOR,

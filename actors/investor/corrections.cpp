@@ -1,7 +1,5 @@
 // The investor's ledger entries for reversed bookings and for amendments of the books.
-#include "actors/investor/checks.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
@@ -24,8 +22,7 @@ void Investor::decide(const State& state, const BookingReversed& reversed, const
 // Booking a withdrawal that was already paid settles a pending withdrawal of the same amount.
 void Investor::decide(const State& state, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
   const LedgerReason reason = amended.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
-  if (const auto& due = state.withdrawal;
-      lists_pending_transfers(moment.rules) && due && due->clearing && !amended.rebooked && due->asked == -amended.amount) {
+  if (const auto& due = state.withdrawal; due && due->clearing && !amended.rebooked && due->asked == -amended.amount) {
     out(InvestorLedgerUpdated{
         due->key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at.value_or(moment.now)});
     out(WithdrawalSettled{due->key, amended.investor, due->asked, due->asked, due->immediate, moment.now});
@@ -35,8 +32,6 @@ void Investor::decide(const State& state, const BooksAmended& amended, const Mom
   }
   out(InvestorLedgerUpdated{
       amended.key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at, amended.rebooked});
-  if (amended.kind == BookingKind::deposit && !amended.rebooked)
-    investor_checks::warn_of_duplicate_deposit(state, amended.amount, moment, out);
 }
 
 }  // namespace tally

@@ -6,7 +6,6 @@
 #include "actors/investor/checks.hpp"
 #include "actors/investor/closing.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -48,14 +47,14 @@ void Investor::decide(const State& state, const BalancesImported& imported, Row 
 void Investor::decide(const State& state, const PositionsConverted& event, Row row, const Moment& moment, Out<Events>& out) {
   const ConvertedRow& converted_row = event.rows.at(row.index);
   if (event.kind == FactKind::cash_in_lieu) {
-    if (settles_fractions(moment.rules)) pay_for_fraction(state, event, converted_row, moment, out);
+    pay_for_fraction(state, event, converted_row, moment, out);
     return exit_pooled_fractions(state, moment, out);
   }
   if (converted_row.receiver.empty() || state.holdings.at(converted_row.receiver).version != 0) return;
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));
   SubscriptionUpdated receiver = new_receiver(key, converted_row.receiver, event.into, moment);
   const Holding& origin = state.holdings.at(converted_row.subscription);
-  if (keeps_merged_shares_in_group(moment.rules) && origin.group && event.kind == FactKind::share_exchange) {
+  if (origin.group && event.kind == FactKind::share_exchange) {
     receiver.group = origin.group;
     receiver.auto_convert = origin.auto_convert;
   }

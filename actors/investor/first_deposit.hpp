@@ -4,12 +4,11 @@
 
 #include "actors/rules/keys/first_deposit_key.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
-inline bool credits_existing_investor(const Investor::State& state, const DepositFunds& deposit, std::uint16_t rules) {
-  return guards_first_deposits(rules) && is_first_deposit_key(deposit.key) &&
+inline bool credits_existing_investor(const Investor::State& state, const DepositFunds& deposit) {
+  return is_first_deposit_key(deposit.key) &&
          (state.unallotted != Money{} || state.receivable != Money{} || !state.holdings.empty() || state.withdrawal);
 }
 

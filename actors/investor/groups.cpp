@@ -9,7 +9,7 @@
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -17,8 +17,6 @@ namespace tally {
 using namespace investor_checks;
 
 namespace {
-
-std::size_t group_size_max(const Moment& moment) { return allows_wide_groups(moment.rules) ? group_products_max : 500; }
 
 Content group_content(std::uint64_t digest) { return {Investor::Asked::group, {}, {}, {}, {}, false, {}, {}, digest}; }
 
@@ -47,17 +45,15 @@ std::uint64_t group_digest(const ChangeGroup& command) {
 
 Denial group_out_of_range(std::string reason) { return {Code::GROUP_OUT_OF_RANGE, std::move(reason)}; }
 
-Denial validate_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken,
-                            const Moment& moment) {
+Denial validate_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products,
+                            bool name_taken) {
   std::set<ProductId> seen;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(group)) seen.insert(holding.product);
-  if (const std::size_t size = seen.size() + products.size(); size > group_size_max(moment)) {
-    std::string reason = "a group has at most " + std::to_string(group_size_max(moment)) + " products";
-    if (allows_wide_groups(moment.rules))
-      reason += ", but this one would have " + std::to_string(size) + ". Use fewer products, or divide them among several groups";
-    return group_out_of_range(std::move(reason));
-  }
+  if (const std::size_t size = seen.size() + products.size(); size > group_products_max)
+    return group_out_of_range("a group has at most " + std::to_string(group_products_max) +
+                              " products, but this one would have " + std::to_string(size) +
+                              ". Use fewer products, or divide them among several groups");
   for (const ProductId product : products) {
     const std::string name = std::string(group.text()) + '.' + std::string(product.text());
     if (product.empty()) return {Code::NAME_MISSING, "a product's name is empty"};
@@ -71,14 +67,14 @@ Denial validate_new_members(const Investor::State& state, GroupId group, const s
   return {};
 }
 
-Denial validate_slots(std::int64_t slots, const Moment& moment) {
-  if (slots >= 1 && slots <= static_cast<std::int64_t>(group_size_max(moment))) return {};
-  return group_out_of_range("slots must be between 1 and " + std::to_string(group_size_max(moment)));
+Denial validate_slots(std::int64_t slots) {
+  if (slots >= 1 && slots <= static_cast<std::int64_t>(group_products_max)) return {};
+  return group_out_of_range("slots must be between 1 and " + std::to_string(group_products_max));
 }
 
 Denial validate_pool_change(const Investor::State& state, Money change, Money pool, Money unit, const Moment& moment) {
   if (change == Money{}) return {};
-  if (Denial denial = judge_amount(abs(change), unit, moment)) return denial;
+  if (Denial denial = judge_amount(abs(change), unit)) return denial;
   if (change > Money{}) return judge_allotment(state, {}, change, moment);
   if (-change <= pool) return {};
   return {Code::INSUFFICIENT_FREE_CASH, "the group has only " + recorded_money_text(pool) +
@@ -89,13 +85,13 @@ Denial validate_new_group(const Investor::State& state, const AddGroup& command,
   if (command.group.empty() || command.source.empty() || command.products.empty())
     return {Code::NAME_MISSING, "a group requires a name, a signal source and at least one product"};
   if (state.groups.contains(command.group)) return {Code::GROUP_EXISTS, "a group with this name already exists"};
-  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
-  if (Denial denial = validate_slots(command.slots, moment)) return denial;
+  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken)) return denial;
+  if (Denial denial = validate_slots(command.slots)) return denial;
   if (Denial denial = judge_timing(command.timing)) return denial;
-  if (Denial denial = judge_terms(command.terms, moment)) return denial;
+  if (Denial denial = judge_terms(command.terms)) return denial;
   if (command.by_investor)
     if (Denial denial = judge_by_ceiling(command.terms, ceiling_of_new(state))) return denial;
-  if (Denial denial = judge_entry(command.entry, moment)) return denial;
+  if (Denial denial = judge_entry(command.entry)) return denial;
   if (command.capital < Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the capital must not be negative"};
   if (command.minimum_unit <= Money{}) return {Code::AMOUNT_NOT_WHOLE_UNITS, "the currency's minimum unit must be above zero"};
   return validate_pool_change(state, command.capital, {}, command.minimum_unit, moment);
@@ -106,8 +102,8 @@ Denial validate_group_change(const Investor::State& state, const ChangeGroup& co
   if (group == state.groups.end()) return {Code::UNKNOWN_GROUP, "this investor has no group of this name"};
   if (command.capital == Money{} && !command.slots && !command.active && command.products.empty() && !command.same_open)
     return group_out_of_range("specify the capital, the slots, the activity or products to add");
-  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
-  if (Denial denial = validate_slots(command.slots.value_or(group->second.slots), moment)) return denial;
+  if (Denial denial = validate_new_members(state, command.group, command.products, command.name_taken)) return denial;
+  if (Denial denial = validate_slots(command.slots.value_or(group->second.slots))) return denial;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(command.group) && command.by_investor && command.active == true && !holding.ceiling.active)
       return {Code::OPERATOR_REQUIRED, "an operator deactivated this group, so only an operator can activate it"};
@@ -144,7 +140,7 @@ void fit_pools(Investor::State& state) {
 
 void Investor::decide(const State& state, const AddGroup& command, const Moment& moment, Out<Events>& out) {
   const std::uint64_t digest = group_digest(command);
-  if (repeats(state, command.key, group_content(digest), moment, out)) return;
+  if (repeats(state, command.key, group_content(digest), out)) return;
   if (const Denial denial = validate_new_group(state, command, moment)) return deny(command.key, denial, out);
   if (deny_unapproved_leverage(state, command.key, command.terms.leverage_max, {}, out)) return;
 
@@ -163,7 +159,7 @@ void Investor::decide(const State& state, const AddGroup& command, const Moment&
 // New members copy the settings of the existing member whose name sorts first.
 void Investor::decide(const State& state, const ChangeGroup& command, const Moment& moment, Out<Events>& out) {
   const std::uint64_t digest = group_digest(command);
-  if (repeats(state, command.key, group_content(digest), moment, out)) return;
+  if (repeats(state, command.key, group_content(digest), out)) return;
   if (const Denial denial = validate_group_change(state, command, moment)) return deny(command.key, denial, out);
 
   const Group& group = state.groups.at(command.group);

@@ -11,14 +11,12 @@
 #include "actors/investor/checks.hpp"
 #include "actors/investor/plan_step.hpp"
 #include "actors/rules/lot_terms.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
 void PlanStep::run() {
-  const bool counts_lots = allocates_lots(moment_.rules);
   if (state_.insolvent && due_.step != InvestmentStep::sale && due_.step != InvestmentStep::recall) return;
-  if (due_.digest != 0 && due_.step != InvestmentStep::fee_sale && holds_products(moment_.rules)) readmit_held_parts();
+  if (due_.digest != 0 && due_.step != InvestmentStep::fee_sale) readmit_held_parts();
   switch (due_.step) {
     case InvestmentStep::gather:
     case InvestmentStep::income:
@@ -26,16 +24,16 @@ void PlanStep::run() {
       break;
     case InvestmentStep::deposit:
     case InvestmentStep::reinvest:
-      counts_lots ? invest_deposit() : legacy_invest();
+      invest_deposit();
       break;
     case InvestmentStep::fee_sale:
       sell_for_fees();
       break;
     case InvestmentStep::sale:
-      counts_lots ? sell_for_rebalance() : legacy_sell();
+      sell_for_rebalance();
       break;
     case InvestmentStep::purchase:
-      counts_lots ? buy_for_rebalance() : legacy_invest();
+      buy_for_rebalance();
       break;
     case InvestmentStep::recall:
       recall_idle_cash();
@@ -141,7 +139,7 @@ void PlanStep::sell_for_rebalance() {
   PlanAllocation allocation = rebalanced(spare - (plan_covers_debts ? outside_fees : Money{}));
   Money paid_equity = tolerated_overdraft(state_, row_.amount);
   for (const AllocationPart& share : allocation.parts) paid_equity += share.equity - share.locked;
-  if (paid_equity < Money{} && reinvests_income(moment_.rules))  // the rule would keep the lots that announced income covers
+  if (paid_equity < Money{})  // the rule would keep the lots that announced income covers
     for (AllocationPart& share : allocation.parts) share.lots = share.held < share.lots_min ? share.held : 0;
   request_.keeps_lots = !allocation.trades();
   request_.settled_distance = settled_distance_of(allocation.parts);

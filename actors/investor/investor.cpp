@@ -7,13 +7,12 @@
 #include "actors/investor/checks.hpp"
 #include "actors/investor/first_deposit.hpp"
 #include "actors/rules/payments/paper_funding.hpp"
-#include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -93,36 +92,28 @@ Investor::State Investor::shown(State state) {
 }
 
 void Investor::decide(const State& state, const DepositFunds& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
-  if (denies_duplicate_deposits(moment.rules) &&
-      state.answered.look({{}, another_payment_key(ask.key)}, content_of(ask)) == KeyMatch::same)
+  if (repeats(state, ask.key, content_of(ask), out)) return;
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
+  if (state.answered.look({{}, another_payment_key(ask.key)}, content_of(ask)) == KeyMatch::same)
     return;  // a retry of a deposit that was accepted as another payment
-  if (credits_existing_investor(state, ask, moment.rules))
+  if (credits_existing_investor(state, ask))
     return deny(ask.key, {Code::INVESTOR_EXISTS, investor_exists_text(ask.investor)}, out);
   if (state.unallotted > amount_max - ask.amount)
-    return deny(ask.key,
-                {Code::AMOUNT_TOO_LARGE, worded(moment.rules, legacy::unallotted_cash_too_large,
-                                            "the investor's free cash would exceed 1,000,000,000,000,000")},
-                out);
-  if (denies_duplicate_deposits(moment.rules) && !declares_payments(moment.rules) && !is_another_payment(ask.key) &&
-      resembles_confirmed_deposit(state, ask.amount, moment))
-    return deny(ask.key, {Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text}, out);
+    return deny(ask.key, {Code::AMOUNT_TOO_LARGE, "the investor's free cash would exceed 1,000,000,000,000,000"}, out);
 
   out(InvestorLedgerUpdated{ask.key, ask.investor, {}, LedgerReason::deposit, ask.amount, moment.now});
-  warn_of_duplicate_deposit(state, ask.amount, moment, out);
 }
 
 void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment& moment, Out<Events>& out) {
-  if (tracks_delayed_withdrawals(moment.rules) && is_left_unattended(ask)) {
+  if (is_left_unattended(ask)) {
     if (state.withdrawal && state.withdrawal->key == ask.key && state.withdrawal->asked == ask.amount)
       out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
     return;
   }
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (repeats(state, ask.key, content_of(ask), out)) return;
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {Code::WITHDRAWAL_IN_PROGRESS, "another withdrawal is under way"}, out);
-  const bool funds_deposit = is_paper_funding(ask, moment.rules);
+  const bool funds_deposit = is_paper_funding(ask);
   if (funds_deposit && ask.amount > virtual_capital(state))
     return deny(ask.key, {Code::INSUFFICIENT_CASH, "the deposit exceeds this investor's equity. Take it from another one"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit, virtual_capital(state), ask.immediate);
@@ -134,7 +125,7 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
                 out);
   if (ask.amount > payable && !ask.immediate)
     return deny(ask.key,
-                investor_cash_short(state, moment, legacy::withdrawable_cash_short,
+                investor_cash_short(state, moment,
                                     pooled_cash(state) > Money{}
                                         ? "{1} was requested, but {0} can withdraw only {2} from free cash. Reduce a group's "
                                           "capital, or pass --immediate to take the rest from the groups and subscriptions"
@@ -146,48 +137,36 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
                                     ask.amount, payable),
                 out);
   if (const Money covered = withdrawable(state, ask.minimum_unit, virtual_capital(state) - currency_reserve(state));
-      guards_currency_debts(moment.rules) && !ask.immediate && ask.amount > covered)
+      !ask.immediate && ask.amount > covered)
     return deny(ask.key,
                 {Code::CURRENCY_DEBT, "the remaining equity must cover a debt in another currency, so only " +
                                       recorded_money_text(covered) +
                                       " can be withdrawn. Repay it with `tally subscription convert`, or pass --immediate"},
                 out);
-  std::vector<WithdrawalRow> rows;
-  if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
-  if (rows.empty() && payable <= Money{}) return deny(ask.key, {Code::INSUFFICIENT_CASH, "nothing is left to withdraw"}, out);
+  if (payable <= Money{} && plan_withdrawal(state, ask.amount - payable, ask.minimum_unit).empty())
+    return deny(ask.key, {Code::INSUFFICIENT_CASH, "nothing is left to withdraw"}, out);
 
-  if (funds_deposit || state.transfer_control != TransferControl::off ||
-      (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
+  if (funds_deposit || state.transfer_control != TransferControl::off || is_own_withdrawal(ask))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
-  const bool partial = resizes_waiting_entries(moment.rules) && ask.immediate &&
-                       virtual_capital(state) - ask.amount >= small_balance_limit(ask.minimum_unit);
-  if (clears_payouts(moment.rules))
-    return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true, false, partial});
-  if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);
-  out(WithdrawalRequested{ask.key, ask.investor, ask.amount, std::move(rows), ask.minimum_unit, moment.now});
+  const bool partial = ask.immediate && virtual_capital(state) - ask.amount >= small_balance_limit(ask.minimum_unit);
+  out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true, false, partial});
 }
 
 void Investor::decide(const State& state, const AddSubscription& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (repeats(state, ask.key, content_of(ask), out)) return;
   if (ask.subscription.empty() || ask.source.empty() || ask.product.empty())
-    return deny(ask.key,
-                {Code::NAME_MISSING, worded(moment.rules, legacy::subscription_incomplete,
-                                        "a subscription requires a name, a signal source and a product")},
-                out);
+    return deny(ask.key, {Code::NAME_MISSING, "a subscription requires a name, a signal source and a product"}, out);
   if (state.holdings.contains(ask.subscription))
-    return deny(ask.key,
-                {Code::SUBSCRIPTION_EXISTS,
-                 worded(moment.rules, legacy::subscription_exists, "a subscription with this name already exists")},
-                out);
+    return deny(ask.key, {Code::SUBSCRIPTION_EXISTS, "a subscription with this name already exists"}, out);
   if (ask.name_taken)
     return deny(ask.key, {Code::SUBSCRIPTION_TAKEN, "a subscription of this name belongs to another investor"}, out);
-  if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_terms(ask.terms)) return deny(ask.key, denial, out);
   if (deny_unapproved_leverage(state, ask.key, ask.terms.leverage_max, {}, out)) return;
   const SubscriptionTerms ceiling = ask.by_investor ? ceiling_of_new(state) : ask.terms;
   if (const Denial denial = judge_by_ceiling(ask.terms, ceiling)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_entry(ask.entry)) return deny(ask.key, denial, out);
   if (ask.capital != Money{})
-    if (const Denial denial = judge_amount(ask.capital, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+    if (const Denial denial = judge_amount(ask.capital, ask.minimum_unit)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_loss_limit(ask.loss_limit, ask.capital)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_allotment(state, ask.subscription, ask.capital, moment)) return deny(ask.key, denial, out);
 
@@ -201,7 +180,7 @@ void Investor::decide(const State& state, const AddSubscription& ask, const Mome
 }
 
 void Investor::decide(const State& state, const ChangeSubscription& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (repeats(state, ask.key, content_of(ask), out)) return;
   const auto holding = state.holdings.find(ask.subscription);
   if (holding == state.holdings.end())
     return deny(ask.key, {Code::UNKNOWN_SUBSCRIPTION, "this investor has no subscription of this name"}, out);
@@ -209,34 +188,30 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   const SubscriptionTerms terms = merged_terms(held.terms, ask);
   const SubscriptionTerms ceiling = ask.by_investor ? held.ceiling : merged_terms(held.ceiling, ask);
   const std::optional<EntryTerms> entry = merged_entry(held.entry, ask);
-  if (const Denial denial = judge_terms(terms, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_terms(terms)) return deny(ask.key, denial, out);
   if (deny_unapproved_leverage(state, ask.key, terms.leverage_max, held.ceiling.leverage_max, out)) return;
   if (const Denial denial = judge_by_ceiling(terms, ceiling)) return deny(ask.key, denial, out);
   if (held.group && ask.loss_limit)
     return deny(ask.key, {Code::GROUP_MEMBER, "a group's member has no capital of its own, so it cannot have a loss limit"}, out);
-  if (const Denial denial = judge_entry(entry, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_entry(entry)) return deny(ask.key, denial, out);
   if (ask.loss_limit && changes_field(ask, SubscriptionField::loss_limit))
     if (const Denial denial = judge_loss_limit(ask.loss_limit, equity(held.stake, mark_of(state, held.product)) + held.buffer))
       return deny(ask.key, denial, out);
   if (ask.product && ask.by_investor)
     return deny(ask.key, {Code::OPERATOR_REQUIRED, "only an operator can change a subscription's product"}, out);
   if (ask.product == held.product)
-    return deny(
-        ask.key,
-        {Code::PRODUCT_SAME, worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
-        out);
-  if (ask.product && follows_product_changes(moment.rules) && moment.since < moment.now)
+    return deny(ask.key, {Code::PRODUCT_SAME, "the subscription already trades this product"}, out);
+  if (ask.product && moment.since < moment.now)
     return deny(ask.key, {Code::STALE, "the command was delayed, and a position may have been opened since. Send it again"}, out);
   if (ask.product && held.stake.position != Quantity{})
     return deny(
         ask.key,
-        {Code::POSITION_OPEN, worded(moment.rules, legacy::position_still_open,
-                                 "the subscription has an open position, which must be closed before its product can change")},
+        {Code::POSITION_OPEN, "the subscription has an open position, which must be closed before its product can change"},
         out);
 
   SubscriptionUpdated updated = next_version(ask.key, ask.subscription, held, terms, ceiling, moment);
   updated.product = ask.product.value_or(held.product);
-  if (follows_product_changes(moment.rules) && ask.product) updated.previous_product = held.product;
+  if (ask.product) updated.previous_product = held.product;
   updated.entry = entry;
   updated.loss_limit = merged_loss_limit(held.loss_limit, ask);
   updated.auto_convert = ask.auto_convert.value_or(held.auto_convert);
@@ -245,7 +220,7 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
 }
 
 void Investor::decide(const State& state, const SetInvestorCeiling& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (repeats(state, ask.key, content_of(ask), out)) return;
   if (ask.by.empty()) return deny(ask.key, {Code::OPERATOR_MISSING, "the command names no operator"}, out);
   if (!ask.leverage_max && !ask.risk_fraction)
     return deny(ask.key, {Code::TERMS_OUT_OF_RANGE, "specify a ceiling for leverage_max, risk_fraction or both"}, out);
@@ -254,7 +229,7 @@ void Investor::decide(const State& state, const SetInvestorCeiling& ask, const M
     terms.risk_fraction = ask.risk_fraction.value_or(terms.risk_fraction);
     return terms;
   };
-  if (const Denial denial = judge_terms(with_ceiling(ceiling_of_new(state)), moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_terms(with_ceiling(ceiling_of_new(state)))) return deny(ask.key, denial, out);
   if (state.holdings.empty() && state.unallotted == Money{})
     return deny(ask.key,
                 {Code::UNKNOWN_INVESTOR, "the account holds no money for investor '" + std::string(ask.investor.text()) +
@@ -265,7 +240,7 @@ void Investor::decide(const State& state, const SetInvestorCeiling& ask, const M
   out(InvestorCeilingSet{ask.key, ask.by, ask.investor, ask.leverage_max, ask.risk_fraction, moment.now});
   for (const auto& [subscription, held] : state.holdings) {
     SubscriptionTerms ceiling = with_ceiling(held.ceiling);
-    if (held.source == holding_source() && holds_products(moment.rules)) ceiling.risk_fraction = held.ceiling.risk_fraction;
+    if (held.source == holding_source()) ceiling.risk_fraction = held.ceiling.risk_fraction;
     if (ceiling == held.ceiling) continue;
     SubscriptionTerms terms = held.terms;
     terms.leverage_max = std::min(terms.leverage_max, ceiling.leverage_max);
@@ -300,7 +275,7 @@ void Investor::decide(const State& state, const MarginUpdated& margin, const Mom
 }
 
 void Investor::decide(const State& state, const CancelWithdrawal& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (repeats(state, ask.key, content_of(ask), out)) return;
   if (!state.withdrawal) return deny(ask.key, {Code::NO_WITHDRAWAL, "the investor has no open withdrawal"}, out);
   if (!state.withdrawal->clearing && !state.withdrawal->awaits_open)
     return deny(ask.key,
@@ -310,17 +285,17 @@ void Investor::decide(const State& state, const CancelWithdrawal& ask, const Mom
   WithdrawalCancelled cancelled{ask.key, ask.investor, state.withdrawal->key, moment.now};
   for (const auto& [subscription, amount] : state.withdrawal->awaited) cancelled.subscriptions.push_back(subscription);
   out(std::move(cancelled));
-  payout::settle(state, *state.withdrawal, {}, moment, out);
+  payout::settle(state, {}, moment, out);
 }
 
 void Investor::decide(const State& state, const AllotCapital& ask, const Moment& moment, Out<Events>& out) {
-  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (repeats(state, ask.key, content_of(ask), out)) return;
   if (!state.holdings.contains(ask.subscription))
     return deny(ask.key, {Code::UNKNOWN_SUBSCRIPTION, "this investor has no subscription of this name"}, out);
   if (state.holdings.at(ask.subscription).group)
     return deny(ask.key, {Code::GROUP_MEMBER, "the subscription's capital comes from its group. Change the group's capital"},
                 out);
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_allotment(state, ask.subscription, ask.amount, moment)) return deny(ask.key, denial, out);
 
   out(CapitalAllotted{ask.key, ask.investor, ask.subscription, ask.amount, moment.now});

@@ -9,7 +9,6 @@
 
 #include "actors/investor/plan_step.hpp"
 #include "actors/investor/weights.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -212,7 +211,7 @@ void PlanStep::settle_lost_trades() {
   const Money reserved = row_.reserved + state_.payable + (state_.withdrawal ? state_.withdrawal->asked : Money{});
   if (due_.key.empty()) {
     moves.fund_purchases();
-    if (reinvests_income(moment_.rules) && row_.amount >= Money{}) moves.take_income(income_of_parts(state_), row_.amount);
+    if (row_.amount >= Money{}) moves.take_income(income_of_parts(state_), row_.amount);
     moves.cover_overdraft();
     moves.carry_overdraft();
     row_.amount < Money{} ? moves.recall(-row_.amount) : moves.allot_rest(row_.amount, reserved);

@@ -10,7 +10,6 @@
 #include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
@@ -35,12 +34,12 @@ BufferAdjusted draw_from_rounding_buffer(const Investor::State& state, const Ide
 // Plans how much cash each subscription must still release. `payable` is the cash that is already free. If `capped`, the total is
 // limited to `equity`. A first request is normally not capped, because the positions may sell for more than their marks.
 std::vector<WithdrawalRow> plan_cash_releases(const Investor::State& state, const Investor::Withdrawal& pending, Money payable,
-                                              Money equity, bool capped, const Moment& moment) {
+                                              Money equity, bool capped) {
   const Money equity_cap = whole_units(std::max(equity, Money{}), pending.minimum_unit).whole;
   const Money missing = (capped ? std::min(pending.asked, equity_cap) : pending.asked) - payable;
   if (missing <= Money{} || pending.requests >= Investor::withdrawal_requests_max) return {};
   // A charge or a reversed deposit may have overdrawn the free cash, which the releases refill first.
-  const Money overdraft = pays_leavers(moment.rules) ? -withdrawable(state, pending.minimum_unit, equity, true) : Money{};
+  const Money overdraft = -withdrawable(state, pending.minimum_unit, equity, true);
   return plan_withdrawal(state, missing + whole_units(std::max(overdraft, Money{}), pending.minimum_unit).whole,
                          pending.minimum_unit);
 }
@@ -61,18 +60,16 @@ std::vector<WithdrawalRow> plan_follower_releases(const Investor::State& state, 
 
 // Builds release requests that make subscriptions repay foreign currency debts. Before a subscription releases cash, it repays
 // any such debt that its remaining equity would not cover.
-std::vector<WithdrawalRow> plan_currency_repayments(const Investor::State& state, const Investor::Withdrawal& pending,
-                                                    const Moment& moment) {
+std::vector<WithdrawalRow> plan_currency_repayments(const Investor::State& state, const Investor::Withdrawal& pending) {
   std::vector<WithdrawalRow> rows;
   if (pending.requests >= Investor::withdrawal_requests_max) return rows;
   for (const auto& [subscription, holding] : state.holdings) {
     const Price mark = mark_of(state, holding.product);
     Money amount = pending.minimum_unit;
-    if (pays_leavers(moment.rules) && state.closing)  // it may have kept cash for another subscription's debt
+    if (state.closing)  // it may have kept cash for another subscription's debt
       amount = std::max(amount, whole_units(equity(holding.stake, mark), pending.minimum_unit).whole);
     // Foreign cash that was bought on credit is a debt too. To release anything, the subscription has to sell some of it.
-    const bool bought_on_credit =
-        allocates_lots(moment.rules) && holding.stake.cash < Money{} && convertible_cash(holding.stake, mark) > Money{};
+    const bool bought_on_credit = holding.stake.cash < Money{} && convertible_cash(holding.stake, mark) > Money{};
     if (!pending.exhausted.contains(subscription) && (bought_on_credit || must_repay_currency(holding.stake, mark, amount)))
       rows.push_back({subscription, amount, mark});
   }
@@ -80,13 +77,11 @@ std::vector<WithdrawalRow> plan_currency_repayments(const Investor::State& state
 }
 
 // Closing an investor merges the rounding buffer into the free cash, because their fractions may add up to a whole unit.
-bool empties_buffer(const Investor::State& state, const Moment& moment) {
-  return pays_fractions_at_closing(moment.rules) && state.closing && state.buffer > Money{};
-}
+bool empties_buffer(const Investor::State& state) { return state.closing && state.buffer > Money{}; }
 
 Money payable_cash(const Investor::State& state, const Investor::Withdrawal& pending, Money equity, const Moment& moment) {
   std::optional<Investor::State> with_buffer_merged;
-  if (empties_buffer(state, moment))
+  if (empties_buffer(state))
     Investor::evolve(with_buffer_merged.emplace(state), draw_from_rounding_buffer(state, pending.key, moment, state.buffer));
   const Money cash =
       withdrawable(with_buffer_merged ? *with_buffer_merged : state, pending.minimum_unit, equity, pending.immediate);
@@ -122,20 +117,17 @@ void alert_untracked_withdrawal(const Investor::State& state, const Investor::Wi
                                 const Moment& moment, Out<Investor::Events>& out) {
   const bool is_tracked =
       state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(pending.key);
-  if (!tracks_delayed_withdrawals(moment.rules) || !pending.waited || is_tracked || paid == Money{}) return;
+  if (!pending.waited || is_tracked || paid == Money{}) return;
   const std::string name(moment.self.text());
   // A withdrawal that has funded a paper deposit must not be sent, and only its transfer shows that.
-  const char* advice = lists_delayed_payouts(moment.rules) ? "Send the money only if `tally status` lists it as not sent."
-                                                           : "Send the money, unless you already have.";
   out(AlertTriggered{Code::WITHDRAWAL_BOOKED, Severity::info, name,
                      "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
-                         std::string(pending.key.text()) + "). " + advice,
+                         std::string(pending.key.text()) + "). Send the money only if `tally status` lists it as not sent.",
                      moment.now});
 }
 
 // Explains why a payout is less than requested although equity remains. Returns an empty string if no equity remains.
-std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back,
-                           std::uint16_t rules) {
+std::string shortage_cause(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back) {
   // The free cash, the buffer and each subscription may keep a fraction of the minimum unit.
   const Money fractions = Money::from_units(pending.minimum_unit.units() * static_cast<Int128>(state.holdings.size() + 2));
   Money rest = virtual_capital(state) - paid;
@@ -151,8 +143,7 @@ std::string shortage_cause(const Investor::State& state, const Investor::Withdra
   const bool had_unsold = rest >= fractions;
   explain(rest, pending.immediate ? "A position could not be sold, or its proceeds could not be released."
                                   : "The free cash has fallen since the request.");
-  if (had_unsold && pending.immediate && settles_fractions(rules))
-    causes += " A fraction of a lot may need an operator's withdrawal.";
+  if (had_unsold && pending.immediate) causes += " A fraction of a lot may need an operator's withdrawal.";
   return causes;
 }
 
@@ -160,9 +151,9 @@ std::string shortage_cause(const Investor::State& state, const Investor::Withdra
 void report_reduction(const Investor::State& state, const Investor::Withdrawal& pending, Money paid, Money held_back,
                       const Moment& moment, Out<Investor::Events>& out) {
   const bool closes = state.closing && state.closing->key == pending.key;
-  if (!reports_reduced_payouts(moment.rules) || paid == pending.asked || closes || is_loss_limit_withdrawal(pending.key)) return;
+  if (paid == pending.asked || closes || is_loss_limit_withdrawal(pending.key)) return;
   const std::string name(moment.self.text());
-  const std::string cause = shortage_cause(state, pending, paid, held_back, moment.rules);
+  const std::string cause = shortage_cause(state, pending, paid, held_back);
   out(AlertTriggered{Code::WITHDRAWAL_REDUCED, cause.empty() ? Severity::info : Severity::warning, name,
                      "A withdrawal by " + name + " paid " + recorded_money_text(paid) + " of the " +
                          recorded_money_text(pending.asked) + " requested." +
@@ -176,24 +167,18 @@ void start_queued_withdrawal(const Investor::State& state, const Moment& moment,
 
 }  // namespace
 
-void pay(const Investor::State& state, const IdempotencyKey& key, Money requested, Money paid, bool immediate,
-         const Moment& moment, Out<Investor::Events>& out) {
+void settle(const Investor::State& state, Money paid, const Moment& moment, Out<Investor::Events>& out) {
+  const Investor::Withdrawal& pending = *state.withdrawal;
   const InvestorId self(moment.self);
-  const Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
-  if (empties_buffer(state, moment))
-    out(draw_from_rounding_buffer(state, key, moment, state.buffer));
+  const Money cash = state.unallotted - state.payable - (pending.immediate ? Money{} : pooled_cash(state));
+  if (empties_buffer(state))
+    out(draw_from_rounding_buffer(state, pending.key, moment, state.buffer));
   else if (paid > Money{} && paid > cash)
-    out(draw_from_rounding_buffer(state, key, moment, paid - cash));
-  if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
-  const bool delayed =
-      lists_delayed_payouts(moment.rules) && state.withdrawal && (state.withdrawal->traded || state.withdrawal->waited);
-  out(WithdrawalSettled{key, self, requested, paid, immediate, moment.now, delayed});
-}
-
-void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
-            Out<Investor::Events>& out) {
-  pay(state, withdrawal.key, withdrawal.asked, paid, withdrawal.immediate, moment, out);
-  alert_untracked_withdrawal(state, withdrawal, paid, moment, out);
+    out(draw_from_rounding_buffer(state, pending.key, moment, paid - cash));
+  if (paid > Money{}) out(InvestorLedgerUpdated{pending.key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
+  const bool delayed = pending.traded || pending.waited;
+  out(WithdrawalSettled{pending.key, self, pending.asked, paid, pending.immediate, moment.now, delayed});
+  alert_untracked_withdrawal(state, pending, paid, moment, out);
   start_queued_withdrawal(state, moment, out);
 }
 
@@ -202,14 +187,7 @@ void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal
 void Investor::decide(const State& state, const CapitalReleased& released, const Moment& moment, Out<Events>& out) {
   if (state.progress) allot_moved_capital(state, released, moment, out);
   if (!state.withdrawal || !state.withdrawal->awaited.empty() || state.withdrawal->clearing) return;
-  const Withdrawal& pending = *state.withdrawal;
-  if (clears_payouts(moment.rules)) return out(payout::clearance_request(pending, moment));
-  const Money payable = std::max(Money{}, withdrawable(state, pending.minimum_unit));
-  if (sells_again_for_payout(moment.rules))
-    if (auto rows = payout::plan_cash_releases(state, pending, payable, virtual_capital(state), true, moment); !rows.empty())
-      return out(payout::without_marks(
-          {pending.key, InvestorId(moment.self), pending.asked, std::move(rows), pending.minimum_unit, {}}));
-  payout::pay(state, pending.key, pending.asked, std::min(pending.asked, payable), true, moment, out);
+  out(payout::clearance_request(*state.withdrawal, moment));
 }
 
 void Investor::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
@@ -219,33 +197,30 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
 
   const Money equity = virtual_capital(state) - cleared.held_back;
   const Money payable = payout::payable_cash(state, pending, equity, moment);
-  const Money covered = guards_currency_debts(moment.rules)
-                            ? payout::payable_cash(state, pending, equity - currency_reserve(state), moment)
-                            : payable;
+  const Money covered = payout::payable_cash(state, pending, equity - currency_reserve(state), moment);
   const bool first = pending.requests == 0;
   std::vector<WithdrawalRow> rows;
   const bool capped = !first || cleared.held_back > Money{};
   if (cleared.plan && investor_checks::unfunded_deliveries(state) == Money{})
     rows = payout::plan_follower_releases(state, cleared, equity - receivables(state), capped, moment, out);
   else if (pending.immediate)
-    rows = payout::plan_cash_releases(state, pending, payable, equity - receivables(state), capped, moment);
+    rows = payout::plan_cash_releases(state, pending, payable, equity - receivables(state), capped);
   // A departing investor must repay currency debts, or the others would bear the exchange rate risk. Held-back equity does not
   // count as cover.
   const bool lacks_cover = virtual_capital(state) < receivables(state) || (cleared.held_back > Money{} && payable == Money{});
-  const bool leaves_debt = pays_leavers(moment.rules) && state.closing && lacks_cover;
+  const bool leaves_debt = state.closing && lacks_cover;
   if (pending.immediate && rows.empty() && (leaves_debt || covered < std::min(pending.asked, payable)))
-    rows = payout::plan_currency_repayments(state, pending, moment);
+    rows = payout::plan_currency_repayments(state, pending);
   if (rows.empty() && cleared.sales_only) return out(payout::clearance_request(pending, moment, true));
   if (rows.empty()) {
     const Money paid = std::min(pending.asked, covered);
     payout::report_reduction(state, pending, paid, cleared.held_back, moment, out);
-    return payout::settle(state, pending, paid, moment, out);
+    return payout::settle(state, paid, moment, out);
   }
   WithdrawalRequested request{pending.key, cleared.investor, pending.asked, std::move(rows), pending.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);
-  if (sizes_sales_with_costs(moment.rules))
-    for (const WithdrawalRow& row : request.rows)
-      request.lots.push_back(lot_terms_of(cleared.lots, state.holdings.at(row.subscription).product));
+  for (const WithdrawalRow& row : request.rows)
+    request.lots.push_back(lot_terms_of(cleared.lots, state.holdings.at(row.subscription).product));
   request.costs = fixed_costs_for(cleared.costs, request.lots);
   out(first || pending.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }

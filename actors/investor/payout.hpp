@@ -1,6 +1,6 @@
 // The steps of a withdrawal that the investor's decisions share.
 //
-// From rules version 6, every sale or payment directly follows a clearance by the treasury, with no other input in between:
+// Every sale or payment directly follows a clearance by the treasury, with no other input in between:
 //
 //   WithdrawFunds --> PayoutRequested --> PayoutCleared --> paid, WithdrawalSettled
 //                          ^     |              '--> WithdrawalRequested --> CapitalReleased --.
@@ -15,12 +15,8 @@
 
 namespace tally::payout {
 
-// Books the payment and settles the withdrawal. `paid` must not exceed the withdrawable amount.
-void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
-         Out<Investor::Events>& out);
-
-// Ends the open withdrawal, and starts the one that loss limits have queued behind it.
-void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
-            Out<Investor::Events>& out);
+// Books the payment, ends the open withdrawal, and starts the one that loss limits have queued behind it. `paid` must not exceed
+// the withdrawable amount.
+void settle(const Investor::State& state, Money paid, const Moment& moment, Out<Investor::Events>& out);
 
 }  // namespace tally::payout

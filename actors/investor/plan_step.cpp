@@ -6,7 +6,6 @@
 #include "actors/investor/checks.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -32,7 +31,7 @@ PlanStep::PlanStep(const Investor::State& state, const InvestmentDue& due, const
       portfolio_(portfolio_of(state, due.plan)),
       request_{due.number, due.key, due.by, due.step, row.investor, {}, due.minimum_unit, moment.now} {
   const bool invests_new_money = due.step == InvestmentStep::deposit || is_gathering_step(due.step) || is_income_step(due.step);
-  if (invests_new_money && reinvests_income(moment.rules)) portfolio_ = without_receivables(std::move(portfolio_));
+  if (invests_new_money) portfolio_ = without_receivables(std::move(portfolio_));
 }
 
 // The equity to which the plan's weights apply, excluding free cash.
@@ -82,8 +81,7 @@ void PlanStep::apply_conversion(const Part& part, const Member& member) {
 }
 
 std::string PlanStep::part_name(const Part& part) const {
-  const bool is_held = part.planned->is_held() && holds_products(moment_.rules);
-  return std::string(row_.investor.text()) + '-' + std::string(is_held ? "hold" : part.planned->source.text());
+  return std::string(row_.investor.text()) + '-' + std::string(part.planned->is_held() ? "hold" : part.planned->source.text());
 }
 
 SubscriptionId PlanStep::new_subscription_name(const Part& part, ProductId product) {
@@ -133,7 +131,7 @@ void PlanStep::recall_idle_cash() {
         const Stake& stake = member.holding->stake;
         const Price mark = mark_of(state_, member.product);
         Money idle = free_cash(stake, stake.position, mark, member.holding->terms.leverage_max);
-        if (stake.foreign && completes_plan_trades(moment_.rules))  // the purchase may have bought its currency already
+        if (stake.foreign)  // the purchase may have bought its currency already
           idle = std::max(idle, std::min(stake.cash + converted(stake, convertible_cash(stake, mark)), member.equity));
         Money& recalled_so_far = recalled[member.subscription];
         const Money amount = std::min(missing, round_down_cash(std::min(idle, member.equity - target) - recalled_so_far));
@@ -196,7 +194,7 @@ void PlanStep::create_members(Part& part, Money pool_change) {
   for (Member& member : part.members)
     if (member.is_active() && (!member.holding || member.is_retired()))
       apply_terms(part, member);
-    else if (member.holding && part.planned->is_held() && completes_plan_trades(moment_.rules))
+    else if (member.holding && part.planned->is_held())
       apply_conversion(part, member);
 }
 

@@ -54,13 +54,7 @@ class PlanStep {
   void enrol();
   void settle_lost_trades();
 
-  // ---- the steps before rules version 10 (legacy_investing.cpp)
-  void legacy_sell();
-  void legacy_invest();
-  void legacy_fund(Part& part, Money amount);
-  void legacy_fund_slots(const Part& part, Money pool);
-
-  // ---- shared by both (plan_step.cpp)
+  // ---- shared by the steps (plan_step.cpp)
   static Money positive_part(Money amount) { return std::max(amount, Money{}); }
   static Money weighted_share(Money amount, Ratio weight) {
     return scaled(positive_part(amount), weight, Ratio::whole(1), Rounding::down);

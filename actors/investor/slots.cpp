@@ -11,7 +11,6 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/groups.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stake_changes.hpp"
 #include "messages/codes.hpp"
 
@@ -98,7 +97,7 @@ void assign_slots(const Investor::State& state, GroupId name, std::int64_t grant
 // The time until which the group's requests wait for the exit in this product.
 Time exit_wait_end(const Investor::State& state, const Investor::Group& group, ProductId product, const Moment& moment) {
   const Time timeout = *group.window_end + group.timing.exit_wait_ms * ns_per_ms;
-  if (!groups_await_delayed_exits(moment.rules) || group.timing.exit_wait_ms < GroupTiming{}.exit_wait_ms) return timeout;
+  if (group.timing.exit_wait_ms < GroupTiming{}.exit_wait_ms) return timeout;
   const auto priced = state.priced_at.find(product);
   if (priced == state.priced_at.end()) return moment.now;
   const Time reopens_by = priced->second + closed_market_wait_ns;
@@ -157,8 +156,7 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
   if (!name) return;
   const Group& group = state.groups.at(*name);
   if (!group.window_end) return;
-  const bool clock_set_back =
-      survives_clock_setback(moment.rules) && *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
+  const bool clock_set_back = *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
   if (moment.now < *group.window_end && !clock_set_back) return;  // the deadline belongs to earlier requests
 
   const GroupCapacity capacity = capacity_of_group(state, *name);
@@ -172,7 +170,7 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
     Time wait_end = moment.now;
     for (const ProductId product : capacity.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
     if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));
-    if (groups_await_delayed_exits(moment.rules) && group.timing.exit_wait_ms > 0) {
+    if (group.timing.exit_wait_ms > 0) {
       const bool entries_wait = are_all_slots_stuck(state, group, capacity);
       out(unfilled_exit_alert(*name, capacity.exiting.front(), entries_wait, moment));
       if (entries_wait) return;

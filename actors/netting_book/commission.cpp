@@ -4,7 +4,7 @@
 
 #include "actors/rules/cash_rounding.hpp"
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally::netting {
 namespace {

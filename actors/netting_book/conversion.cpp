@@ -33,7 +33,7 @@ void void_batches(NettingBook::State& state) {
 // Returns intents that are queued or waiting for a mid price to their subscriptions. A batch in the risk check is returned when
 // its approval arrives, and a batch with an order is returned when the order ends.
 void give_back_unordered(const NettingBook::State& state, const Moment& moment, Output& out) {
-  Returns return_intents(state, moment, out);
+  Returns return_intents(state, out);
   for (const auto& [kind, lane] : {std::pair{BatchKind::shared, &state.shared}, {BatchKind::withdrawal, &state.withdrawals}}) {
     std::vector<ReturnedRow> rows;
     for (const Member& member : lane->waiting) rows.push_back({member.wish.intent, member.wanted()});

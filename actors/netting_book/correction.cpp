@@ -1,6 +1,5 @@
 #include "actors/netting_book/correction.hpp"
 
-#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/rules/proportion.hpp"
 #include "messages/assert.hpp"
 
@@ -57,9 +56,9 @@ FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t 
   return corrected;
 }
 
-FillCorrected nobodys(const OrderFilled& fill, Multiplier multiplier, std::uint64_t number, Time now, std::uint16_t rules) {
+FillCorrected nobodys(const OrderFilled& fill, Multiplier multiplier, std::uint64_t number, Time now) {
   CorrectFill command;
-  command.reason = worded(rules, legacy::fill_unallocated, "the fill cannot be allocated because its order is no longer tracked");
+  command.reason = "the fill cannot be allocated because its order is no longer tracked";
   command.order = fill.order;
   command.execution = fill.execution;
   command.fill.batch = fill.batch;

@@ -4,7 +4,6 @@
 // books the right one. The rows add up to the whole; where they do not, LawBroken.
 #pragma once
 
-#include "messages/formats.hpp"
 #include "messages/orders.hpp"
 #include "actors/rules/venue_operator.hpp"
 
@@ -26,10 +25,7 @@ struct Correction {
 BOOST_DESCRIBE_STRUCT(Correction, (), (key, price))
 
 // A fill that nobody can be given a part of: without rows.
-FillCorrected nobodys(const OrderFilled& fill, Multiplier multiplier, std::uint64_t number, Time now, std::uint16_t rules);
-inline FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now) {
-  return nobodys(fill, multiplier, number, now, newest_rules);  // released signature
-}
+FillCorrected nobodys(const OrderFilled& fill, Multiplier multiplier, std::uint64_t number, Time now);
 
 // `was`: the price that the fill is booked at. `contract_size` is the product's, which the command does not carry.
 FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t number, Time now, Ratio contract_size = {});

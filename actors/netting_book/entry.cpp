@@ -1,10 +1,8 @@
 // Chooses the type and price of the order for a batch of intents, and handles the timeout of limit and stop entry orders.
 #include "actors/netting_book/entry.hpp"
 
-#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/rules/given_back.hpp"
-#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
 #include "messages/codes.hpp"
 
@@ -63,8 +61,7 @@ void order(const State& state, const Batch& batch, Side side, std::int64_t lots,
   const auto entry = common_entry(state, batch, side);
   // Other intents are waiting, so the order would be changed to a market order in this step. The broker session has no order to
   // change yet, so a market order is sent from the start.
-  const bool must_use_market_order =
-      hurries_blocking_entries(moment.rules) && entry && !entry->gives_up && !state.shared.waiting.empty();
+  const bool must_use_market_order = entry && !entry->gives_up && !state.shared.waiting.empty();
   if (!entry || must_use_market_order || !set_entry_order_prices(state, *entry, order))
     return out(NetOrderRequested{batch.id, side, quantity_of(lots, batch.lot)});
   order.type = entry->type;
@@ -88,12 +85,10 @@ void end_patience(const Batch& ordered, Output& out) {
 }
 
 // The reason that subscriptions get for the unfilled part of an entry order that the book cancelled.
-std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules) {
+std::optional<GivenUp> given_up(const Batch& ended) {
   if (!ended.cancel_requested || !ended.patient) return std::nullopt;
-  if (!ended.patience_over)
-    return GivenUp{given_back::ask_again,
-                   worded(rules, legacy::order_replaced, "the order was withdrawn so that other intents can proceed")};
-  return GivenUp{entry_given_up, worded(rules, legacy::entry_timed_out, "the entry order was not filled before its timeout")};
+  if (!ended.patience_over) return GivenUp{given_back::ask_again, "the order was withdrawn so that other intents can proceed"};
+  return GivenUp{entry_given_up, "the entry order was not filled before its timeout"};
 }
 
 }  // namespace tally::netting

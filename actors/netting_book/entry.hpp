@@ -3,7 +3,6 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -24,9 +23,6 @@ struct GivenUp {
   RuleId rule;
   std::string reason;
 };
-std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules);
-inline std::optional<GivenUp> given_up(const Batch& ended) {  // overload kept for API compatibility
-  return given_up(ended, newest_rules);
-}
+std::optional<GivenUp> given_up(const Batch& ended);
 
 }  // namespace tally::netting

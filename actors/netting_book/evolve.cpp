@@ -11,7 +11,7 @@
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/netting_book/stop_orders.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
 

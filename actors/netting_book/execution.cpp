@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/held_exits.hpp"
-#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
 #include "messages/codes.hpp"
@@ -23,13 +23,12 @@ using State = NettingBook::State;
 const RuleId mid_unavailable(Code::MID_UNAVAILABLE);
 
 std::string why_unusable(const State& state, const Moment& moment) {
-  if (!state.mid) return worded(moment.rules, legacy::no_order_book, "no order book is available");
+  if (!state.mid) return "no order book is available";
   if (state.mid->state == BookState::locked) return "the book is locked";
   if (state.mid->state == BookState::crossed) return "the book is crossed";
-  if (state.mid->state != BookState::two_sided)
-    return worded(moment.rules, legacy::one_sided_book, "the book has no bid or no ask");
+  if (state.mid->state != BookState::two_sided) return "the book has no bid or no ask";
   if (!boundary::may_trade_at(state.mid->mid, state.negative_prices))
-    return worded(moment.rules, legacy::invalid_mid, "the mid price {} is not a valid price", state.mid->mid);
+    return worded("the mid price {} is not a valid price", state.mid->mid);
   return "the book is " + std::to_string((moment.now - state.mid->at) / ns_per_ms) + " ms old";
 }
 
@@ -42,12 +41,11 @@ Quantity quantity_on_order(const State& state, Side side) {
 
 // Returns how many of `lots` must be held back because the broker's position is smaller than the recorded one. Only the shortfall
 // that the remaining positions cannot absorb counts. Sending those lots would open a position on the other side.
-std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
+std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots) {
   const auto closable = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
   Quantity missing = -closable(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
-  if (holds_back_exits(rules))
-    for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing += std::min(closable(exit.quantity), Quantity{});
+  for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing += std::min(closable(exit.quantity), Quantity{});
   const Quantity remaining = closable(state.position) - quantity_of(lots, batch.lot) - quantity_on_order(state, side);
   const Quantity uncovered = missing - std::max(remaining, Quantity{});
   if (uncovered <= Quantity{}) return 0;
@@ -58,26 +56,25 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
 // A spot venue refuses a sale of more than the account holds. The sellers own more than that if another subscription is short, as
 // after a drift assignment. A repeated sale therefore is limited to the balance. If the deficit is too small to buy, the rest is
 // dust. A larger deficit must not be hidden, so the rest is still ordered, and the venue's refusal raises the alert.
-Orderable within_balance(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
+Orderable within_balance(const State& state, const Batch& batch, Side side, std::int64_t lots) {
   const auto is_bound = [](const Member& member) { return member.cash_bound && member.wish.close < Quantity{}; };
-  Orderable whole = orderable(state, batch, lots, rules);
-  if (side != Side::sell || whole.lots == 0 || !caps_spot_sales(rules) || std::ranges::none_of(batch.members, is_bound))
-    return whole;
+  Orderable whole = orderable(state, batch, lots);
+  if (side != Side::sell || whole.lots == 0 || std::ranges::none_of(batch.members, is_bound)) return whole;
   const Quantity balance = state.position + std::max(state.drift, Quantity{}) - quantity_on_order(state, side);
   const std::int64_t available = std::max<std::int64_t>(whole_lots(balance, batch.lot), 0);
   if (available >= whole.lots) return whole;
-  if (Orderable part = orderable(state, batch, available, rules); part.lots > 0) return part;
+  if (Orderable part = orderable(state, batch, available); part.lots > 0) return part;
   const Quantity deficit = quantity_of(lots, batch.lot) - balance;
-  if (state.drift != Quantity{} || orderable(state, batch, whole_lots(deficit, batch.lot), rules).lots > 0) return whole;
+  if (state.drift != Quantity{} || orderable(state, batch, whole_lots(deficit, batch.lot)).lots > 0) return whole;
   return {0, given_back::quantity_below_minimum,
           "the account holds only " + balance.text() + ", which is too little to sell, because another subscription is short"};
 }
 
 // Returns how many of `rest` lots can be ordered now.
-Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest, std::uint16_t rules) {
-  const std::int64_t available = rest - held_back(state, batch, side, rest, rules);
-  if (available == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
-  Orderable allowed = within_balance(state, batch, side, available, rules);
+Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest) {
+  const std::int64_t available = rest - held_back(state, batch, side, rest);
+  if (available == 0) return {0, why_held_back(state).first, why_held_back(state).second};
+  Orderable allowed = within_balance(state, batch, side, available);
   const auto is_partly_held = [&](const Member& member) {
     const auto exit = state.returned_exits.find(member.wish.intent.subscription);
     return exit != state.returned_exits.end() && exit->second.held;
@@ -90,7 +87,7 @@ Orderable orderable_now(const State& state, const Batch& batch, Side side, std::
 // Returns the batch to its subscriptions if an unassigned broker trade, reported after the batch formed, matches one of its
 // exits. The exits are retried, and are then held back individually.
 bool give_back_if_held(const State& state, const Batch& batch, const Moment& moment, Returns& return_intents) {
-  if (!contains_held_exit(state, batch, moment)) return false;
+  if (!contains_held_exit(state, batch, moment.now)) return false;
   return_intents(batch.id, drift_open, "the broker reported an unassigned trade", rows_at_end(batch, false),
                  OrderCause::unassigned_trade);
   return true;
@@ -124,12 +121,9 @@ bool mid_usable(const State& state, Time now) {
          open_time_between(state.mid->at, now, state.closure) <= state.mid_age_ms_max * ns_per_ms;
 }
 
-std::pair<RuleId, std::string> why_held_back(const State& state, std::uint16_t rules) {
-  if (state.drift == Quantity{})
-    return {given_back::ask_again,
-            worded(rules, legacy::rest_above_maximum, "the remaining quantity exceeds the broker's maximum order size")};
-  return {drift_open, worded(rules, legacy::exit_blocked_by_drift,
-                             "the broker's position differs from the recorded position by {}, so exits beyond the broker's "
+std::pair<RuleId, std::string> why_held_back(const State& state) {
+  if (state.drift == Quantity{}) return {given_back::ask_again, "the remaining quantity exceeds the broker's maximum order size"};
+  return {drift_open, worded("the broker's position differs from the recorded position by {}, so exits beyond the broker's "
                              "position wait until the drift is resolved",
                              state.drift)};
 }
@@ -158,7 +152,7 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   if (sides.two_sided()) settled = settle_cross(batch, *state.mid);
   const bool cancelled = all_want_it_cancelled(batch, sides.heavier(), settled.rows);
   const std::int64_t rest = std::max(sides.buy, sides.sell) - std::min(sides.buy, sides.sell);
-  const Orderable sendable = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest, moment.rules) : Orderable{};
+  const Orderable sendable = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest) : Orderable{};
   std::vector<ReturnedRow> held;
   if (rest > 0 && sendable.lots == 0) held = rows_after(batch, settled.rows);
   if (sides.two_sided()) out(with_currencies(state, std::move(settled)));
@@ -170,9 +164,7 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   } else if (sides.two_sided()) {
     finish_whole(batch, return_intents);
   } else {
-    return_intents(batch.id, below_min_lot,
-                   worded(moment.rules, legacy::exit_below_lot, "the remaining exit quantity is less than one lot"),
-                   rows_at_end(batch, false));
+    return_intents(batch.id, below_min_lot, "the remaining exit quantity is less than one lot", rows_at_end(batch, false));
   }
   return sendable.lots == 0;
 }
@@ -188,9 +180,8 @@ void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out)
 
 // Handles the timeout of the wait for a mid price. Entries are returned, and only the larger side of the exits is ordered.
 void execute_without_mid(const State& state, const Batch& batch, const Moment& moment, Output& out) {
-  if (Returns return_intents(state, moment, out); give_back_if_held(state, batch, moment, return_intents)) return;
-  const std::string why = worded(moment.rules, legacy::mid_unavailable, "no mid price is available for the internal cross: {}",
-                                 why_unusable(state, moment));
+  if (Returns return_intents(state, out); give_back_if_held(state, batch, moment, return_intents)) return;
+  const std::string why = worded("no mid price is available for the internal cross: {}", why_unusable(state, moment));
   out(AlertTriggered{mid_unavailable, Severity::warning, text_of(batch.id), why, moment.now});
   SideLots exit_lots;
   for (const Member& member : batch.members) {
@@ -198,8 +189,7 @@ void execute_without_mid(const State& state, const Batch& batch, const Moment& m
     (lots > 0 ? exit_lots.buy : exit_lots.sell) += std::abs(lots);
   }
   const Side side = exit_lots.heavier();
-  const Orderable sendable =
-      exit_lots.on(side) > 0 ? orderable_now(state, batch, side, exit_lots.on(side), moment.rules) : Orderable{};
+  const Orderable sendable = exit_lots.on(side) > 0 ? orderable_now(state, batch, side, exit_lots.on(side)) : Orderable{};
   if (exit_lots.on(side) > 0 && sendable.lots == 0)
     return Returns(state, out)(batch.id, sendable.why, sendable.reason, rows_after(batch, {}));
   std::vector<ReturnedRow> returned_entries;

@@ -4,7 +4,6 @@
 
 #include "actors/netting_book/returns.hpp"
 #include "messages/codes.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -26,10 +25,7 @@ bool cross_and_order(const NettingBook::State& state, const Batch& batch, const 
 void execute_without_mid(const NettingBook::State& state, const Batch& batch, const Moment& moment, Output& out);
 
 // The code and reason for an order that was smaller than its batch's net quantity.
-std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state, std::uint16_t rules);
-inline std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state) {  // overload kept for API compatibility
-  return why_held_back(state, newest_rules);
-}
+std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state);
 
 // Whether no member needs the rest of the order any more. A cancel request normally leaves the exit part of an intent in place.
 bool all_want_it_cancelled(const Batch& ordered);

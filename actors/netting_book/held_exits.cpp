@@ -120,25 +120,19 @@ std::string assignment_command(const NettingBook::State& state, Time now) {
          " --reason 'exit made at the broker'";
 }
 
-bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment) {
-  if (!has_unassigned_trades(state) || !holds_back_exits(moment.rules)) return false;
-  return std::ranges::count(matched_exits(state, moment.now), &batch, &MatchedExit::batch) > 0;
+bool contains_held_exit(const NettingBook::State& state, const Batch& batch, Time now) {
+  if (!has_unassigned_trades(state)) return false;
+  return std::ranges::count(matched_exits(state, now), &batch, &MatchedExit::batch) > 0;
 }
 
 std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out) {
-  if (!holds_back_exits(moment.rules)) return std::nullopt;
   const std::vector<MatchedExit> parts = matched_exits(state, moment.now);
   if (parts.empty()) return std::nullopt;
-  Quantity excess = abs(state.drift);
-  for (const MatchedExit& part : parts) excess -= part.size;
-  const std::string remedy = state.drift_cash && excess < state.lot && !omits_owner_from_alerts(moment.rules)
-                                 ? "If it is, assign the trade with `" + assignment_command(state, moment.now) + "`."
-                                 : "`tally status` shows how to book it.";
   // A restore has its own alert, and renumbers the drift with each fill that is assigned.
   if (state.alerted_drift != state.drift_number && state.lost == LostTrades{})
     out(AlertTriggered{exit_held, Severity::critical, std::string(moment.self.text()),
                        "An exit of " + std::string(parts.front().subscription.text()) + " is held back, because " +
-                           held_exit_reason(state) + ". " + remedy,
+                           held_exit_reason(state) + ". `tally status` shows how to book it.",
                        moment.now});
   std::map<const Member*, Quantity> sizes;
   for (const MatchedExit& part : parts) sizes[part.member] = part.quantity();

@@ -6,7 +6,6 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::netting {
@@ -17,8 +16,6 @@ inline bool has_unassigned_trades(const NettingBook::State& state) {
 
 // The quantity that the broker has bought or sold without an owner, >= 0.
 Quantity unassigned_quantity(const NettingBook::State& state, Side side);
-
-using tally::holds_back_exits;
 
 inline const RuleId exit_held{Code::EXIT_HELD};
 
@@ -37,7 +34,7 @@ Price price_of_drift(const NettingBook::State& state);
 // drift may be a split or a transfer, so the price is a placeholder.
 std::string assignment_command(const NettingBook::State& state, Time now);
 
-bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment);
+bool contains_held_exit(const NettingBook::State& state, const Batch& batch, Time now);
 
 // Gives the held quantity of waiting exits back to their subscriptions, and raises the alert. Returns the updated state, or
 // nullopt if nothing was given back.

@@ -11,13 +11,12 @@
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
 #include "actors/netting_book/held_exits.hpp"
-#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
 #include "actors/netting_book/stop_orders.hpp"
 #include "actors/rules/resolved_order.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/assert.hpp"
+#include "messages/formats.hpp"
 
 namespace tally {
 
@@ -55,7 +54,7 @@ bool waited(const Moment& moment) { return moment.since < moment.now; }
 
 // Whether risk judged the batch at another moment than it was formed: an entity had stopped.
 bool judged_late(const Batch& batch, const Moment& moment) {
-  return waited(moment) || (detects_late_approvals(moment.rules) && moment.resumed != Time{} && batch.formed_at < moment.resumed);
+  return waited(moment) || (moment.resumed != Time{} && batch.formed_at < moment.resumed);
 }
 
 // Whether risk was stopped since the batch was formed, and still is as far as anybody here knows.
@@ -65,13 +64,12 @@ bool unjudged(const Batch& batch, const Moment& moment) {
 }
 
 FillCorrected unallocated(const State& state, const OrderFilled& fill, std::uint64_t number, const Moment& moment) {
-  return with_currencies(state, nobodys(fill, state.multiplier, number, moment.now, moment.rules));
+  return with_currencies(state, nobodys(fill, state.multiplier, number, moment.now));
 }
 
 // What an operator set aside was folded and never decided: nobody else would end what waits for it.
 void end_what_was_set_aside(const State& state, const Moment& moment, Returns& back, Output& out) {
-  const char* const why =
-      worded(moment.rules, legacy::batch_input_quarantined, "an operator quarantined an input that the batch was waiting for");
+  const char* const why = "an operator quarantined an input that the batch was waiting for";
   std::uint64_t corrections = state.correction_count;
   for (const OrderFilled& fill : state.undivided) out(unallocated(state, fill, ++corrections, moment));
   for (const Batch& batch : state.open) {
@@ -81,9 +79,7 @@ void end_what_was_set_aside(const State& state, const Moment& moment, Returns& b
     if (judging ? batch.judged : batch.phase == BatchPhase::ordered && over)
       back(batch.id, rule::set_aside, why, rows_at_end(batch, false));
     else if (unjudged(batch, moment))
-      back(batch.id, given_back::not_judged,
-           worded(moment.rules, legacy::risk_check_missing, "the risk check did not complete in time"),
-           rows_at_end(batch, false));
+      back(batch.id, given_back::not_judged, "the risk check did not complete in time", rows_at_end(batch, false));
   }
 }
 
@@ -99,8 +95,7 @@ std::vector<ReturnedRow> waiting_openings(const Lane& lane, const auto& which) {
 }
 
 void give_back_stale(const State& state, const Moment& moment, Returns& back) {
-  back(no_batch(moment, BatchKind::shared), given_back::stale,
-       worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"),
+  back(no_batch(moment, BatchKind::shared), given_back::stale, "the intent was delayed by a stopped entity",
        waiting_openings(state.shared, [](const Member&) { return true; }));
 }
 
@@ -231,18 +226,16 @@ bool cancel_waiting(const State& state, BatchKind kind, const IntentCancelReques
   for (const Member& member : lane_of(state, kind).waiting) {
     if (member.wish.intent != request.intent) continue;
     if (const Quantity cancelled = request.with_close ? member.wanted() : member.wish.open; cancelled != Quantity{})
-      answer(state, no_batch(moment, kind), request.intent, cancelled,
-             worded(moment.rules, legacy::cancelled_before_order, "cancelled before an order was placed"), out);
+      answer(state, no_batch(moment, kind), request.intent, cancelled, "cancelled before an order was placed", out);
     return true;
   }
   return false;
 }
 
 // What was judged is executed as it was judged: without this wish the net order could be larger than risk has seen.
-void cancel_in_batch(const State& state, const Batch& batch, std::size_t place, const Moment& moment, Output& out) {
+void cancel_in_batch(const State& state, const Batch& batch, std::size_t place, Output& out) {
   if (batch.phase != BatchPhase::ordered || unfilled(batch, place) != Quantity{}) return;
-  answer(state, batch.id, batch.members[place].wish.intent, {},
-         worded(moment.rules, legacy::already_filled, "already filled completely"), out);
+  answer(state, batch.id, batch.members[place].wish.intent, {}, "already filled completely", out);
 }
 
 // Tells those whom a stop names and whose intents work or wait.
@@ -252,12 +245,10 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
     for (const Member& member : members)
       if (in_scope(member, scope)) stopped.push_back({member.wish.intent, {}});
   };
-  if (!cancels_waiting_entries(moment.rules)) return;
   tell(state.shared.waiting);
   for (const Batch& batch : state.open) tell(batch.members);
   std::ranges::sort(stopped, {}, &ReturnedRow::intent);
-  back(no_batch(moment, BatchKind::shared), given_back::signals_stopped,
-       worded(moment.rules, legacy::entries_stopped, "entry orders were halted"), std::move(stopped));
+  back(no_batch(moment, BatchKind::shared), given_back::signals_stopped, "entry orders were halted", std::move(stopped));
 }
 
 // An exit is reduced by a guess at the owners of the lost trades. Its subscription must know that when they are assigned.
@@ -295,7 +286,7 @@ void allocate_stop_fill(const State& state, const OrderFilled& fill, const Momen
     out(unallocated(state, fill, state.correction_count + 1, moment));
   } else if (FillSplit split = with_currencies(state, split_fill(order->batch, fill));
              !leave_as_drift(state, order->batch, fill, split, moment, out)) {
-    Returns back(state, moment, out);
+    Returns back(state, out);
     announce_exits_in_restore(state, order->batch, moment, back);
     out(std::move(split));
   }
@@ -351,15 +342,14 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
   if (!batch || batch->phase != BatchPhase::judging) return;  // a retry
   const SideLots sides = lots_by_side(*batch);
   TALLY_ASSERT(quantity_of(sides.buy, batch->lot) <= approved.buy && quantity_of(sides.sell, batch->lot) <= approved.sell);
-  Returns back(state, moment, out);
+  Returns back(state, out);
   const auto opens = [](const Member& member) { return member.wish.open != Quantity{}; };
   if (holds_stopped_opening(*batch)) return give_back_stopped(*batch, back);
   if (batch->voided) return give_back_voided(*batch, back);
   if (state.product_ended && std::ranges::any_of(batch->members, opens))
     return give_back(*batch, rule::product_ended, "the product has expired or was delisted", opens, back);
   if (judged_late(*batch, moment) && std::ranges::any_of(batch->members, opens))
-    return give_back(*batch, given_back::stale,
-                     worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"), opens, back);
+    return give_back(*batch, given_back::stale, "the intent was delayed by a stopped entity", opens, back);
   announce_exits_in_restore(state, *batch, moment, back);
   if (sides.two_sided() && !mid_usable(state, moment.now)) return ask_for_mid(*batch, moment.now, moment, out);
   cross_and_order(state, *batch, moment, back, out);
@@ -367,10 +357,9 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
 
 // Orders are conclude's to cancel.
 void NettingBook::decide(const State& state, const OpeningsCancelRequested& stop, const Moment& moment, Out<Events>& out) {
-  Returns back(state, moment, out);
+  Returns back(state, out);
   stop_signals(state, stop.scope, moment, back);
-  back(no_batch(moment, BatchKind::shared), given_back::openings_stopped,
-       worded(moment.rules, legacy::entries_stopped, "entry orders were halted"),
+  back(no_batch(moment, BatchKind::shared), given_back::openings_stopped, "entry orders were halted",
        waiting_openings(state.shared, [](const Member& member) { return member.stopped; }));
   if (const Batch* batch = shared_batch(state);
       batch && batch->phase == BatchPhase::waiting_for_mid && holds_stopped_opening(*batch))
@@ -387,7 +376,7 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
   if (!batch || batch->phase != BatchPhase::waiting_for_mid) return;
   if (reached.name != mid_deadline(batch->id)) return;
   if (can_go_on(state, *batch, moment.now)) return;
-  const bool clock_set_back = survives_clock_setback(moment.rules) && moment.now < batch->formed_at;
+  const bool clock_set_back = moment.now < batch->formed_at;
   if (moment.now >= batch->mid_wait_ends || clock_set_back) return execute_without_mid(state, *batch, moment, out);
   const std::int64_t quarter = std::max(state.mid_wait_ms * ns_per_ms / 4, ns_per_ms);
   ask_for_mid(*batch, std::min(moment.now + quarter, batch->mid_wait_ends), moment, out);
@@ -404,13 +393,12 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
     std::vector<ReturnedRow> left;
     if (over && (kept || !whole)) left = rows_after(*batch, split.rows);
     out(std::move(split));
-    Returns back(state, moment, out);
+    Returns back(state, out);
     if (whole && kept)
-      back(batch->id, given_back::kept_as_fee,
-           worded(moment.rules, legacy::kept_as_fee, "the broker deducted this quantity as its fee"), std::move(left));
+      back(batch->id, given_back::kept_as_fee, "the broker deducted this quantity as its fee", std::move(left));
     else if (whole) finish_whole(*batch, back);
     else if (over)
-      back(batch->id, why_held_back(state, moment.rules).first, why_held_back(state, moment.rules).second, std::move(left));
+      back(batch->id, why_held_back(state).first, why_held_back(state).second, std::move(left));
     return;
   }
   const auto is_late = [&](const Batch& batch) { return batch.id == fill.batch && fits(batch, fill); };
@@ -421,8 +409,7 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
   std::vector<ReturnedRow> got;
   for (const SplitRow& row : split.rows) got.push_back({row.intent, {}});
   out(std::move(split));
-  Returns(state, out)(late->id, rule::late_fill, worded(moment.rules, legacy::late_fill, "filled after the order was closed"),
-                      std::move(got));
+  Returns(state, out)(late->id, rule::late_fill, "filled after the order was closed", std::move(got));
 }
 
 void NettingBook::decide(const State& state, const OrderRejected& rejected, const Moment& moment, Out<Events>& out) {
@@ -431,7 +418,7 @@ void NettingBook::decide(const State& state, const OrderRejected& rejected, cons
   const Batch* batch = open_batch(state, rejected.batch);
   if (rejected.cause == OrderCause::order_too_large && state.order_cap != Quantity{} && batch && !holds_stopped_opening(*batch))
     return finish_short(state, rejected.batch, given_back::ask_again, reason, out);
-  const bool denied = batch && returns_unfilled_reductions(batch->rules) && rejected.rule != rule::venue_rejected;
+  const bool denied = rejected.rule != rule::venue_rejected;
   finish_short(state, rejected.batch, denied ? order_denied_rule() : order_rejected_rule(), reason, rejected.cause, out);
 }
 
@@ -440,11 +427,11 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
   if (canceled.batch.kind == BatchKind::stop) return renew_stop(state, canceled, moment, out);
   const Batch* batch = open_batch(state, canceled.batch);
   if (batch && holds_stopped_opening(*batch)) {
-    Returns back(state, moment, out);
+    Returns back(state, out);
     return give_back_stopped(*batch, back);
   }
   if (batch && batch->voided) {
-    Returns back(state, moment, out);
+    Returns back(state, out);
     return give_back_voided(*batch, back);
   }
   const bool may_resend = batch && batch->cancel_requested && canceled.reason.find(resolved_order_prefix) == std::string::npos &&
@@ -452,13 +439,13 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
   if (may_resend && batch->patient && !batch->patient->gives_up && is_cash_bound(*batch) && !all_want_it_cancelled(*batch))
     return finish_short(state, canceled.batch, given_back::ask_again, "the entry becomes a market order at a new quote",
                         OrderCause::patience_over, out);
-  if (const auto why = batch ? given_up(*batch, moment.rules) : std::nullopt)
+  if (const auto why = batch ? given_up(*batch) : std::nullopt)
     return finish_short(state, canceled.batch, why->rule, why->reason, out);
   if (batch && has_expired_in_doubt(*batch, moment.now))
     return finish_short(state, canceled.batch, rule::entry_expired, "the entry expired while its order was in doubt", out);
   if (may_resend && is_being_replaced(*batch))
     return finish_short(state, canceled.batch, given_back::ask_again, "the order had stalled, and is sent again", out);
-  const OrderCause cause = batch && contains_held_exit(state, *batch, moment) ? OrderCause::unassigned_trade : canceled.cause;
+  const OrderCause cause = batch && contains_held_exit(state, *batch, moment.now) ? OrderCause::unassigned_trade : canceled.cause;
   finish_short(state, canceled.batch, canceled.expired ? rule::order_expired : rule::order_canceled, canceled.reason, cause, out);
 }
 
@@ -467,10 +454,9 @@ void NettingBook::decide(const State& state, const IntentCancelRequested& asked,
     if (cancel_waiting(state, kind, asked, moment, out)) return;
   for (const Batch& batch : state.open)
     if (const std::size_t place = place_of(batch, asked.intent); place < batch.members.size())
-      return cancel_in_batch(state, batch, place, moment, out);
+      return cancel_in_batch(state, batch, place, out);
   // It was over before the wish to cancel came.
-  answer(state, no_batch(moment, BatchKind::shared), asked.intent, {},
-         worded(moment.rules, legacy::nothing_to_cancel, "the intent has no open quantity"), out);
+  answer(state, no_batch(moment, BatchKind::shared), asked.intent, {}, "the intent has no open quantity", out);
 }
 
 void NettingBook::decide(const State& state, const CorrectFill& command, const Moment& moment, Out<Events>& out) {
@@ -480,18 +466,11 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
   if (before != said.end() && before->price == command.price) return;  // a retry changes nothing, however late it comes
   if (before != said.end())
     return deny(command.key, Code::KEY_REUSED,
-                worded(moment.rules, legacy::correction_key_reused,
-                       "This idempotency key was already used for a different correction of this fill."),
-                out);
+                "This idempotency key was already used for a different correction of this fill.", out);
   if (command.by.empty()) return deny(command.key, Code::OPERATOR_MISSING, "The command names no operator.", out);
-  if (command.reason.empty())
-    return deny(command.key, Code::REASON_MISSING,
-                worded(moment.rules, legacy::correction_reason_missing, "Specify a reason for correcting the fill."), out);
+  if (command.reason.empty()) return deny(command.key, Code::REASON_MISSING, "Specify a reason for correcting the fill.", out);
   if (command.price && *command.price == Price{})
-    return deny(
-        command.key, Code::PRICE_MISSING,
-        worded(moment.rules, legacy::correction_price_zero, "The corrected price cannot be 0. To bust the fill, omit the price."),
-        out);
+    return deny(command.key, Code::PRICE_MISSING, "The corrected price cannot be 0. To bust the fill, omit the price.", out);
   const bool left_as_drift = state.busts_as_drift.contains({command.order, command.execution});
   if (left_as_drift && command.by == venue_as_operator) return;  // brokers repeat their revisions
   if (left_as_drift || (!said.empty() && !said.back().price))
@@ -507,10 +486,8 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
                         moment, out);
 
   FillCorrected corrected = correct_fill(command, was, state.correction_count + 1, moment.now, state.multiplier.fraction);
-  if (dates_fill_corrections(moment.rules)) {
-    corrected.rules = moment.rules;
-    corrected.filled_at = command.fill.at;
-  }
+  corrected.rules = newest_rules;
+  corrected.filled_at = command.fill.at;
   out(with_currencies(state, std::move(corrected)));
 }
 
@@ -521,7 +498,7 @@ void advance_batches(const State& state, StopGate* gate, const Moment& moment, R
   for (const Batch& ordered : state.open) {
     if (ordered.phase != BatchPhase::ordered || ordered.cancel_requested) continue;
     if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered) ||
-        has_expired_in_doubt(ordered, moment.now) || contains_held_exit(state, ordered, moment) ||
+        has_expired_in_doubt(ordered, moment.now) || contains_held_exit(state, ordered, moment.now) ||
         must_replace_stalled(state, ordered, moment.now))
       out(CancelRequested{ordered.id});
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
@@ -544,7 +521,7 @@ void advance_batches(const State& state, StopGate* gate, const Moment& moment, R
 }
 
 void advance_book(const State& state, const Moment& moment, Output& out) {
-  Returns back(state, moment, out);
+  Returns back(state, out);
   if (!state.protection) return advance_batches(state, nullptr, moment, back, out);
   StopGate gate(state, moment, back, out);
   cancel_unsafe_stops(state, gate);

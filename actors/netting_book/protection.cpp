@@ -6,7 +6,7 @@
 
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/stop_gate.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/stop_level.hpp"
 
 namespace tally {

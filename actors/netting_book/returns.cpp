@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/given_back.hpp"
-#include "actors/netting_book/legacy_wording.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally::netting {
@@ -29,8 +27,9 @@ void Returns::operator()(const BatchId& id, const RuleId& why, std::string reaso
   if (rows.empty()) return;
   std::uint64_t& last_number = id.kind == BatchKind::shared ? shared_ : withdrawals_;
   const Batch* batch = open_batch(state_, id);
-  if (batch && returns_unfilled_reductions(batch->rules) && still_to_reduce(*batch, why, rows)) {
-    if (records_order_causes(batch->rules) && cause == OrderCause::unstated) cause = order_obstacle::cause_in(why.text());
+  // A withdrawal's sale that the risk check has not approved keeps its own code, such as NOT_JUDGED.
+  if (batch && batch->judged && still_to_reduce(*batch, why, rows)) {
+    if (cause == OrderCause::unstated) cause = order_obstacle::cause_in(why.text());
     return out_(IntentsReturned{id, given_back::order_unfilled, std::string(why.text()) + ": " + reason, std::move(rows),
                                 ++last_number, cause});
   }
@@ -43,7 +42,7 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
     const Member& member = batch.members[i];
     const Quantity remaining = executed_whole ? member.wanted() - quantity_of(member.lots, batch.lot) : unfilled(batch, i);
     // An exit in old shares may be filled completely and still leave a position.
-    const bool converted_exit = executed_whole && batch.voided && retries_exits(batch.rules) && member.wish.close != Quantity{};
+    const bool converted_exit = executed_whole && batch.voided && member.wish.close != Quantity{};
     const bool awaits_response = member.cancel_asked || member.report_end || converted_exit || batch.is_withdrawal();
     if (!member.answered && (remaining != Quantity{} || awaits_response)) rows.push_back({member.wish.intent, remaining});
   }
@@ -52,9 +51,7 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
 
 // Ends a batch that was filled completely.
 void finish_whole(const Batch& batch, Returns& return_intents) {
-  return_intents(batch.id, RuleId("FILLED"),
-                 worded(return_intents.rules(), legacy::batch_filled, "the batch was filled completely"),
-                 rows_at_end(batch, true));
+  return_intents(batch.id, RuleId("FILLED"), "the batch was filled completely", rows_at_end(batch, true));
 }
 
 // Ends a batch whose order ended before it was filled.
@@ -91,16 +88,14 @@ void give_back(const Batch& batch, const RuleId& why, std::string reason,
   for (const ReturnedRow& row : rows_at_end(batch, false))
     (is_refused_entry(batch.members[place_of(batch, row.intent)]) ? refused : to_resubmit).push_back(row);
   return_intents(batch.id, why, std::move(reason), std::move(refused));
-  return_intents(
-      batch.id, given_back::ask_again,
-      worded(return_intents.rules(), legacy::order_replaced, "the order was withdrawn so that other intents can proceed"),
-      std::move(to_resubmit));
+  return_intents(batch.id, given_back::ask_again, "the order was withdrawn so that other intents can proceed",
+                 std::move(to_resubmit));
 }
 
 // Returns a batch that contains a halted entry to its subscriptions. The other intents are resubmitted.
 void give_back_stopped(const Batch& batch, Returns& return_intents) {
   give_back(
-      batch, given_back::openings_stopped, worded(return_intents.rules(), legacy::entries_stopped, "entry orders were halted"),
+      batch, given_back::openings_stopped, "entry orders were halted",
       [](const Member& member) { return member.stopped_opening(); }, return_intents);
 }
 

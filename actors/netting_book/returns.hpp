@@ -4,7 +4,6 @@
 #include <functional>
 
 #include "actors/netting_book/netting_book.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -15,10 +14,7 @@ class Returns {
  public:
   Returns(const NettingBook::State& state, Output& out)
       : state_(state), shared_(state.shared.returns), withdrawals_(state.withdrawals.returns), out_(out) {}
-  // Use this constructor for the functions below. Their reason texts depend on the rules version in `moment`.
-  Returns(const NettingBook::State& state, const Moment& moment, Output& out) : Returns(state, out) { rules_ = moment.rules; }
 
-  std::uint16_t rules() const { return rules_; }
   bool any() const { return shared_ != state_.shared.returns || withdrawals_ != state_.withdrawals.returns; }
 
   void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows);
@@ -29,7 +25,6 @@ class Returns {
   std::uint64_t shared_;
   std::uint64_t withdrawals_;
   Output& out_;
-  std::uint16_t rules_ = newest_rules;
 };
 
 // The intents to notify when a batch ends: those with an unfilled quantity, those with a cancel request, and withdrawals.

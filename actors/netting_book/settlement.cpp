@@ -5,7 +5,6 @@
 
 #include "actors/netting_book/column.hpp"
 #include "actors/netting_book/commission.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/assert.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -151,7 +150,7 @@ FillSplit split_fill(const Batch& batch, const OrderFilled& fill) {
   rows.check(sign * lots, fill.fee, fill.kept);
   split.sources = rows.sources();
   // then whoever reads it knows them; one row alone gains nothing
-  if (records_allocation_units(batch.rules) && split.rows.size() > 1) {
+  if (split.rows.size() > 1) {
     split.lot = batch.lot;
     split.minimum_unit = batch.minimum_unit;
   }

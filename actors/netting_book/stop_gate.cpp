@@ -7,7 +7,6 @@
 
 #include "actors/rules/given_back.hpp"
 #include "actors/netting_book/stop_folds.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
@@ -27,12 +26,12 @@ bool is_market_trading(const NettingBook::State& state, Time now) {
   return !is_closed(state.closure, now) && (!state.bounds || state.bounds->trades);
 }
 
-bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment) {
-  return queues_covered_exits(moment.rules) && is_closed(state.closure, moment.now) && state.bounds && state.bounds->trades;
+bool takes_orders_while_closed(const NettingBook::State& state, Time now) {
+  return is_closed(state.closure, now) && state.bounds && state.bounds->trades;
 }
 
-bool queues_exits(const NettingBook::State& state, const Moment& moment) {
-  return takes_orders_while_closed(state, moment) && state.protection->refused_until != state.closure.opens_at;
+bool queues_exits(const NettingBook::State& state, Time now) {
+  return takes_orders_while_closed(state, now) && state.protection->refused_until != state.closure.opens_at;
 }
 
 bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop) {
@@ -159,7 +158,7 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
 // Delays intents that oppose a missing stop until the stop is placed again. An order queued in a closed market stays open all
 // night, and some brokers reject a stop that opposes it.
 void StopGate::hold_back_opposing(std::vector<Member>& members) const {
-  if (!takes_orders_while_closed(state_, moment_) || !state_.bounds->stop_blocks_opposite) return;
+  if (!takes_orders_while_closed(state_, moment_.now) || !state_.bounds->stop_blocks_opposite) return;
   for (const TargetStopOrder& wanted : target_stop_orders(state_)) {
     const SourceStop& stop = *wanted.stop;
     if (wanted.size == Quantity{} || !stop.was_placed || stop.triggered || open_stop_order(book_, stop.source)) continue;
@@ -196,7 +195,7 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
   hold_back_opposing(members);
   if (book_.orders.empty()) return;
-  const bool is_market_open = is_market_trading(state_, moment_.now), queues = queues_exits(state_, moment_);
+  const bool is_market_open = is_market_trading(state_, moment_.now), queues = queues_exits(state_, moment_.now);
   if (is_market_open) cancel_conflicts(members);
   if (queues) cancel_conflicts(exits_to_queue(members));
   const bool cancel_in_flight =

@@ -18,9 +18,9 @@ namespace tally::netting {
 
 bool is_market_trading(const NettingBook::State& state, Time now);
 // Whether the market is closed, and the broker takes orders for the open.
-bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
+bool takes_orders_while_closed(const NettingBook::State& state, Time now);
 // Like takes_orders_while_closed(), but false if the broker has rejected an exit since the close. Requires `state.protection`.
-bool queues_exits(const NettingBook::State& state, const Moment& moment);
+bool queues_exits(const NettingBook::State& state, Time now);
 // Whether a regular session's price has crossed the stop. That includes the close of a daily bar, although it is stamped with the
 // following midnight.
 bool was_crossed_in_session(const NettingBook::State& state, const SourceStop& stop);

@@ -6,7 +6,6 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/netting_book/distant_stops.hpp"
 #include "actors/netting_book/stop_folds.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
@@ -75,7 +74,7 @@ std::optional<Time> local_trigger_time(const NettingBook::State& state, const So
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
   if (!order || stop_leaves(*state.protection, stop.source) < quantity_protected_by(state, stop)) return now;
-  if (queues_exits(state, moment) && was_crossed_in_session(state, stop))
+  if (queues_exits(state, moment.now) && was_crossed_in_session(state, stop))
     return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
   const bool clock_set_back = now < order->batch.formed_at;
   const Time from = clock_set_back ? *stop.crossed_at : std::max(*stop.crossed_at, order->batch.formed_at);
@@ -98,7 +97,7 @@ class StopUpkeep {
       }
       if (order) resize(*order, wanted);
       if (lacks_resting_quantity(book_, wanted) != wanted.stop->unrested_since.has_value()) schedule_check(moment_.now);
-      if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) schedule_check(moment_.now);
+      if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_.now)) schedule_check(moment_.now);
       if (const auto due = local_trigger_time(state_, *wanted.stop, moment_); due && is_due_or_schedule(*due)) any_crossed = true;
     }
     if (any_crossed) report_crossing();
@@ -118,11 +117,12 @@ class StopUpkeep {
 
   bool may_send(const SourceStop& stop) {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
-    if (may_be_unbooked_split(state_)) return false;                                        // the old level could trigger at once
-    const bool goes_first = stop.was_placed && takes_orders_while_closed(state_, moment_);  // the gate holds waiting intents back
+    if (may_be_unbooked_split(state_)) return false;  // the old level could trigger at once
+    // The gate holds waiting intents back.
+    const bool goes_first = stop.was_placed && takes_orders_while_closed(state_, moment_.now);
     const Quantity opposing = (goes_first ? open_intents(state_, false) : intents_).along(stop.terms.direction);
     if (state_.bounds && state_.bounds->stop_blocks_opposite && opposing != Quantity{}) return false;
-    if (state_.open.empty() || takes_orders_while_closed(state_, moment_)) return true;
+    if (state_.open.empty() || takes_orders_while_closed(state_, moment_.now)) return true;
     const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
     const bool clock_set_back = moment_.now < since;
     return clock_set_back || is_due_or_schedule(since + fill_batching_delay_ns);
@@ -145,7 +145,7 @@ class StopUpkeep {
 
   // After a refusal, the largest size that has rested goes first, because the broker may have refused only the growth.
   TargetStopOrder first_order(const TargetStopOrder& wanted) const {
-    if (!supplements_stops(moment_.rules) || !wanted.stop->refused) return wanted;
+    if (!wanted.stop->refused) return wanted;
     Quantity rested;
     for (const StopOrder& order : book_.ended)
       if (order.accepted && order.source == wanted.stop->source && order.level == wanted.level)
@@ -170,9 +170,10 @@ class StopUpkeep {
     if (stop.triggered || book_.unsupported || has_queued_intents() || !may_send(stop)) return;
     if (is_closed(state_.closure, moment_.now)) schedule_check(state_.closure.opens_at);
     // In a closed market, it grows after a queued exit has ended unfilled.
-    if (!is_market_trading(state_, moment_.now) && (growth < Quantity{} || !takes_orders_while_closed(state_, moment_))) return;
+    if (!is_market_trading(state_, moment_.now) && (growth < Quantity{} || !takes_orders_while_closed(state_, moment_.now)))
+      return;
     const bool is_ending = std::ranges::any_of(orders, [&](const StopOrder* order) { return gate_.is_cancelled(*order); });
-    if (supplements_stops(moment_.rules) && growth > Quantity{} && !merges && !is_ending)
+    if (growth > Quantity{} && !merges && !is_ending)
       if (const TargetStopOrder added = uncovered_part(state_, wanted, growth); added.size != Quantity{}) {
         place(added);
         return;
@@ -243,8 +244,7 @@ void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, co
 void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, const Moment& moment, Output& out) {
   const SourceStop* stop = stop_that_lost_order(state, rejected.batch);
   if (!stop) return;
-  if (defers_distant_stops(moment.rules) && order_obstacle::is_stop_too_far(rejected.reason))
-    return defer_stop(state, *stop, moment, out);
+  if (order_obstacle::is_stop_too_far(rejected.reason)) return defer_stop(state, *stop, moment, out);
   if (rejected.rule == RuleId(Code::ORPHAN_STOP)) {
     if (defer_to_lost_stop(state, *stop, moment, out)) return;
     out(CancelRequested{rejected.batch});  // the broker session cancels the lost node's stops instead
@@ -253,7 +253,7 @@ void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, 
     // This is normal at a broker without stop orders. Warn only if a stop has rested before, because the operator then relies on
     // it.
     const bool has_rested = std::ranges::any_of(state.protection->ended, &StopOrder::accepted);
-    if (warns_of_lost_stop(moment.rules) && has_rested && !stop->refused)
+    if (has_rested && !stop->refused)
       out(AlertTriggered{stop_refused, Severity::warning, stop_subject(*state.protection, stop->source),
                          "The broker takes no stop in this product any more: " + rejected.reason +
                              ". Keep the node running, because only the node watches the level.",

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "actors/rules/given_back.hpp"
-#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::netting {
@@ -43,41 +43,36 @@ std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& ba
   return std::max<std::int64_t>(static_cast<std::int64_t>(order_lots_max), 1);
 }
 
-Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
+Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
   if (!state.bounds || lots == 0) return {lots};
   const InstrumentReported& venue = *state.bounds;
-  if (!venue.trades)
-    return {0, not_trading, worded(rules, legacy::venue_not_trading, "the venue is not accepting orders: {}", venue.status)};
+  if (!venue.trades) return {0, not_trading, worded("the venue is not accepting orders: {}", venue.status)};
   if (venue.lot > Quantity{} && batch.lot.units() % venue.lot.units() != 0)
     return {0, lot_not_of_venue,
-            worded(rules, legacy::lot_not_of_venue,
-                   "the profile's lot size of {1} is not a multiple of the venue's lot size of {0}", venue.lot, batch.lot)};
+            worded("the profile's lot size of {} is not a multiple of the venue's lot size of {}", batch.lot, venue.lot)};
   const Quantity wanted = quantity_of(lots, batch.lot);
   if (wanted < venue.quantity_min)
-    return {0, given_back::quantity_below_minimum,
-            worded(rules, legacy::quantity_below_minimum, "the quantity is below the venue's minimum of {}", venue.quantity_min)};
+    return {0, given_back::quantity_below_minimum, worded("the quantity is below the venue's minimum of {}", venue.quantity_min)};
   const Money order_notional = abs(notional(state.mark, wanted, batch.multiplier));
   if (order_notional != Money{} && order_notional < venue.notional_min)
     return {0, given_back::notional_below_minimum,
-            worded(rules, legacy::notional_below_minimum, "the order's notional of {1} is below the venue's minimum of {0}",
-                   venue.notional_min, order_notional)};
+            worded("the order's notional of {} is below the venue's minimum of {}", order_notional, venue.notional_min)};
   if (venue.quantity_max > Quantity{} && wanted > venue.quantity_max)
     return {whole_lots(venue.quantity_max, batch.lot), given_back::ask_again,
-            worded(rules, legacy::quantity_above_maximum, "the quantity exceeds the venue's maximum of {} per order",
-                   venue.quantity_max)};
+            worded("the quantity exceeds the venue's maximum of {} per order", venue.quantity_max)};
   return {lots};
 }
 
 }  // namespace
 
-Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
-  Orderable allowed = within_bounds(state, batch, lots, rules);
+Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
+  Orderable allowed = within_bounds(state, batch, lots);
   const std::int64_t order_lots_max = lots_per_order_max(state, batch, allowed.lots);
   if (state.may_be_halted && is_cash_bound(batch) && lots_by_side(batch).heavier() == Side::buy) {
     std::int64_t entry_lots = lots;
     for (const Member& member : batch.members) entry_lots -= std::max<std::int64_t>(whole_lots(member.wish.close, batch.lot), 0);
     const std::int64_t first = lots - entry_lots / 2;
-    if (entry_lots > 1 && first <= order_lots_max && within_bounds(state, batch, entry_lots / 2, rules).lots > 0)
+    if (entry_lots > 1 && first <= order_lots_max && within_bounds(state, batch, entry_lots / 2).lots > 0)
       return {first, given_back::ask_again, "half of the entry waits until the product trades again"};
   }
   if (allowed.lots <= order_lots_max) return allowed;
@@ -89,7 +84,7 @@ void halve_order_cap(NettingBook::State& state, const Batch& rejected) {
   const std::int64_t half = rejected.ordered - rejected.ordered / 2;
   const bool exits = std::ranges::any_of(rejected.members, [](const Member& member) { return member.wish.close != Quantity{}; });
   const bool helps = half < rejected.ordered && (exits || half >= rejected.leaves() / halved_parts_max) &&
-                     within_bounds(state, rejected, rejected.ordered / 2, rejected.rules).lots > 0;
+                     within_bounds(state, rejected, rejected.ordered / 2).lots > 0;
   state.order_cap = helps ? quantity_of(half, rejected.lot) : Quantity{};
   state.order_cap_until = rejected.formed_at + order_cap_ns;
 }

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "actors/netting_book/netting_book.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -13,11 +12,7 @@ struct Orderable {
   RuleId why{};
   std::string reason{};
 };
-Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules);
-// Kept for API compatibility.
-inline Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
-  return orderable(state, batch, lots, newest_rules);
-}
+Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots);
 
 // Caps later orders at half the size of an order that the broker rejected as too large. Removes the cap if halving cannot help.
 void halve_order_cap(NettingBook::State& state, const Batch& rejected);

@@ -1,5 +1,4 @@
-// Tracks deposits and withdrawals that are recorded but not yet visible at the broker, and allows for them in the cash
-// reconciliation.
+// Tracks deposits and withdrawals that are recorded but not yet visible at the broker.
 #include "actors/reconciliation/cash_transit.hpp"
 
 #include <algorithm>
@@ -49,32 +48,6 @@ void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, 
   const Money earlier = is_in_transit(deposit.at, transit_ms, transfer.at) ? deposit.amount : Money{};
   deposit = {transfer.investor, earlier + amount - arrived, transfer.at};
   transit.deposits += amount - arrived;
-}
-
-// unexplained = withdrawals that have not left - deposits that have not arrived - missing cash + surplus.
-CashCheck check_cash(const CashTransit& transit, Money unexplained, Money minimum_unit, std::int64_t transit_ms, Time now) {
-  CashCheck check;
-  if (abs(unexplained) < minimum_unit) return check;
-  Money deposits;
-  for (const auto& [investor, deposit] : transit.depositors) {
-    if (!is_in_transit(deposit.at, transit_ms, now)) continue;
-    check.depositors.push_back(deposit);
-    deposits += deposit.amount;
-  }
-  deposits = std::min(deposits, transit.deposits);
-  const Money withdrawals = is_in_transit(transit.withdrawn_at, transit_ms, now) ? transit.withdrawals : Money{};
-
-  const Money deficit = std::max(-unexplained, Money{});
-  check.missing = std::max(deficit - deposits, std::min(deficit, transit.missing));
-  if (check.missing < minimum_unit) check.missing = {};
-  check.awaited = std::min(deficit - check.missing, deposits);
-  check.surplus = std::max(unexplained - withdrawals, Money{});
-  const Money by_transfers = unexplained + check.missing;
-  check.deposits = std::clamp(withdrawals - by_transfers, Money{}, deposits);
-  check.withdrawals = std::clamp(by_transfers + deposits, Money{}, withdrawals);
-  if (check.deposits == Money{}) check.depositors.clear();
-  for (DepositInTransit& deposit : check.depositors) deposit.amount = std::min(deposit.amount, check.deposits);
-  return check;
 }
 
 void note_check(CashTransit& transit, const CashCheck& check) {

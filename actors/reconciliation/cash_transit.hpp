@@ -1,8 +1,7 @@
-// Deposits and withdrawals in transit, and the cash reconciliation that allows for them, under rules versions 6 to 8. Later
-// versions use pending_transfers.hpp.
+// Deposits and withdrawals in transit, as the events of rules versions 8 and earlier leave them. Later versions use
+// pending_transfers.hpp.
 //
-// A transfer is in transit until a reconciliation shows it at the broker, or until it times out. Cash that was already missing is
-// never explained by a later deposit.
+// A transfer is in transit until a reconciliation shows it at the broker, or until it times out.
 #pragma once
 
 #include <map>
@@ -26,10 +25,7 @@ BOOST_DESCRIBE_STRUCT(CashTransit, (), (depositors, deposits, withdrawals, withd
 // Records a deposit or a withdrawal.
 void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, std::int64_t transit_ms);
 
-// `unexplained` is the broker's balance less all cash that the books and the broker's own reports account for. A difference below
-// `minimum_unit` is rounding.
-CashCheck check_cash(const CashTransit& transit, Money unexplained, Money minimum_unit, std::int64_t transit_ms, Time now);
-
+// Records the result of a cash reconciliation.
 void note_check(CashTransit& transit, const CashCheck& check);
 
 }  // namespace tally

@@ -2,20 +2,22 @@
 // `ours` is the figure in our books. A position has `moved` if a trade was reported while the request to the broker was open.
 #include <algorithm>
 
-#include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/restore.hpp"
 #include "actors/reconciliation/selftest_fills.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/payments/transfer_match.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
 namespace reconciling {
 namespace {
+
+constexpr const char* follow_up_cause = "reports arrived during the last reconciliation";
 
 // Whether the position differs from the broker's by something other than the open drift.
 bool has_new_difference(const ReconciliationState& state, ProductId product, const ComparedPosition& position) {
@@ -33,41 +35,29 @@ bool has_inconclusive_position(const ReconciliationState& state) {
   });
 }
 
-// The cause of a follow-up request. Comparing this text is safe, because a request never survives a restart and so always has the
-// wording of the current rules version.
-const char* follow_up_cause(const ReconciliationState& state) {
-  return worded(state.rules, legacy::repeated_request, "reports arrived during the last reconciliation");
-}
-
 // Whether an incomplete trade report arrived after the request, so that the broker's response may predate the trade. Only one
 // follow-up is made. A broker that repeats the report before each response would otherwise be queried forever.
 bool may_predate_partial_report(const ReconciliationState& state) {
   const auto unnamed = state.positions.find(ProductId{});
-  return rechecks_partial_reports(state.rules) && unnamed != state.positions.end() && unnamed->second.moved &&
-         state.request->cause != follow_up_cause(state);
+  return unnamed != state.positions.end() && unnamed->second.moved && state.request->cause != follow_up_cause;
 }
 
 // Whether the balance needs one follow-up request, because the last reconciliation deferred it and new trades make it unusable
 // now.
 bool needs_balance_recheck(const ReconciliationState& state) {
-  return defers_balance_check(state.rules) && state.balance && (!state.clean || state.is_restoring()) && has_moved(state) &&
-         state.request->cause != follow_up_cause(state);
+  return state.balance && (!state.clean || state.is_restoring()) && has_moved(state) && state.request->cause != follow_up_cause;
 }
 
-void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
+void alert_drift(ProductId product, const ComparedPosition& position, Time now, Output& out) {
   out(AlertTriggered{
       Code::POSITION_DRIFT, Severity::critical, std::string(product.text()),
-      worded(state.rules, legacy::position_drift_alert, "The broker reports a position of {}, but the recorded position is {}.",
-             position.reported, position.ours),
-      now});
+      worded("The broker reports a position of {}, but the recorded position is {}.", position.reported, position.ours), now});
 }
 
 // The position changed during every attempt, so it is not yet known whether the difference is a drift.
-void alert_inconclusive(const ReconciliationState& state, ProductId product, Time now, Output& out) {
+void alert_inconclusive(ProductId product, Time now, Output& out) {
   out(AlertTriggered{Code::RECONCILIATION_UNSETTLED, Severity::warning, std::string(product.text()),
-                     worded(state.rules, legacy::reconciliation_unsettled,
-                            "Fills kept arriving during reconciliation, so the result for this product is inconclusive."),
-                     now});
+                     "Fills kept arriving during reconciliation, so the result for this product is inconclusive.", now});
 }
 
 // The broker's balance in `currency` if nothing is unexplained. None if a margined position has no reference price.
@@ -109,20 +99,17 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
   compare_foreign_balances(state, new_drifts, now, out);
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return std::nullopt;
-  if (!lists_pending_transfers(state.rules)) return legacy_cash_check(state, *difference, new_drifts, now, out);
 
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money before = open ? unexplained_in(open->second) : Money{};
-  BalanceResult result =
-      compare_with_range(state.pending, difference->excess(), cash_tolerance(state), posts_certain_transfers(state.rules));
+  BalanceResult result = compare_with_range(state.pending, difference->excess(), cash_tolerance(state));
   Money new_difference_amount = result.difference() - before;
   if (abs(new_difference_amount) < cash_tolerance(state) && result.difference() != Money{}) new_difference_amount = {};
   add_to_cash_drift(state, {}, new_difference_amount, {}, "the venue's balance is " + state.balance->text(),
                     {{}, {}, {}, new_difference_amount}, new_drifts, now, out);
   // The balance does not show a movement that the broker has reported, so the two cancel out.
   if (open && open->second.amount + new_difference_amount == Money{} && result.difference() != Money{})
-    result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state),
-                                posts_certain_transfers(state.rules));
+    result = compare_with_range(state.pending, difference->excess() - result.difference(), cash_tolerance(state));
   range = std::move(result.range);
   return std::move(result.check);
 }
@@ -133,14 +120,11 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, Boxed
 void defer_cash_check(const ReconciliationState& state, std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* drift = cash_drift_of(state, {}, {});
   if (!state.balance || !drift) return;
-  if (const Money unexplained = unexplained_in(drift->second);
-      detects_missing_cash(state.rules) && unexplained != drift->second.amount)
+  if (const Money unexplained = unexplained_in(drift->second); unexplained != drift->second.amount)
     return add_to_cash_drift(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
                              new_drifts, now, out);
   out(ended(*drift, DriftResolution::superseded,
-            worded(state.rules, legacy::balance_deferred,
-                   "A position drift is open. The cash balance is reconciled after that drift is resolved."),
-            now));
+            "A position drift is open. The cash balance is reconciled after that drift is resolved.", now));
 }
 
 // The broker's balance minus the recorded cash while position drifts are open, adjusted for unassigned trades with a reported
@@ -162,12 +146,11 @@ std::optional<Money> excess_during_position_drifts(const ReconciliationState& st
 
 // The cash that is missing at the broker while position drifts are open. Accrued fees and rounding are not tracked during that
 // time, so they widen the tolerance.
-Money deficit_during_position_drifts(const ReconciliationState& state, Money accrued_fees, Time now, Boxed<CashRange>& range) {
+Money deficit_during_position_drifts(const ReconciliationState& state, Money accrued_fees, Boxed<CashRange>& range) {
   const std::optional<Money> excess = excess_during_position_drifts(state);
   if (!excess) return {};
   const Money tolerance =
       Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) + accrued_fees;
-  if (!lists_pending_transfers(state.rules)) return legacy_deficit_with_open_drifts(state, *excess, tolerance, now);
   const auto shortfall_from = [&](Money end) { return end - *excess < tolerance ? Money{} : end - *excess; };
   if (!range) range.emplace().pending = state.pending.list();
   if (match_transfers(range->pending, *excess, tolerance).match == BalanceMatch::none)
@@ -184,35 +167,32 @@ bool reconcile_with_report(const ReconciliationState& state, const VenueStateFol
     const Quantity difference = position.reported - position.ours;
     if (difference != Quantity{}) ++differences;
     if (position.moved && difference != Quantity{} && has_new_difference(state, product, position)) {
-      alert_inconclusive(state, product, moment.now, out);
+      alert_inconclusive(product, moment.now, out);
       continue;
     }
     if (difference == Quantity{}) open_unknown_pnl_drift(state, product, {}, {}, new_drifts, moment.now, out);
     const bool is_new_drift =
         restate(state,
                 {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,
-                 worded(state.rules, legacy::positions_agree, "The broker's position matches the recorded position again.")},
+                 "The broker's position matches the recorded position again."},
                 new_drifts, moment.now, out);
-    if (is_new_drift) alert_drift(state, product, position, moment.now, out);
+    if (is_new_drift) alert_drift(product, position, moment.now, out);
   }
   const bool positions_agree = differences == 0;
   std::optional<CashCheck> cash;
   Boxed<CashRange> range;
-  if (positions_agree || !defers_balance_check(state.rules))
+  if (positions_agree)
     cash = compare_balance(state, range, new_drifts, moment.now, out);
   else
     defer_cash_check(state, new_drifts, moment.now, out);
-  if ((cash ? cash->missing : last_missing_cash(state)) > Money{}) ++differences;
-  std::vector<Remainder> due;
-  if (books_remainders(state.rules)) due = due_remainders(state, cash && differences == 0);
-  const bool skipped = proves_cash(state.rules) && state.balance && has_moved(state);
-  Money unproven;
-  if (proves_cash(state.rules) && cash) unproven = range ? range->suspense : hidden_deficit_max(state);
-  if (lists_pending_transfers(state.rules) && !range && state.pending.has_balance && !skipped)
+  if ((cash ? cash->missing : state.missing) > Money{}) ++differences;
+  std::vector<Remainder> due = due_remainders(state, cash && differences == 0);
+  const bool skipped = state.balance && has_moved(state);
+  Money unproven = cash ? range->suspense : Money{};
+  if (!range && state.pending.has_balance && !skipped)
     range = CashRange{.pending = state.pending.list(), .confirmed = state.pending.confirmed};
   const Money accrued_fees = std::clamp(report.notes.value_or({}).accrued_fees, Money{}, boundary::amount_max);
-  if (proves_cash(state.rules) && !positions_agree)
-    unproven = deficit_during_position_drifts(state, accrued_fees, moment.now, range);
+  if (!positions_agree) unproven = deficit_during_position_drifts(state, accrued_fees, range);
   if (range) {
     range->accrued_fees = std::max(accrued_fees, state.remainder.fees);
     range->at = moment.now;
@@ -263,12 +243,11 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // not for the current request
   if (!report.complete) return ask_later(state, moment, out);
   if (!state.selftest.empty()) return settle_selftest(state, moment, out);
-  if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules))
-    return request_with_booked_positions(state, moment, out);
+  if (report.unverified && !state.sends_booked) return request_with_booked_positions(state, moment, out);
   if (has_inconclusive_position(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = reconcile_with_report(state, report, moment, out);
   if (may_predate_partial_report(state) || ((clean || state.is_restoring()) && needs_balance_recheck(state)))
-    ask(state, follow_up_cause(state), moment, out);
+    ask(state, follow_up_cause, moment, out);
 }
 
 }  // namespace tally

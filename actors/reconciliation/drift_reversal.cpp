@@ -19,7 +19,7 @@ void reverse_assigned_shares(const ReconciliationState& state, const BookingReve
     const DriftOrigin origin{0, drift.origin.first_at, drift.origin.last_at, {}, {}, {}};
     const bool is_fee = fill && fill->alone && share.quantity == Quantity{};
     const DriftKind kind = is_fee ? DriftKind::cash : drift.kind;
-    out(DriftDetected{number, kind, drift.product, ours, ours - share.quantity, -share.quantity, playbook_of(state, kind), now,
+    out(DriftDetected{number, kind, drift.product, ours, ours - share.quantity, -share.quantity, playbook_of(kind), now,
                       -share.amount, drift.cash_currency, "the reversal of drift " + std::to_string(drift.first_share + i),
                       origin});
     ours -= share.quantity;

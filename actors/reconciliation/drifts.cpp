@@ -5,26 +5,17 @@
 #include <algorithm>
 
 #include "actors/rules/drift_facts.hpp"
-#include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/unknown_result.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {
 namespace {
 
-const char* drift_replaced_reason(const ReconciliationState& state) {
-  return worded(state.rules, legacy::drift_replaced, "The difference changed, so a new drift replaces this one.");
-}
-
-const char* explained_by_report(const ReconciliationState& state) {
-  return worded(state.rules, legacy::drift_explained, "A later broker report offset the difference.");
-}
+constexpr const char* drift_replaced_reason = "The difference changed, so a new drift replaces this one.";
+constexpr const char* explained_by_report = "A later broker report offset the difference.";
 
 // `open` is the drift that the new one replaces, if any.
-std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const NumberedDrift* open, const DriftFact& fact,
-                                        Time now) {
-  if (!records_drift_origins(state.rules)) return std::nullopt;
+DriftOrigin origin_after(const NumberedDrift* open, const DriftFact& fact, Time now) {
   const Time at = fact.at == Time{} ? now : fact.at;
   DriftOrigin origin{0, at, at, fact.trade, fact.cash, fact.unexplained};
   if (!open) return origin;
@@ -46,7 +37,7 @@ void add_to_position_drift(const ReconciliationState& state, ProductId product, 
   const Quantity difference = (open ? open->second.difference : Quantity{}) + quantity;
   restate(state,
           {DriftKind::position, product, difference, ours, ours + difference, DriftResolution::explained_by_fills,
-           explained_by_report(state), cause, fact},
+           explained_by_report, cause, fact},
           new_drifts, now, out);
 }
 
@@ -72,11 +63,10 @@ DriftResolved ended(const NumberedDrift& drift, DriftResolution resolution, std:
   return resolved;
 }
 
-const char* playbook_of(const ReconciliationState& state, DriftKind kind) {
-  if (kind == DriftKind::cash) return worded(state.rules, legacy::cash_drift_playbook, "docs/operations.md#cash-drift");
-  if (kind == DriftKind::position)
-    return worded(state.rules, legacy::position_drift_playbook, "docs/operations.md#position-drift");
-  return worded(state.rules, legacy::target_residual_playbook, "docs/operations.md#target-residual");
+const char* playbook_of(DriftKind kind) {
+  if (kind == DriftKind::cash) return "docs/operations.md#cash-drift";
+  if (kind == DriftKind::position) return "docs/operations.md#position-drift";
+  return "docs/operations.md#target-residual";
 }
 
 Money unexplained_in(const OpenDrift& drift) {
@@ -105,13 +95,13 @@ bool restate(const ReconciliationState& state, const Restatement& updated, std::
   const bool is_zero = updated.difference == Quantity{};
   if (open)
     out(is_zero ? ended(*open, updated.resolution_if_zero, updated.reason_if_zero, now)
-                : ended(*open, DriftResolution::superseded, drift_replaced_reason(state), now));
+                : ended(*open, DriftResolution::superseded, drift_replaced_reason, now));
   if (is_zero) return false;
   DriftDetected drift{
       state.drift_count + ++new_drifts, updated.kind, updated.product, updated.expected, updated.reported, updated.difference,
-      playbook_of(state, updated.kind), now};
-  if (records_drift_causes(state.rules)) drift.cause = updated.cause;
-  if (updated.kind == DriftKind::position) drift.origin = origin_after(state, open, updated.fact, now);
+      playbook_of(updated.kind),        now};
+  drift.cause = updated.cause;
+  if (updated.kind == DriftKind::position) drift.origin = origin_after(open, updated.fact, now);
   // The broker's position may have shown a trade before its list of fills did.
   if (const auto held = state.positions.find(updated.product);
       drift.origin && !drift.origin->cash && held != state.positions.end() && held->second.unassigned == updated.difference)
@@ -124,23 +114,22 @@ bool restate(const ReconciliationState& state, const Restatement& updated, std::
 void add_to_cash_drift(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                        const std::string& cause, const DriftFact& fact, std::uint64_t& new_drifts, Time now, Output& out) {
   const bool is_amount_known = cause != unknown_pnl_cause;
-  if ((amount == Money{} && is_amount_known) || !records_drift_causes(state.rules)) return;  // older rules have no cash drifts
+  if (amount == Money{} && is_amount_known) return;
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
   const bool awaits_operator =
-      !is_amount_known || (open && open->second.origin && is_unknown_pnl_drift(*open->second.origin, currency, state.rules));
+      !is_amount_known || (open && open->second.origin && is_unknown_pnl_drift(*open->second.origin, currency));
   const bool ends = sum == Money{} && !awaits_operator;
   if (open)
-    out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
-             : ended(*open, DriftResolution::superseded, drift_replaced_reason(state), now));
+    out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report, now)
+             : ended(*open, DriftResolution::superseded, drift_replaced_reason, now));
   if (ends) return;
-  DriftDetected drift{
-      state.drift_count + ++new_drifts, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
+  DriftDetected drift{state.drift_count + ++new_drifts, DriftKind::cash, product, {}, {}, {}, playbook_of(DriftKind::cash), now};
   drift.amount = sum;
   drift.currency = currency;
   drift.cause = cause;
-  drift.origin = origin_after(state, open, fact, now);
-  if (awaits_operator && drift.origin) drift.origin->cash = Money{};
+  drift.origin = origin_after(open, fact, now);
+  if (awaits_operator) drift.origin->cash = Money{};
   out(std::move(drift));
 }
 
@@ -148,7 +137,7 @@ void add_to_cash_drift(const ReconciliationState& state, ProductId product, Mone
 bool open_unknown_pnl_drift(const ReconciliationState& state, ProductId product, const DriftFact& closing_trade, Money fee,
                             std::uint64_t& new_drifts, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
-  if (!tracks_unknown_results(state.rules) || state.balance || !open || !open->second.origin) return false;
+  if (state.balance || !open || !open->second.origin) return false;
   const DriftOrigin& origin = *open->second.origin;
   if (origin.trade.empty() && closing_trade.trade.empty()) return false;
   add_to_cash_drift(state, product, fee, {}, unknown_pnl_cause, {origin.first_at}, new_drifts, now, out);

@@ -50,7 +50,7 @@ const NumberedDrift* cash_drift_of(const ReconciliationState& state, ProductId p
 // Empty if the product is unknown or in the account's currency.
 std::string currency_of(const ReconciliationState& state, ProductId product);
 
-const char* playbook_of(const ReconciliationState& state, DriftKind kind);
+const char* playbook_of(DriftKind kind);
 
 // The part of a cash drift that appears only in the broker's balance, without a report. Older rules versions did not record it.
 Money unexplained_in(const OpenDrift& drift);

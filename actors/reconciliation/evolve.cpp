@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/restore.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/legacy_transfers.hpp"

@@ -69,7 +69,7 @@ std::vector<bool> certainly_moved(const std::vector<PendingTransfer>& transfers,
 
 }  // namespace
 
-BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance, bool posts_certain) {
+BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance) {
   TransferMatch found;
   Money difference = explain_balance(transfers, excess, tolerance, found);
   if (abs(difference) < tolerance) difference = {};
@@ -81,8 +81,7 @@ BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess
   CashRange range{.match = found.match, .residual = found.residual};
   if (found.match == BalanceMatch::none || difference != Money{}) range.confirmed = transfers.confirmed;
   std::vector<bool> is_certain(found.transfers.size(), found.match == BalanceMatch::one);
-  if (posts_certain && found.match == BalanceMatch::several)
-    is_certain = certainly_moved(found.transfers, excess, difference, tolerance);
+  if (found.match == BalanceMatch::several) is_certain = certainly_moved(found.transfers, excess, difference, tolerance);
   for (std::size_t i = 0; i < found.transfers.size(); ++i) {
     const PendingTransfer& transfer = found.transfers[i];
     const bool is_posted = is_certain[i] && transfer.moved && transfer.kind != PendingKind::announcement;

@@ -42,8 +42,8 @@ struct BalanceResult {
   Money difference() const { return check.surplus - check.missing; }
 };
 
-// `excess` is the broker's balance minus the recorded cash. Without `posts_certain`, several explanations post nothing.
-BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance, bool posts_certain = false);
+// `excess` is the broker's balance minus the recorded cash.
+BalanceResult compare_with_range(const PendingTransfers& transfers, Money excess, Money tolerance);
 
 // Returns the reason why a cash difference must not be assigned, if it may be a withdrawal. Otherwise returns an empty string.
 std::string assignment_obstacle(const PendingTransfers& transfers, Money difference, InvestorId assignee);

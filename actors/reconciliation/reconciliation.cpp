@@ -5,10 +5,8 @@
 
 #include "actors/reconciliation/drifts.hpp"
 #include "actors/reconciliation/fact.hpp"
-#include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -73,12 +71,12 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 }
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
-  if (reconciles_after_booking(state.rules) && request.cause == booking_cause) {
+  if (request.cause == booking_cause) {
     if (state.is_restoring() || cash_drift_of(state, {}, {}) || is_unexplained_in_range(state))
       return ask_after_booking(state, moment, out);
     return set_deadline("booking", booking_wait_ms, moment, out);
   }
-  const bool may_join = !reconciles_after_price_jump(state.rules) || request.cause != price_jump_cause;
+  const bool may_join = request.cause != price_jump_cause;
   const bool may_end_restore = state.is_restoring() && !state.balance && request.cause == "operator";
   if (state.request && state.request->asked && may_join && !may_end_restore) return;
   ask(state, request.cause, moment, out);
@@ -103,9 +101,8 @@ void Reconciliation::decide(const State& state, const DeadlineReached& reached, 
 }
 
 void Reconciliation::decide(const State& state, const OrderCommanded& order, const Moment& moment, Out<Events>& out) {
-  restate_residual(state, order.batch.product, DriftResolution::superseded,
-                   worded(state.rules, legacy::residual_superseded, "A newer order replaces the unfilled quantity."), moment,
-                   out);
+  restate_residual(state, order.batch.product, DriftResolution::superseded, "A newer order replaces the unfilled quantity.",
+                   moment, out);
 }
 
 void Reconciliation::decide(const State&, const OrderInDoubt&, const Moment& moment, Out<Events>& out) {
@@ -134,8 +131,7 @@ void Reconciliation::decide(const State& state, const FillCorrected& corrected, 
                        {corrected.product, corrected.quantity, trade, corrected.fee, corrected.currency, {}, corrected.reason},
                        moment.now, out);
   }
-  if (reconciles_at_once(state.rules)) return ask_at_once(state, "fill corrected", moment, out);
-  if (!state.clean && !state.request) ask(state, "fill corrected", moment, out);
+  ask_at_once(state, "fill corrected", moment, out);
 }
 
 // An order that nobody here knows may be one that was forgotten, and what is told in part is no drift yet: the venue is asked
@@ -156,9 +152,9 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
   const bool unknown = report.rule == unknown_order && !report.product.empty();
   if (unknown)
     ask_at_once(state, "unknown order", moment, out);
-  else if (rechecks_partial_reports(state.rules) && told_in_part(report))
-    ask_at_once(state, worded(state.rules, legacy::incomplete_report, "incomplete report"), moment, out);
-  else if (reconciles_at_once(state.rules) && explained && awaits_comparison(state, drift->first))
+  else if (told_in_part(report))
+    ask_at_once(state, "incomplete report", moment, out);
+  else if (explained && awaits_comparison(state, drift->first))
     ask(state, "drift explained", moment, out);
 }
 
@@ -177,8 +173,7 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   }
   DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
   // A position drift remembers the broker's newest own trade, for take_unknown_result().
-  if (tracks_unknown_results(state.rules) && (trade.cash || fact.cause == "liquidation"))
-    trade.trade = ExecutionId(fact_key(fact).text());
+  if (trade.cash || fact.cause == "liquidation") trade.trade = ExecutionId(fact_key(fact).text());
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   // A restore has its own alert, and lists the fill. It may be the lost node's own, such as the second order of a reversal.
   const bool is_listed = state.is_restoring() && trade.cash && fact.cause != "liquidation";
@@ -186,8 +181,7 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
                      std::string(fact_key(fact).text()), what, moment.now});
   // If a comparison has already shown this amount, it now counts twice until the next one.
   const NumberedDrift* balance = cash_drift_of(state, {}, {});
-  const bool may_explain =
-      detects_missing_cash(state.rules) && currency.empty() && balance && unexplained_in(balance->second) != Money{};
+  const bool may_explain = currency.empty() && balance && unexplained_in(balance->second) != Money{};
   if (fact.quantity != Quantity{} || may_explain || is_unexplained_in_range(state)) ask_at_once(state, what, moment, out);
 }
 

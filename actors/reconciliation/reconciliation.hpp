@@ -180,7 +180,7 @@ struct ReconciliationState {
   std::string currency;                                              // the account's
   Money minimum_unit = one_cent;
   Answered<Quantity, 4'096> facts;                                   // VenueFactReported, by its id
-  std::uint16_t rules = 1;                                           // as the newest ShardStarted said: what a drift may carry
+  std::uint16_t rules = 1;                                           // as the newest ShardStarted said: how old events are folded
   Answered<std::uint64_t, 1'024> answered;                           // ResolveDrift, by key: the drift
   Money cash;                                                        // of the account: what came in, went out, was paid and received
   std::optional<Money> balance;                                      // the venue's word of it, in its last complete report

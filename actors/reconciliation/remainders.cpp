@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {
@@ -263,7 +263,7 @@ bool is_small_reward(const ReconciliationState& state, const VenueFactReported& 
     return fact.product.empty() && (fact.currency.empty() || fact.currency == state.currency) &&
            is_cash_reward(state, fact.amount);
   const auto position = state.positions.find(fact.product);
-  return books_remainders(state.rules) && fact.price == Price{} && fact.amount == Money{} && position != state.positions.end() &&
+  return fact.price == Price{} && fact.amount == Money{} && position != state.positions.end() &&
          is_coin_reward(position->second, fact.quantity);
 }
 

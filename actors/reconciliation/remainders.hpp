@@ -6,7 +6,6 @@
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::reconciling {
@@ -27,10 +26,6 @@ bool has_moved(const ReconciliationState& state);
 
 // A smaller difference in the cash balance is ignored.
 inline Money cash_tolerance(const ReconciliationState& state) { return std::max(state.minimum_unit, state.balance_rounding); }
-
-inline Money last_missing_cash(const ReconciliationState& state) {
-  return lists_pending_transfers(state.rules) ? state.missing : state.transit.missing;
-}
 
 // Records a fill, which may cause rounding at the broker. `cash` is the fill's change to the cash balance.
 void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash);

@@ -3,8 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally::reconciling {
@@ -21,7 +20,7 @@ void send_request(const ReconciliationState& state, std::string cause, bool with
   VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
   for (const auto& [product, position] : state.positions)
     if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
-  if (with_booked && sends_booked_positions(state.rules)) request.booked = booked_positions(state);
+  if (with_booked) request.booked = booked_positions(state);
   out(std::move(request));
   set_deadline(numbered("answer", number), response_timeout_ms(state, next_attempt(state)), moment, out);
 }
@@ -62,7 +61,7 @@ void request_with_booked_positions(const ReconciliationState& state, const Momen
 }
 
 void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {
-  if (!state.request || (reconciles_at_once(state.rules) && !state.request->asked)) ask(state, std::move(cause), moment, out);
+  if (!state.request || !state.request->asked) ask(state, std::move(cause), moment, out);
 }
 
 void ask_later(const ReconciliationState& state, const Moment& moment, Output& out) {
@@ -70,8 +69,7 @@ void ask_later(const ReconciliationState& state, const Moment& moment, Output& o
   if (request.attempt < Reconciliation::attempts_max)
     return set_deadline(numbered("retry", request.number), Reconciliation::backoff_ms << (request.attempt - 1), moment, out);
   out(AlertTriggered{Code::VENUE_UNREACHABLE, Severity::critical, std::string(moment.self.text()),
-                     worded(state.rules, legacy::venue_unreachable,
-                            "The broker returned no complete account state in {} attempts, so its positions are unknown. "
+                     worded("The broker returned no complete account state in {} attempts, so its positions are unknown. "
                             "Reconcile again when the broker is reachable.",
                             request.attempt),
                      moment.now});

@@ -4,12 +4,10 @@
 #include "actors/reconciliation/restore.hpp"
 #include "actors/rules/capital.hpp"
 #include "actors/rules/denial.hpp"
-#include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/reconciliation/legacy_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/stop_order_id.hpp"
 
@@ -24,10 +22,7 @@ Money value_of(const OpenDrift& drift, const std::optional<Price>& price) {
   return drift.amount < Money{} ? -value : value;
 }
 
-const char* drift_value_error(const ReconciliationState& state) {
-  return worded(state.rules, legacy::drift_value_too_large,
-                "At that price the value exceeds the largest supported amount. Check the price.");
-}
+constexpr const char* drift_value_error = "At that price the value exceeds the largest supported amount. Check the price.";
 
 // A drift in a currency that the account holds stays in that currency, which only a subscription can hold.
 std::string foreign_cash_assignment_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
@@ -40,20 +35,13 @@ std::string foreign_cash_assignment_error(const ReconciliationState& state, cons
 }
 
 std::string cash_assignment_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (command.subscription && command.investor)
-    return worded(state.rules, legacy::cash_drift_two_assignees,
-                  "Assign a cash drift to either a subscription or an investor, not both.");
-  if (!command.subscription && !command.investor)
-    return worded(state.rules, legacy::cash_drift_no_assignee,
-                  "Specify the subscription or investor to assign the cash drift to.");
+  if (command.subscription && command.investor) return "Assign a cash drift to either a subscription or an investor, not both.";
+  if (!command.subscription && !command.investor) return "Specify the subscription or investor to assign the cash drift to.";
   if (state.foreign.contains(drift.currency)) return foreign_cash_assignment_error(state, drift, command);
-  if (drift.currency.empty() && command.price)
-    return worded(state.rules, legacy::drift_price_not_needed, "This drift is in the account's currency. Omit the price.");
+  if (drift.currency.empty() && command.price) return "This drift is in the account's currency. Omit the price.";
   if (!drift.currency.empty() && (!command.price || *command.price <= Price{}))
-    return worded(state.rules, legacy::drift_price_missing,
-                  "This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
-  if (bounds_drift_prices(state.rules) && boundary::beyond_measure([&] { return value_of(drift, command.price); }))
-    return drift_value_error(state);
+    return worded("This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
+  if (boundary::beyond_measure([&] { return value_of(drift, command.price); })) return drift_value_error;
   if (command.subscription && !state.subscriptions.contains(*command.subscription))
     return "There is no subscription of that name.";
   if (!command.investor) return "";
@@ -61,52 +49,42 @@ std::string cash_assignment_error(const ReconciliationState& state, const OpenDr
   const Money value = value_of(drift, command.price);
   return whole_units(value, state.minimum_unit).residual == Money{}
              ? ""
-             : worded(state.rules, legacy::drift_not_whole_units,
-                      "{} is not a multiple of the currency's minimum unit. Assign it to a subscription, whose cash can hold "
-                      "fractions of a unit.",
-                      value.text());
+             : worded(
+                   "{} is not a multiple of the currency's minimum unit. Assign it to a subscription, whose cash can hold "
+                   "fractions of a unit.",
+                   value.text());
 }
 
 // Returns the reason why the command cannot resolve the drift, or an empty string if it is valid.
 std::string resolution_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (drift.kind == DriftKind::cash) return cash_assignment_error(state, drift, command);
-  if (command.investor)
-    return worded(state.rules, legacy::position_to_investor,
-                  "Only a cash drift can be assigned to an investor. Assign a position to a subscription.");
+  if (command.investor) return "Only a cash drift can be assigned to an investor. Assign a position to a subscription.";
   if (drift.kind == DriftKind::target_residual)
     return command.subscription || command.price
-               ? worded(state.rules, legacy::residual_not_assignable,
-                        "A target residual can only be acknowledged. Omit the subscription and the price.")
+               ? "A target residual can only be acknowledged. Omit the subscription and the price."
                : "";
-  if (!command.subscription || !command.price || (!bounds_drift_prices(state.rules) && *command.price == Price{}))
-    return worded(state.rules, legacy::position_drift_incomplete,
-                  "Specify both a subscription and a price to assign a position drift.");
+  if (!command.subscription || !command.price) return "Specify both a subscription and a price to assign a position drift.";
   const auto assignee = state.subscriptions.find(*command.subscription);
   if (assignee == state.subscriptions.end()) return "There is no subscription of that name.";
-  const ProductId traded = follows_product_changes(state.rules) ? assignee->second.current_product : assignee->second.product;
+  const ProductId traded = assignee->second.current_product;
   const std::string& base_currency = state.positions.at(drift.product).base_currency;
   const bool holds_base = !base_currency.empty() && currency_of(state, traded) == base_currency;
   if (traded != drift.product && !holds_base) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
   const Quantity all = abs(position.ours) + abs(drift.difference);  // the price also values the existing position
-  if (bounds_drift_prices(state.rules) &&
-      boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
-    return drift_value_error(state);
+  if (boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); })) return drift_value_error;
   return "";
 }
 
 std::string shared_resolution_error(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
+  if (std::string why = misfit_of_shares(drift, command); !why.empty()) return why;
   for (const DriftShare& share : command.shares)
-    if (const std::string why = resolution_error(state, allows_signed_drift_shares(state.rules) ? part_of(drift, share) : drift,
-                                                 part_of(command, share));
-        !why.empty())
+    if (const std::string why = resolution_error(state, part_of(drift, share), part_of(command, share)); !why.empty())
       return std::string(share.subscription.text()) + ": " + why;
   return "";
 }
 
 std::string transfer_doubt(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (!lists_pending_transfers(state.rules)) return pending_withdrawal_error(state, drift);
   if (drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty() || !state.balance) return "";
   const auto assignee = state.subscriptions.find(command.subscription.value_or(SubscriptionId{}));
   return assignment_obstacle(
@@ -124,8 +102,7 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   DriftResolved resolved = ended(drift, DriftResolution::assigned, command.reason, now);
   resolved.key = command.key;
   resolved.subscription = command.subscription;
-  if (records_drift_investor(state.rules))  // older versions would mistake the investor for the assignee
-    resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
+  resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
   if (state.is_restoring() && drift.second.origin) resolved.traded_at = std::min(drift.second.origin->last_at, now);
   if (resolved.kind == DriftKind::cash) {
     resolved.price = command.price.value_or(Price{});
@@ -141,11 +118,9 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   return resolved;
 }
 
-void end_as_shared(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
-                   Output& out) {
+void end_as_shared(const NumberedDrift& whole, const ResolveDrift& command, Time now, Output& out) {
   DriftResolved shared =
-      ended(whole, DriftResolution::superseded,
-            worded(state.rules, legacy::drift_allocated, "Allocated to several subscriptions: {}", command.reason), now);
+      ended(whole, DriftResolution::superseded, worded("Allocated to several subscriptions: {}", command.reason), now);
   shared.key = command.key;
   out(std::move(shared));
 }
@@ -160,8 +135,8 @@ void assign_shares(const ReconciliationState& state, const NumberedDrift& whole,
   for (const DriftShare& share : command.shares) {
     const OpenDrift part = part_of(drift, share);
     const std::uint64_t next = state.drift_count + ++new_drifts;
-    out(DriftDetected{next, part.kind, part.product, ours, ours + part.difference, part.difference, playbook_of(state, part.kind),
-                      now, part.amount, part.currency, "a share of drift " + std::to_string(number), origin});
+    out(DriftDetected{next, part.kind, part.product, ours, ours + part.difference, part.difference, playbook_of(part.kind), now,
+                      part.amount, part.currency, "a share of drift " + std::to_string(number), origin});
     out(assigned(state, {next, part}, part_of(command, share), now));
     ours += part.difference;
   }
@@ -249,13 +224,13 @@ void assign_lost_fill(const ReconciliationState& state, const LostFill& fill, co
                     ours,
                     ours + fill.quantity,
                     fill.quantity,
-                    playbook_of(state, trade.kind),
+                    playbook_of(trade.kind),
                     now,
                     {},
                     {},
                     "lost fill " + std::to_string(fill.number),
                     trade.origin});
-  end_as_shared(state, whole, command, now, out);
+  end_as_shared(whole, command, now, out);
   const OpenDrift fee{DriftKind::cash, fill.product, {}, now, -fill.fee, currency_of(state, fill.product), trade.origin};
   ResolveDrift fee_command = command;
   fee_command.price.reset();
@@ -283,18 +258,13 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
   const LostFill* fill = state.drifts.contains(command.drift) ? nullptr : lost_fill(state, command.drift);
   if (earlier_drift && *earlier_drift == (fill ? fill->drift : command.drift)) return;  // a retry changes nothing
   if (earlier_drift)
-    return deny(command.key, Code::KEY_REUSED,
-                worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
-                out);
+    return deny(command.key, Code::KEY_REUSED, "This idempotency key was already used to resolve another drift.", out);
   if (command.by.empty()) return deny(command.key, Code::OPERATOR_MISSING, "The command names no operator.", out);
-  if (command.reason.empty())
-    return deny(command.key, Code::REASON_MISSING,
-                worded(state.rules, legacy::drift_reason_missing, "Specify a reason for resolving the drift."), out);
+  if (command.reason.empty()) return deny(command.key, Code::REASON_MISSING, "Specify a reason for resolving the drift.", out);
   if (fill && fill->open) return resolve_lost_fill(state, *fill, command, approved, moment, out);
   const auto drift = state.drifts.find(command.drift);
   if (drift == state.drifts.end())
-    return deny(command.key, Code::DRIFT_UNKNOWN,
-                worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
+    return deny(command.key, Code::DRIFT_UNKNOWN, worded("Drift {} is not open. It may already be resolved.", command.drift),
                 out);
   if (std::string why = transfer_doubt(state, drift->second, command); !why.empty())
     return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
@@ -305,13 +275,13 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
   if (!approved) return out(ApprovalRequested{command.key, command.by, {.drift = command}, moment.now});
   if (std::uint64_t new_drifts = 0; is_shared(command)) {
-    end_as_shared(state, *drift, command, moment.now, out);
+    end_as_shared(*drift, command, moment.now, out);
     assign_shares(state, *drift, command, new_drifts, moment.now, out);
   } else {
     out(assigned(state, *drift, command, moment.now));
   }
   take_price_difference(state, drift->second, command, moment.now, out);
-  const bool explains_cash = last_missing_cash(state) > Money{} && cash_drift_of(state, {}, {}) == &*drift;
+  const bool explains_cash = state.missing > Money{} && cash_drift_of(state, {}, {}) == &*drift;
   if (state.is_restoring() ||
       ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first)))
     ask(state, "drift assigned", moment, out);

@@ -4,7 +4,7 @@
 
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/requests.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally {
 namespace reconciling {

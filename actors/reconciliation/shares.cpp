@@ -3,8 +3,6 @@
 
 #include <set>
 
-#include "actors/reconciliation/legacy_wording.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -15,7 +13,7 @@ Money as_amount(Quantity quantity) { return notional(Price::whole(1), quantity);
 
 // A dividend is received by longs and paid by shorts, so shares may have either sign.
 template <class Size>
-std::string signed_share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
+std::string share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
   Size sum;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
@@ -27,34 +25,14 @@ std::string signed_share_sizes_error(Size whole, const std::vector<DriftShare>& 
   return sum == whole ? "" : "The shares add up to " + sum.text() + ", but the drift is " + whole.text() + ".";
 }
 
-// Up to rules version 5, each share must have the sign of the drift, and must not exceed its unassigned rest.
-template <class Size>
-std::string share_sizes_error(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
-                              std::uint16_t rules) {
-  if (allows_signed_drift_shares(rules)) return signed_share_sizes_error(whole, shares, size);
-  Size unassigned = whole;
-  for (const DriftShare& share : shares) {
-    const Size part = (share.*size).value_or(Size{});
-    if (sign(part) != sign(whole))
-      return fill_placeholders(legacy::share_sign.pattern, {std::string(share.subscription.text()), whole.text()});
-    if (whole > Size{} ? part > unassigned : part < unassigned)
-      return fill_placeholders(legacy::shares_exceed_drift.pattern, {whole.text()});
-    unassigned -= part;
-  }
-  return unassigned == Size{} ? "" : fill_placeholders(legacy::shares_incomplete.pattern, {unassigned.text()});
-}
-
 }  // namespace
 
 // Returns the reason why the command's shares do not match the drift, or an empty string.
-std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command, std::uint16_t rules) {
-  if (drift.kind == DriftKind::target_residual)
-    return worded(rules, legacy::residual_not_shareable, "A target residual can only be acknowledged. Omit the shares.");
-  if (command.subscription || command.investor)
-    return worded(rules, legacy::assignee_and_shares, "Specify either one assignee or shares, not both.");
+std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command) {
+  if (drift.kind == DriftKind::target_residual) return "A target residual can only be acknowledged. Omit the shares.";
+  if (command.subscription || command.investor) return "Specify either one assignee or shares, not both.";
   if (command.shares.empty())
-    return worded(rules, legacy::no_pro_rata_basis,
-                  "No subscription held a position by which to allocate this drift pro rata. Specify the shares.");
+    return "No subscription held a position by which to allocate this drift pro rata. Specify the shares.";
   const bool is_cash = drift.kind == DriftKind::cash;
   std::set<SubscriptionId> assignees;
   for (const DriftShare& share : command.shares) {
@@ -62,8 +40,8 @@ std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command
     if (is_cash && share.quantity) return "A share of a cash drift is an amount, not a quantity.";
     if (!is_cash && share.amount) return "A share of a position drift is a quantity, not an amount.";
   }
-  return is_cash ? share_sizes_error(drift.amount, command.shares, &DriftShare::amount, rules)
-                 : share_sizes_error(drift.difference, command.shares, &DriftShare::quantity, rules);
+  return is_cash ? share_sizes_error(drift.amount, command.shares, &DriftShare::amount)
+                 : share_sizes_error(drift.difference, command.shares, &DriftShare::quantity);
 }
 
 OpenDrift part_of(OpenDrift drift, const DriftShare& share) {

@@ -11,7 +11,7 @@
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally {
 namespace risk_balances {

@@ -2,8 +2,8 @@
 #include <boost/container/flat_set.hpp>
 #include <stdexcept>
 
-#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/rules.hpp"
+#include "actors/rules/wording.hpp"
 
 namespace tally {
 
@@ -12,10 +12,8 @@ std::vector<SourceBudget> changed_budgets(const RiskState& state, const ChangeBu
   boost::container::flat_set<SignalSourceId> named;
   for (const BudgetChange& one : change.budgets) {
     const std::string source(one.source.text());
-    if (one.source.empty())
-      throw std::invalid_argument(worded(state.rules, legacy::budget_without_source, "a budget does not specify its source"));
-    if (!named.insert(one.source).second)
-      throw std::invalid_argument(worded(state.rules, legacy::budget_listed_twice, "source {} is listed twice", source));
+    if (one.source.empty()) throw std::invalid_argument("a budget does not specify its source");
+    if (!named.insert(one.source).second) throw std::invalid_argument(worded("source {} is listed twice", source));
     if (one.weight && *one.weight < Ratio{}) throw std::invalid_argument("the budget of source " + source + " is negative");
     if (one.weight) budgets.insert_or_assign(one.source, *one.weight);
     else budgets.erase(one.source);

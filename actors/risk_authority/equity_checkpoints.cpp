@@ -9,7 +9,7 @@
 #include "actors/rules/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally {
 namespace {

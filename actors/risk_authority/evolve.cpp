@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/rules/epoch.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/risk_authority/arming.hpp"
 #include "actors/risk_authority/balances.hpp"

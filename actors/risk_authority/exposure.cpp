@@ -5,7 +5,6 @@
 
 #include "actors/rules/capital.hpp"
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
@@ -217,7 +216,7 @@ void recount_sources(RiskState& state) {
 }
 
 Money equity(const RiskState& state) { return state.cash + state.totals.marked + state.foreign_value; }
-Money carrying_equity(const RiskState& state) { return equity(state) - (excludes_idle_cash(state.rules) ? state.idle : Money{}); }
+Money carrying_equity(const RiskState& state) { return equity(state) - state.idle; }
 Money gross_notional(const RiskState& state) {
   Money sum;
   for (const auto& [id, product] : state.products) sum += widest(product, product.position, product.position);

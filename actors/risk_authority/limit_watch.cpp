@@ -4,11 +4,10 @@
 #include <algorithm>
 
 #include "actors/rules/capital.hpp"
-#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -54,8 +53,7 @@ Money watch_positions(const RiskState& state, PriceWatch& out) {
 Violation daily_loss_violation(const RiskState& state, std::int64_t day, Money loss, Money limit) {
   if (!state.equity_limits.daily_loss_halt_ends)
     return {daily_loss_rule.text(), true, loss, limit,
-            worded(state.rules, legacy::daily_loss_halt,
-                   "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)};
+            worded("Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)};
   std::string reason = "Equity fell by " + recorded_money_text(loss) + " within one UTC day, above the daily loss limit of " +
                        recorded_money_text(limit) + ". Entries wait until that day has ended. No action is needed.";
   return {text_of(Code::DAILY_LOSS_PAUSE), true, loss, limit, std::move(reason), Time{(day + 1) * ns_per_day}};
@@ -72,8 +70,7 @@ std::vector<Violation> violations_of(const RiskState& state) {
   if (drawdown_confirmed(state) && !state.halts.contains(drawdown_rule))
     violations.push_back(
         {drawdown_rule.text(), true, drawdown(state), drawdown_allowed(state),
-         worded(state.rules, legacy::drawdown_halt,
-                "Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
+         worded("Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
                 drawdown(state), state.peak, *state.limits.drawdown_max)});
   if (!state.halts.contains(daily_loss_rule)) {
     const bool by_late_close = previous_day_loss_exceeded(state);
@@ -82,7 +79,7 @@ std::vector<Violation> violations_of(const RiskState& state) {
     if (daily_loss_exceeded(state) && (state.equity_limits.daily_loss_halt_ends ? !state.pause : !by_late_close))
       violations.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
   }
-  if (!watches_position_limits(state.rules) || state.totals.open == 0) return violations;
+  if (state.totals.open == 0) return violations;
   // The cached exposure includes open orders, so it is an upper bound for the positions. The products are summed only if this
   // bound exceeds a limit.
   const RiskLimits& limits = state.limits;
@@ -95,22 +92,20 @@ std::vector<Violation> violations_of(const RiskState& state) {
   if (may_exceed_gross && exposure > *gross_max)
     violations.push_back(
         {gross_rule.text(), false, exposure, *gross_max,
-         worded(state.rules, legacy::gross_notional_alert,
-                "Price moves raised the account's gross exposure to {}, above the limit of {}.", exposure, *gross_max)});
+         worded("Price moves raised the account's gross exposure to {}, above the limit of {}.", exposure, *gross_max)});
   if (may_exceed_leverage && exposure > Money{} && exposure > exposure_allowed_by_leverage(state))
     violations.push_back(
         {leverage_rule.text(), false, exposure, exposure_allowed_by_leverage(state),
-         worded(state.rules, legacy::leverage_alert,
-                "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
-                "limit of {2}x.",
-                carrying_equity(state), exposure, *limits.leverage_max)});
+         worded("After price moves, the gross exposure is {} on an equity of {} in subscriptions, above the leverage "
+                "limit of {}x.",
+                exposure, carrying_equity(state), *limits.leverage_max)});
   return violations;
 }
 
 // Sets the bounds on the positions' net market value, exposure and leverage beyond which the host must deliver new prices.
 void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.splits = state.splits;
-  if (!watches_position_limits(state.rules) || state.totals.open == 0) return;
+  if (state.totals.open == 0) return;
   const Money cash = watch_positions(state, out);
   const RiskLimits& limits = state.limits;
   const auto raise_equity_floor = [&](Money equity) {
@@ -148,7 +143,7 @@ std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
           state.day,
           Int128(state.limits_version),
           Int128(state.halt_count),
-          (jump_and_pause_bits << 32) + Int128(state.halts.size() << 16) + state.rules,
+          (jump_and_pause_bits << 32) + Int128(state.halts.size() << 16),
           violated,
           state.foreign_value.units(),
           Int128(state.conversions)};

@@ -6,7 +6,7 @@
 
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/risk_authority/scopes.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 
@@ -49,7 +49,6 @@ void note_closed_markets(const RiskState& state, const PayoutCleared& cleared, T
 
 void cancel_pending_entries(const RiskState& state, const IdempotencyKey& key, const RuleId& rule, const TradingScope& scope,
                             Out<RiskAuthority::Events>& out) {
-  if (!keeps_entries_pending(state.rules)) return;
   if (auto subscriptions = subscriptions_in(state, scope); !subscriptions.empty())
     out(EntriesCancelled{key, rule, std::move(subscriptions)});
 }
@@ -70,13 +69,12 @@ bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, s
 }
 
 void RiskAuthority::decide(const State& state, const ReconciliationCompleted& completed, const Moment&, Out<Events>& out) {
-  if (completed.clean || (state.armed && trades_with_known_breaks(state.rules)))
-    unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
+  if (completed.clean || state.armed) unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
 }
 
 void RiskAuthority::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
   cancel_for_withdrawal(state, cleared.investor, out);
-  if (sells_at_next_open(moment.rules)) note_closed_markets(state, cleared, moment.now, out);
+  note_closed_markets(state, cleared, moment.now, out);
 }
 
 void RiskAuthority::decide(const State& state, const PayoutHeld& held, const Moment&, Out<Events>& out) {

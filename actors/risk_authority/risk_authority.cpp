@@ -9,14 +9,14 @@
 #include "actors/rules/denial.hpp"
 #include "actors/rules/epoch.hpp"
 #include "actors/risk_authority/deadlines.hpp"
-#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
 #include "actors/risk_authority/partial_limits.hpp"
 #include "actors/risk_authority/pending_entries.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
+#include "messages/formats.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {
@@ -113,41 +113,35 @@ DeadlineSet sweep_deadline(const Moment& moment, Time at) {
 
 // While something is open or may soon be, the next day's first equity is taken when that day begins.
 void await_day(const RiskState& state, const Moment& moment, Output& out) {
-  if (!schedules_day_start(state.rules) || state.day_at != Time{}) return;
+  if (state.day_at != Time{}) return;
   const Time next{(utc_day_number(moment.now) + 1) * ns_per_day};
   out(DeadlineSet{EntityRef{RiskAuthority::kind, moment.self}, deadlines::day_begin, next});
 }
 
-// So many ms after `ns`, or the last moment there is. Rules before 5 let it wrap around.
-std::int64_t later(const RiskState& state, std::int64_t ns, std::int64_t ms) {
+// So many ms after `ns`, or the last moment there is.
+std::int64_t later(std::int64_t ns, std::int64_t ms) {
   const Int128 at = Int128{ns} + Int128{ms} * ns_per_ms;
   constexpr Int128 last = std::numeric_limits<std::int64_t>::max();
-  return static_cast<std::int64_t>(caps_risk_deadlines(state.rules) ? std::min(at, last) : at);
+  return static_cast<std::int64_t>(std::min(at, last));
 }
 
 void approve(const BatchCase& asked, ApprovalScope scope, const Moment& moment, Output& out) {
   const RiskState& state = asked.state;
   const bool opens = asked.openings().any();
-  const Time expires_at = opens ? Time{later(state, moment.now.ns, state.limits.reservation_ttl_ms)} : Time{};
+  const Time expires_at = opens ? Time{later(moment.now.ns, state.limits.reservation_ttl_ms)} : Time{};
   RiskApproved approved{asked.batch.batch, scope, asked.asked.buy(), asked.asked.sell(), state.limits_version, expires_at};
   approved.sources.reserve(asked.sources.size());
   for (const SourceCase& source : asked.sources)
     if (const SideQuantities& own = source.asked; own.buy() > Quantity{} || own.sell() > Quantity{})
       approved.sources.push_back({source.part.source, own.buy(), own.sell(), own.openings().any()});
-  if (records_rules_in_approvals(state.rules)) approved.rules = state.rules;  // before, nobody asked
+  approved.rules = newest_rules;
   out(std::move(approved));
   if (opens && (state.sweep_at == Time{} || expires_at < state.sweep_at)) out(sweep_deadline(moment, expires_at));
   if (opens) await_day(state, moment, out);
 }
 
-// What works is taken back as far as the venue lets it. Where older programs take part nobody could be told. What waits for its
-// batch no reservation shows, so every book is asked; rules before 5 asked those with an approved opening.
+// Cancels the open and the pending entries. No reservation shows an entry that waits for its batch, so every book is asked.
 void cancel_openings(const RiskState& state, const IdempotencyKey& key, const TradingScope& scope, Output& out) {
-  if (!cancels_open_entries(state.rules)) return;
-  if (!cancels_waiting_entries(state.rules)) {
-    for (const ProductId product : products_opening(state, scope)) out(OpeningsCancelRequested{key, product, scope});
-    return;
-  }
   for (const auto& [product, risk] : state.products) out(OpeningsCancelRequested{key, product, scope});
   cancel_pending_entries(state, key, Code::OPENINGS_STOPPED, scope, out);
 }
@@ -162,13 +156,19 @@ void halt_for(const RiskState& state, std::string_view rule, std::string reason,
   cancel_openings(state, key, {}, out);
 }
 
+bool may_have_open_entries(const RiskState& state) {
+  return std::ranges::any_of(state.products, [](const auto& line) {
+    return std::ranges::any_of(line.second.reservations, [](const Reservation& one) { return one.opens && !one.done(); });
+  });
+}
+
 // The subscriptions cancel only their resting entry orders, and enter again afterwards.
 void pause_for(const RiskState& state, const Violation& loss, std::uint64_t count, const Moment& moment, Output& out) {
   const RuleId rule(loss.rule);
   const IdempotencyKey key(std::string(loss.rule) + ":" + std::to_string(state.halt_count + count));
   out(AlertTriggered{rule, Severity::warning, std::string(moment.self.text()), loss.reason, moment.now});
   out(TradingHalted{key, OperatorId{}, rule, loss.reason, {}, loss.until});
-  if (*loss.until > moment.now && !products_opening(state, {}).empty()) cancel_pending_entries(state, key, rule, {}, out);
+  if (*loss.until > moment.now && may_have_open_entries(state)) cancel_pending_entries(state, key, rule, {}, out);
   if (state.totals.open + state.totals.pending == 0) await_day(state, moment, out);  // otherwise it is awaited anyway
 }
 
@@ -178,9 +178,8 @@ void watch_limits(const RiskState& state, const Moment& moment, Output& out) {
   std::uint64_t count = 0;
   for (Violation& violation : violations_of(state)) {
     const RuleId rule(violation.rule);
-    if (records_limit_violations(state.rules))
-      out(LimitViolated{rule, std::string(moment.self.text()), violation.measured, violation.allowed, violation.reason,
-                        moment.now});
+    out(LimitViolated{rule, std::string(moment.self.text()), violation.measured, violation.allowed, violation.reason,
+                      moment.now});
     if (violation.until) pause_for(state, violation, ++count, moment, out);
     else if (violation.halts) halt_for(state, violation.rule, std::move(violation.reason), ++count, moment, out);
     else out(AlertTriggered{rule, Severity::warning, std::string(moment.self.text()), std::move(violation.reason), moment.now});
@@ -190,12 +189,12 @@ void watch_limits(const RiskState& state, const Moment& moment, Output& out) {
 
 // `unrecorded`: rejections decided just now, which the state does not hold yet.
 void watch_rejections(const RiskState& state, std::int64_t unrecorded, const Moment& moment, Output& out) {
-  const std::int64_t window = later(state, 0, state.limits.reject_alert_window_ms);
+  const std::int64_t window = later(0, state.limits.reject_alert_window_ms);
   if (state.reject_alert_at != Time{} && moment.now - state.reject_alert_at < window) return;
   const auto recent = std::ranges::count_if(state.rejections, [&](Time at) { return moment.now - at < window; });
   if (recent + unrecorded < state.limits.reject_alert_count) return;
   out(AlertTriggered{Code::REJECT_RATE, Severity::warning, std::string(moment.self.text()),
-                     worded(state.rules, legacy::reject_rate, "There were {} risk denials or broker rejections within {} ms.",
+                     worded("There were {} risk denials or broker rejections within {} ms.",
                             recent + unrecorded, state.limits.reject_alert_window_ms),
                      moment.now});
 }
@@ -227,9 +226,7 @@ void change_limits(const RiskState& state, LimitsChanged changed, Output& out) {
   }
   if (!last || !stands(state, changed))
     deny(changed.key, Code::KEY_REUSED,
-         worded(state.rules, legacy::limits_key_reused,
-                "This idempotency key was already used for another change of limits or budgets. Nothing was changed."),
-         out);
+         "This idempotency key was already used for another change of limits or budgets. Nothing was changed.", out);
 }
 
 void refuse_anonymous(const IdempotencyKey& key, Output& out) {
@@ -238,14 +235,10 @@ void refuse_anonymous(const IdempotencyKey& key, Output& out) {
 
 // Names the limit that is exceeded: the drawdown limit, if both are.
 std::string loss_still_exceeded_reason(const RiskState& state) {
-  const bool by_drawdown = drawdown_exceeded(state) && !state.rearm_resets_peak;
-  if (by_drawdown && offers_peak_reset(state.rules))
+  if (drawdown_exceeded(state) && !state.rearm_resets_peak)
     return "The drawdown of " + recorded_money_text(drawdown(state)) +
            " still exceeds its limit. Raise the limit, or accept the loss with `tally risk resume --reset-peak --reason TEXT`.";
-  const char* pattern = by_drawdown
-                            ? "The drawdown of {0} still exceeds its limit. Raise the limit before you resume."
-                            : "Today's loss of {1} still exceeds its limit. Raise the limit or wait for the next UTC day.";
-  return worded(state.rules, legacy::loss_still_exceeded, pattern, drawdown(state), daily_loss(state));
+  return worded("Today's loss of {} still exceeds its limit. Raise the limit or wait for the next UTC day.", daily_loss(state));
 }
 
 // A pause goes on by itself, so it does not prevent the end of another halt.
@@ -311,11 +304,10 @@ void RiskAuthority::decide(const State& state, const PriceReached&, const Moment
 
 void RiskAuthority::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
   if (state.totals.open > 0) await_day(state, moment, out);
-  if (started.set_back_ns > 0)
-    out(AlertTriggered{Code::CLOCK_SET_BACK, Severity::info, started.node,
-                       "The account's time was " + std::to_string(started.set_back_ns / ns_per_s) + " s ahead, and was set back.",
-                       moment.now});
-  if (started.set_back_ns <= 0 || !sets_back_netting_times(moment.rules)) return;
+  if (started.set_back_ns <= 0) return;
+  out(AlertTriggered{Code::CLOCK_SET_BACK, Severity::info, started.node,
+                     "The account's time was " + std::to_string(started.set_back_ns / ns_per_s) + " s ahead, and was set back.",
+                     moment.now});
   ClockSetBack correction{started.at, started.set_back_ns};
   for (const auto& [product, risk] : state.products) correction.products.push_back(product);
   out(std::move(correction));
@@ -348,10 +340,9 @@ void RiskAuthority::decide(const State& state, const DeadlineReached& reached, c
   if (next != Time{}) out(sweep_deadline(moment, next));
 }
 
-void RiskAuthority::decide(const State& state, const EntityStopped& stopped, const Moment& moment, Out<Events>& out) {
+void RiskAuthority::decide(const State&, const EntityStopped& stopped, const Moment& moment, Out<Events>& out) {
   out(AlertTriggered{Code::ENTITY_STOPPED, Severity::critical, text_of(stopped.entity),
-                     worded(state.rules, legacy::entity_stopped,
-                            "The entity failed {} times on journal entry {} and is stopped until an operator resumes it: {}",
+                     worded("The entity failed {} times on journal entry {} and is stopped until an operator resumes it: {}",
                             stopped.attempt, stopped.input, stopped.cause),
                      moment.now});
 }
@@ -365,8 +356,7 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
   static const RuleId rule(Code::INPUT_QUARANTINED);
   if (state.halts.contains(rule)) return;
   halt_for(state, rule.text(),
-           worded(state.rules, legacy::input_quarantined,
-                  "Journal entry {1} was quarantined for {0}, so the state of that entity may be incomplete. Entry orders are "
+           worded("Journal entry {1} was quarantined for {0}, so the state of that entity may be incomplete. Entry orders are "
                   "halted.",
                   text_of(aside.entity), aside.input),
            1, moment, out);
@@ -379,7 +369,6 @@ void RiskAuthority::decide(const State& state, const InvariantBroken& broken, co
 }
 
 void RiskAuthority::decide(const State& state, const ChangeLimits& change, const Moment&, Out<Events>& out) {
-  if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   if (const auto name = unknown_limit_field(change))
     return deny(change.key, Code::LIMIT_INVALID, "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.",
@@ -397,7 +386,6 @@ void RiskAuthority::decide(const State& state, const ChangeLimits& change, const
 }
 
 void RiskAuthority::decide(const State& state, const ChangeBudgets& change, const Moment&, Out<Events>& out) {
-  if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   LimitsChanged changed{change.key, change.by, state.limits_version + 1, state.limits};
   changed.equity_limits = state.equity_limits;
@@ -416,34 +404,31 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
   if (standing && standing->key == halt.key) return;
   if (halt.by.empty()) return refuse_anonymous(halt.key, out);
   if (halt.scope.kind != ScopeKind::account && subscriptions_in(state, halt.scope).empty())
-    return deny(
-        halt.key, Code::SCOPE_UNKNOWN,
-        worded(state.rules, legacy::scope_unknown, "No subscription matches {}. Nothing was halted.", text_of(halt.scope)), out);
-  if (standing)
-    deny(halt.key, Code::ALREADY_HALTED,
-         worded(state.rules, legacy::already_halted, "Entry orders are already halted by {}: {}", standing->by, standing->reason),
+    return deny(halt.key, Code::SCOPE_UNKNOWN, worded("No subscription matches {}. Nothing was halted.", text_of(halt.scope)),
+                out);
+  if (standing) {
+    deny(halt.key, Code::ALREADY_HALTED, worded("Entry orders are already halted by {}: {}", standing->by, standing->reason),
          out);
-  else
+  } else {
     out(TradingHalted{halt.key, halt.by, Code::TRADING_HALTED, halt.reason, halt.scope});
-  if (!standing && alerts_on_manual_halt(state.rules))
     out(AlertTriggered{Code::TRADING_HALTED, Severity::warning,
                        std::string((halt.scope.kind == ScopeKind::account ? moment.self : halt.scope.name).text()),
                        std::string(halt.by.text()) + " halted new entries for " + text_of(halt.scope) + ": " + halt.reason,
                        moment.now});
+  }
   cancel_openings(state, halt.key, halt.scope, out);
 }
 
 // What it opened is taken back; what it holds stays. When it runs again, so is what was wished while it did not.
 void RiskAuthority::decide(const State& state, const StrategySwitched& switched, const Moment&, Out<Events>& out) {
-  const bool runs_again = cancels_waiting_entries(state.rules) && state.back_on == switched.strategy;
+  const bool runs_again = state.back_on == switched.strategy;
   if (!switched.running || runs_again) cancel_openings(state, switched.key, {ScopeKind::source, switched.strategy.symbol()}, out);
 }
 
 // What it asked for while it was active may still wait for its batch, which no reservation shows.
 void RiskAuthority::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
-  if (updated.terms.active || updated.version <= 1 || !cancels_open_entries(state.rules)) return;
-  // the name is taken
-  if (ignores_taken_names(state.rules) && state.subscribers.at(updated.subscription).investor != updated.investor) return;
+  if (updated.terms.active || updated.version <= 1) return;
+  if (state.subscribers.at(updated.subscription).investor != updated.investor) return;  // the name is taken
   out(OpeningsCancelRequested{updated.key, updated.product, {ScopeKind::subscription, updated.subscription.symbol()}});
 }
 
@@ -475,9 +460,8 @@ void RiskAuthority::decide(const State& state, const RequestRearm& request, cons
   if (!halted)
     return deny(request.key, Code::NOT_HALTED,
                 request.scope.kind == ScopeKind::account
-                    ? worded(state.rules, legacy::account_not_halted,
-                             "The account as a whole is not halted. To resume a source, investor or subscription, specify it.")
-                    : worded(state.rules, legacy::scope_not_halted, "There is no halt specific to {}.", text_of(request.scope)),
+                    ? "The account as a whole is not halted. To resume a source, investor or subscription, specify it."
+                    : worded("There is no halt specific to {}.", text_of(request.scope)),
                 out);
   out(RearmRequested{request.key, request.by, state.rearm_count + 1, request.reason, request.scope, request.reset_peak});
 }
@@ -487,14 +471,10 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   if (confirm.by.empty()) return refuse_anonymous(confirm.key, out);
   if (!state.rearm_pending)
     return deny(confirm.key, Code::REARM_NOT_REQUESTED,
-                worded(state.rules, legacy::resume_not_requested,
-                       "No resume request is pending. Run `tally risk resume` first, then confirm the request."),
-                out);
+                "No resume request is pending. Run `tally risk resume` first, then confirm the request.", out);
   if (confirm.request != state.rearm_count)
     return deny(confirm.key, Code::REARM_REQUEST_DIFFERS,
-                worded(state.rules, legacy::resume_request_differs, "The pending resume request is number {}, not {}.",
-                       state.rearm_count, confirm.request),
-                out);
+                worded("The pending resume request is number {}, not {}.", state.rearm_count, confirm.request), out);
   const bool of_account = state.rearm_scope.kind == ScopeKind::account;
   if (of_account && loss_prevents_resume(state))
     return deny(confirm.key, Code::LOSS_STILL_EXCEEDED, loss_still_exceeded_reason(state), out);
@@ -503,8 +483,7 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   out(std::move(rearmed));
   if (of_account && state.halts.contains(Code::INVARIANT_BROKEN)) out(FindingsAccepted{confirm.key, confirm.by});
   if (of_account && state.halts.empty()) return unblock_paused_entries(state, out);  // it was only a pause
-  // wished while it was halted, and not judged
-  if (cancels_waiting_entries(state.rules)) cancel_openings(state, confirm.key, state.rearm_scope, out);
+  cancel_openings(state, confirm.key, state.rearm_scope, out);  // wished while it was halted, and not judged
 }
 
 }  // namespace tally

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/wording.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
 
@@ -28,10 +27,7 @@ Sides net_side(const BatchCase& asked, bool beyond) {
 string text_of(const SourceCase& source) { return string(source.part.source.text()); }
 string named(const BatchCase& asked) { return string(asked.batch.batch.product.text()); }
 
-// Whether a denial is due to a halt recorded earlier, and must cite it. Today's measure may be within the limit again.
-bool cites_halt(const BatchCase& asked, const RuleId& rule) {
-  return uses_standard_wording(asked.state.rules) && asked.state.halts.contains(rule);
-}
+// A denial that is due to a recorded halt cites it, because today's measure may be within the limit again.
 string standing_halt_reason(const BatchCase& asked, const RuleId& rule) {
   return "An earlier halt is still in force. Recorded cause: " + asked.state.halts.at(rule).reason +
          " To allow entries again, run `tally risk resume`.";
@@ -39,11 +35,8 @@ string standing_halt_reason(const BatchCase& asked, const RuleId& rule) {
 
 // ---- the account may not open at all ----
 Sides disarmed(const BatchCase& asked) { return if_so(!asked.state.armed); }
-string disarmed_reason(const BatchCase& asked) {
-  if (trades_with_known_breaks(asked.state.rules))
-    return "Entry orders are blocked after startup until a reconciliation with the broker finds no new break.";
-  return worded(asked.state.rules, legacy::not_reconciled,
-                "Entry orders are blocked until the first clean reconciliation with the broker after startup.");
+string disarmed_reason(const BatchCase&) {
+  return "Entry orders are blocked after startup until a reconciliation with the broker finds no new break.";
 }
 
 Sides clock_unchecked(const BatchCase& asked) { return if_so(asked.state.prices.clock.checking); }
@@ -56,16 +49,13 @@ const RuleId daily_loss_halt{Code::DAILY_LOSS_EXCEEDED};
 Sides halted(const BatchCase& asked) { return if_so(asked.state.halts.contains(operator_halt)); }
 string halted_reason(const BatchCase& asked) {
   const Halt& halt = asked.state.halts.at(operator_halt);
-  return worded(asked.state.rules, legacy::halted_by_operator, "Entry orders are halted by {}: {}", halt.by, halt.reason);
+  return worded("Entry orders are halted by {}: {}", halt.by, halt.reason);
 }
 
 const RuleId quarantine_halt{Code::INPUT_QUARANTINED};
 
 Sides quarantined(const BatchCase& asked) { return if_so(asked.state.halts.contains(quarantine_halt)); }
-string quarantined_reason(const BatchCase& asked) {
-  if (cites_halt(asked, quarantine_halt)) return standing_halt_reason(asked, quarantine_halt);
-  return asked.state.halts.at(quarantine_halt).reason;
-}
+string quarantined_reason(const BatchCase& asked) { return standing_halt_reason(asked, quarantine_halt); }
 
 const RuleId invariant_halt{Code::INVARIANT_BROKEN};
 
@@ -74,8 +64,7 @@ string books_in_doubt_reason(const BatchCase& asked) { return standing_halt_reas
 
 Sides drifting(const BatchCase& asked) { return if_so(asked.product.drift != Quantity{}); }
 string drifting_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::entries_blocked_by_drift,
-                "The broker's position in {} differs from the recorded position by {}. Entry orders in this product are blocked "
+  return worded("The broker's position in {} differs from the recorded position by {}. Entry orders in this product are blocked "
                 "until the drift is resolved.",
                 named(asked), asked.product.drift);
 }
@@ -83,8 +72,7 @@ string drifting_reason(const BatchCase& asked) {
 string unset_limits_of(const RiskState& state) { return missing_limits(limits_at_equity(state.limits, state.equity_limits)); }
 Sides limit_missing(const BatchCase& asked) { return if_so(!unset_limits_of(asked.state).empty()); }
 string limit_missing_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::limits_missing, "Entry orders require all risk limits to be set. Missing: {}.",
-                unset_limits_of(asked.state));
+  return worded("Entry orders require all risk limits to be set. Missing: {}.", unset_limits_of(asked.state));
 }
 
 // ---- the price and the age ----
@@ -92,8 +80,7 @@ Sides mark_missing(const BatchCase& asked) {
   return if_so(asked.product.mark == Price{} || asked.product.mark_at == Time{});
 }
 string mark_missing_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::mark_missing,
-                "No mark price is available for {}, so the risk limits cannot be checked.", named(asked));
+  return worded("No mark price is available for {}, so the risk limits cannot be checked.", named(asked));
 }
 
 std::int64_t mark_age_ms(const BatchCase& asked) {
@@ -101,7 +88,7 @@ std::int64_t mark_age_ms(const BatchCase& asked) {
 }
 Sides mark_stale(const BatchCase& asked) { return if_so(mark_age_ms(asked) > asked.state.limits.mark_age_ms_max); }
 string mark_stale_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::mark_stale, "The mark price of {} is {} ms old. The limit is {} ms.", named(asked),
+  return worded("The mark price of {} is {} ms old. The limit is {} ms.", named(asked),
                 mark_age_ms(asked), asked.state.limits.mark_age_ms_max);
 }
 
@@ -125,17 +112,15 @@ string rate_stale_reason(const BatchCase& asked) {
 std::int64_t batch_age_ms(const BatchCase& asked) { return (asked.now - asked.batch.formed_at) / ns_per_ms; }
 Sides stale(const BatchCase& asked) { return if_so(batch_age_ms(asked) > batch_age_ms_max); }
 string stale_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::batch_stale,
-                "The batch was formed {} ms ago. Its entry orders are too old to execute.",
-                batch_age_ms(asked));
+  return worded("The batch was formed {} ms ago. Its entry orders are too old to execute.", batch_age_ms(asked));
 }
 
 // ---- budgets: what a source may have open in the account ----
 Sides budget_missing(const BatchCase& asked, const SourceCase& source) {
   return if_so(asked.state.budgets_on && !asked.state.budgets.contains(source.part.source));
 }
-string budget_missing_reason(const BatchCase& asked, const SourceCase& source) {
-  return worded(asked.state.rules, legacy::budget_missing, "Source {} has no budget, and budgets are enabled.", text_of(source));
+string budget_missing_reason(const BatchCase&, const SourceCase& source) {
+  return worded("Source {} has no budget, and budgets are enabled.", text_of(source));
 }
 
 // What the source would have open with all that it asks for on one side.
@@ -165,8 +150,7 @@ Sides budget_exceeded(const BatchCase& asked, const SourceCase& source) {
 }
 string budget_reason(const BatchCase& asked, const SourceCase& source) {
   const Sides by = budget_exceeded(asked, source) & source.asked.openings();
-  return worded(asked.state.rules, legacy::budget_exceeded,
-                "The gross exposure of source {}, including open orders, would be {}. Its budget is {}.", text_of(source),
+  return worded("The gross exposure of source {}, including open orders, would be {}. Its budget is {}.", text_of(source),
                 exposed_with(asked, source, by.buy ? with_buy(source) : with_sell(source)),
                 budget_of(asked.state, source.part.source).value_or(Money{}));
 }
@@ -176,8 +160,7 @@ Sides quantity_beyond(const BatchCase& asked) {
   return net_side(asked, abs(asked.net()) > *asked.state.limits.order_quantity_max);
 }
 string quantity_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::order_quantity_exceeded,
-                "The quantity of the net order in {} would be {}. The limit is {}.", named(asked), abs(asked.net()),
+  return worded("The quantity of the net order in {} would be {}. The limit is {}.", named(asked), abs(asked.net()),
                 *asked.state.limits.order_quantity_max);
 }
 
@@ -190,8 +173,7 @@ Sides notional_beyond(const BatchCase& asked) {
   return net_side(asked, order_notional(asked) > *order_limit(asked.state));
 }
 string notional_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::order_notional_exceeded,
-                "The notional of the net order in {} would be {}. The limit is {}.", named(asked), order_notional(asked),
+  return worded("The notional of the net order in {} would be {}. The limit is {}.", named(asked), order_notional(asked),
                 *order_limit(asked.state));
 }
 
@@ -203,8 +185,7 @@ Quantity furthest(const BatchCase& asked) {
 }
 Sides position_beyond(const BatchCase& asked) { return net_side(asked, furthest(asked) > *asked.state.limits.position_max); }
 string position_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::position_exceeded,
-                "The account's position in {}, including open orders, would be {}. The limit is {}.", named(asked),
+  return worded("The account's position in {}, including open orders, would be {}. The limit is {}.", named(asked),
                 furthest(asked), *asked.state.limits.position_max);
 }
 
@@ -217,8 +198,7 @@ Sides gross_beyond(const BatchCase& asked) {
   return net_side(asked, exposed_after(asked) > std::max(asked.state.totals.exposed, *gross_limit(asked.state)));
 }
 string gross_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::gross_notional_exceeded,
-                "The account's gross exposure, including open orders, would be {}. The limit is {}.", exposed_after(asked),
+  return worded("The account's gross exposure, including open orders, would be {}. The limit is {}.", exposed_after(asked),
                 *gross_limit(asked.state));
 }
 
@@ -229,10 +209,9 @@ Sides leverage_beyond(const BatchCase& asked) {
   return net_side(asked, after > asked.state.totals.exposed && after > share_of(worth, *asked.state.limits.leverage_max));
 }
 string leverage_reason(const BatchCase& asked) {
-  if (const Money equity = carrying_equity(asked.state); equity <= Money{} && uses_standard_wording(asked.state.rules))
+  if (const Money equity = carrying_equity(asked.state); equity <= Money{})
     return "The equity in subscriptions is " + recorded_money_text(equity) + ". Entries require positive equity.";
-  return worded(asked.state.rules, legacy::leverage_exceeded,
-                "The gross exposure would be {} on an equity of {} in subscriptions. The leverage limit is {}x.",
+  return worded("The gross exposure would be {} on an equity of {} in subscriptions. The leverage limit is {}x.",
                 exposed_after(asked), carrying_equity(asked.state), *asked.state.limits.leverage_max);
 }
 
@@ -240,9 +219,8 @@ Sides drawdown_beyond(const BatchCase& asked) {
   return if_so(asked.state.halts.contains(drawdown_halt) || drawdown_confirmed(asked.state));
 }
 string drawdown_reason(const BatchCase& asked) {
-  if (cites_halt(asked, drawdown_halt)) return standing_halt_reason(asked, drawdown_halt);
-  return worded(asked.state.rules, legacy::drawdown_exceeded,
-                "The drawdown is {} from a peak equity of {}, above the limit of {} times the peak. Entries stay halted until "
+  if (asked.state.halts.contains(drawdown_halt)) return standing_halt_reason(asked, drawdown_halt);
+  return worded("The drawdown is {} from a peak equity of {}, above the limit of {} times the peak. Entries stay halted until "
                 "you run `tally risk resume`.",
                 drawdown(asked.state), asked.state.peak, *asked.state.limits.drawdown_max);
 }
@@ -252,9 +230,8 @@ Sides daily_loss_beyond(const BatchCase& asked) {
   return if_so(state.halts.contains(daily_loss_halt) || (!state.equity_limits.daily_loss_halt_ends && daily_loss_exceeded(state)));
 }
 string daily_loss_reason(const BatchCase& asked) {
-  if (cites_halt(asked, daily_loss_halt)) return standing_halt_reason(asked, daily_loss_halt);
-  return worded(asked.state.rules, legacy::daily_loss_exceeded,
-                "The account has lost {} today (UTC), above the daily loss limit of {}. Entries stay halted until you run `tally "
+  if (asked.state.halts.contains(daily_loss_halt)) return standing_halt_reason(asked, daily_loss_halt);
+  return worded("The account has lost {} today (UTC), above the daily loss limit of {}. Entries stay halted until you run `tally "
                 "risk resume`.",
                 daily_loss(asked.state), *daily_loss_limit(asked.state));
 }
@@ -287,17 +264,14 @@ Sides without_position(const BatchCase& asked, bool open, Quantity unsold) {
   return {false, limits.sell_requires_long ? unsold <= Quantity{} : !open};
 }
 string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t others) {
-  return worded(asked.state.rules, legacy::open_limit_exceeded,
-                "Cannot open a position in {3}. The number of open or pending positions{1} is {0}, and the limit is {2}.", others,
-                whose, *asked.state.limits.open_positions_max, named(asked));
+  return worded("Cannot open a position in {}. The number of open or pending positions{} is {}, and the limit is {}.",
+                named(asked), whose, others, *asked.state.limits.open_positions_max);
 }
 string no_position_reason(const BatchCase& asked, const string& whose, Quantity unsold) {
   if (asked.state.limits.sell_requires_long)
-    return worded(asked.state.rules, legacy::no_long_position,
-                  "A sell entry in {} requires a long position, but {}, net of open sell orders, is {}.", named(asked), whose,
+    return worded("A sell entry in {} requires a long position, but {}, net of open sell orders, is {}.", named(asked), whose,
                   unsold);
-  return worded(asked.state.rules, legacy::no_open_position,
-                "A sell entry in {} requires an open position because short selling is not allowed.", named(asked));
+  return worded("A sell entry in {} requires an open position because short selling is not allowed.", named(asked));
 }
 
 // Products other than this one that are open or, where openings reserve, about to be.
@@ -319,9 +293,7 @@ Sides no_open_position(const BatchCase& asked) {
 string no_open_position_reason(const BatchCase& asked) { return no_position_reason(asked, "the account's", unsold(asked)); }
 
 // A sell entry is a short of its subscription, whoever else is long.
-Sides short_entry(const BatchCase& asked) {
-  return {false, denies_each_short_entry(asked.state.rules) && !asked.state.limits.allow_short};
-}
+Sides short_entry(const BatchCase& asked) { return {false, !asked.state.limits.allow_short}; }
 string short_entry_reason(const BatchCase& asked) {
   return "A short entry in " + string(asked.batch.batch.product.text()) + " is denied, because allowShort is false.";
 }
@@ -360,8 +332,7 @@ Sides measured(const BatchCase& asked, const SourceCase& source) {
 }
 string never_reason(const BatchCase&) { return {}; }
 string overflow_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::measure_overflow,
-                "The exposure of this batch in {} is too large to compute, so it is treated as exceeding every limit.",
+  return worded("The exposure of this batch in {} is too large to compute, so it is treated as exceeding every limit.",
                 named(asked));
 }
 

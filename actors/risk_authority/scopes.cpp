@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/risk_authority/legacy_wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
 namespace tally {
@@ -40,8 +40,7 @@ Reason stopped_by(const RiskState& state, const BatchRow& row) {
        {Code::SUBSCRIPTION_HALTED, {ScopeKind::subscription, row.intent.subscription.symbol()}}}};
   for (const auto& [rule, scope] : scopes)
     if (const auto halt = state.scoped_halts.find(scope); halt != state.scoped_halts.end())
-      return {rule, worded(state.rules, legacy::scope_halted, "Entry orders for {} are halted by {}: {}", text_of(scope),
-                           halt->second.by, halt->second.reason)};
+      return {rule, worded("Entry orders for {} are halted by {}: {}", text_of(scope), halt->second.by, halt->second.reason)};
   if (state.switched_off.contains(row.source))
     return {Code::STRATEGY_OFF, "Strategy " + text(row.source.symbol()) + " is switched off."};
   return {};
@@ -90,22 +89,6 @@ std::optional<StoppedOpenings> stopped_openings(const RiskState& state, const Ne
     denial->intents.push_back(row.intent);
   }
   return stopped;
-}
-
-// Returns the scope's products in which an approved entry order may still be open.
-std::vector<ProductId> products_opening(const RiskState& state, const TradingScope& scope) {
-  std::vector<ProductId> products;
-  for (const auto& [product, risk] : state.products)
-    if (std::ranges::any_of(risk.reservations, [](const Reservation& one) { return one.opens && !one.done(); }))
-      products.push_back(product);
-  if (scope.kind == ScopeKind::account) return products;
-  const auto trades = [&](ProductId product) {
-    return std::ranges::any_of(state.subscribers, [&](const auto& subscriber) {
-      return subscriber.second.product == product && in_scope(subscriber.second, subscriber.first, scope);
-    });
-  };
-  std::erase_if(products, [&](ProductId product) { return !trades(product); });
-  return products;
 }
 
 }  // namespace tally

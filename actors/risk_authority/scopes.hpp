@@ -1,5 +1,4 @@
-// Trading halts limited to a signal source, an investor or a subscription: the entries that they deny, and the products whose
-// open orders must be cancelled.
+// Trading halts limited to a signal source, an investor or a subscription, and the entries that they deny.
 #pragma once
 
 #include <optional>
@@ -27,8 +26,5 @@ struct StoppedOpenings {
 };
 // Returns nullopt in the usual case that no entry is denied.
 std::optional<StoppedOpenings> stopped_openings(const RiskState& state, const NettingBatchFormed& batch);
-
-// Returns the scope's products in which an approved entry may still be open.
-std::vector<ProductId> products_opening(const RiskState& state, const TradingScope& scope);
 
 }  // namespace tally

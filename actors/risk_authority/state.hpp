@@ -222,7 +222,7 @@ struct RiskState {
   std::int64_t day = 0;              // UTC days since 1970
   Money day_start;                   // equity when the day began; money moved in or out shifts it
   Time seen_at;                      // latest moment known to the folds
-  std::uint16_t rules = 1;           // by which it decides (messages/formats.hpp)
+  std::uint16_t rules = 1;           // of the last start: how old events are folded (messages/formats.hpp)
   Money idle;                        // of the cash: what investors have given to no subscription
   Time marked_at;                    // of the newest mark
   Time day_at;                       // when the day's first equity is taken next; ns 0: not set

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "messages/ids.hpp"
 
 namespace tally {

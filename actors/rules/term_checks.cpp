@@ -4,46 +4,39 @@
 #include <cstdlib>
 
 #include "actors/investor/investor.hpp"
-#include "actors/investor/legacy_wording.hpp"
 
 namespace tally::investor_checks {
 
-Denial judge_amount(Money amount, Money unit, const Moment& moment) {
+Denial judge_amount(Money amount, Money unit) {
   if (amount <= Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the amount must be above zero"};
-  if (amount > Investor::amount_max)
-    return {Code::AMOUNT_TOO_LARGE,
-            worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
+  if (amount > Investor::amount_max) return {Code::AMOUNT_TOO_LARGE, "the amount must not exceed 1,000,000,000,000,000"};
   if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
     return {Code::AMOUNT_NOT_WHOLE_UNITS, "the amount is not a whole number of the currency's minimum units"};
   return {};
 }
 
-Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
+Denial judge_terms(const SubscriptionTerms& terms) {
   const auto refuse = [](const char* reason) { return Denial{Code::TERMS_OUT_OF_RANGE, reason}; };
   if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
-    return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
+    return refuse("risk_fraction must be above 0 and at most 1");
   if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
-    return refuse(worded(moment.rules, legacy::leverage_range, "leverage_max must be above 0 and at most 10000"));
-  if (terms.loss_max && *terms.loss_max <= Money{})
-    return refuse(worded(moment.rules, legacy::loss_max_range, "loss_max must be above 0"));
-  if (terms.notional_max && *terms.notional_max <= Money{})
-    return refuse(worded(moment.rules, legacy::notional_max_range, "notional_max must be above 0"));
+    return refuse("leverage_max must be above 0 and at most 10000");
+  if (terms.loss_max && *terms.loss_max <= Money{}) return refuse("loss_max must be above 0");
+  if (terms.notional_max && *terms.notional_max <= Money{}) return refuse("notional_max must be above 0");
   return {};
 }
 
-Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
+Denial judge_entry(const std::optional<EntryTerms>& entry) {
   const auto refuse = [](const char* reason) { return Denial{Code::ENTRY_OUT_OF_RANGE, reason}; };
   if (!entry) return {};
   const auto is_too_far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
   if (is_too_far(entry->ticks) || is_too_far(entry->limit_ticks))
-    return refuse(worded(moment.rules, legacy::entry_ticks_range,
-                         "an entry order's price must be within 1,000,000 ticks of the mark price"));
+    return refuse("an entry order's price must be within 1,000,000 ticks of the mark price");
   if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)
-    return refuse(worded(moment.rules, legacy::entry_timeout_range, "an entry order's timeout must be between zero and one day"));
+    return refuse("an entry order's timeout must be between zero and one day");
   const bool ends_by_itself = entry->type == OrderType::market || entry->time_in_force != TimeInForce::until_cancelled;
   if (!ends_by_itself && entry->patience_ms == 0)
-    return refuse(
-        worded(moment.rules, legacy::entry_timeout_missing, "a GTC limit or stop entry order requires a timeout (patience_ms)"));
+    return refuse("a GTC limit or stop entry order requires a timeout (patience_ms)");
   return {};
 }
 

@@ -2,8 +2,8 @@
 // validates one input, and returns an empty Denial if the input is valid.
 #pragma once
 
-#include "actors/entity.hpp"
 #include "messages/codes.hpp"
+#include "messages/message.hpp"
 
 namespace tally::investor_checks {
 
@@ -13,9 +13,9 @@ struct Denial {
   explicit operator bool() const { return rule.has_value(); }
 };
 
-Denial judge_amount(Money amount, Money unit, const Moment& moment);
-Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment);
-Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment);
+Denial judge_amount(Money amount, Money unit);
+Denial judge_terms(const SubscriptionTerms& terms);
+Denial judge_entry(const std::optional<EntryTerms>& entry);
 Denial judge_timing(const GroupTiming& timing);
 
 }  // namespace tally::investor_checks

@@ -5,14 +5,13 @@
 // UnassignedDrift::quantity.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
 
 // `origin` and `currency` are those of a cash drift.
-inline bool is_unknown_pnl_drift(const DriftOrigin& origin, std::string_view currency, std::uint16_t rules) {
-  return tracks_unknown_results(rules) && currency.empty() && origin.cash == Money{};
+inline bool is_unknown_pnl_drift(const DriftOrigin& origin, std::string_view currency) {
+  return currency.empty() && origin.cash == Money{};
 }
 
 }  // namespace tally

@@ -4,9 +4,7 @@
 
 #include "actors/rules/denial.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
-#include "actors/signal/legacy_wording.hpp"
 #include "actors/signal/stop_ratio.hpp"
 
 namespace tally {
@@ -47,7 +45,7 @@ SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, 
 
 SignalReceived repeated_signal(const Signal::State& state, SignalSourceId source, const IdempotencyKey& key,
                                const Moment& moment) {
-  const Signal::Said said = last_signal_of(state, source, moment.rules).value_or(Signal::Said{});
+  const Signal::Said said = last_signal_of(state, source).value_or(Signal::Said{});
   const EntryWindow window{moment.now, moment.now + entry_wait_ms_max * ns_per_ms};
   return priced_signal(state, {key, source, ProductId(moment.self), said.direction, said.stop_loss_ratio, false, window}, moment);
 }
@@ -58,15 +56,15 @@ bool is_source_stopped(const Signal::State& state, SignalSourceId source) {
 
 }  // namespace
 
-std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source, std::uint16_t rules) {
-  if (source == holding_source() && holds_products(rules) && !state.holding_name_taken) return Signal::Said{Direction{1}, {}};
+std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source) {
+  if (source == holding_source() && !state.holding_name_taken) return Signal::Said{Direction{1}, {}};
   const auto last = state.directions.find(source);
   return last == state.directions.end() ? std::nullopt : std::optional(last->second);
 }
 
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out) {
-  if (!caps_entries_by_quote(moment.rules) || !state.quote) return;
+  if (!state.quote) return;
   BrokerQuote quote = *state.quote;
   // One wrong tick must not cost most of an entry. If the price persists while the entry waits, it caps the entry after all.
   const bool jumped = state.mark > Price{} && (quote.price - state.mark).units() > state.mark.units() / 2;
@@ -112,17 +110,17 @@ void Signal::decide(const State& state, const DriftResolved& lost, const Moment&
   }
 }
 
-void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
-  if (!sends_product_terms(moment.rules) || !state.terms || state.owners.empty()) return;
+void Signal::decide(const State& state, const ProductDefined& product, const Moment&, Out<Events>& out) {
+  if (!state.terms || state.owners.empty()) return;
   ProductTermsApplied terms = next_terms(state, product.product);
   for (const auto& [subscription, investor] : state.owners) terms.rows.push_back({investor, subscription});
   out(std::move(terms));
 }
 
 // A subscription that receives a delivery gets no signal, so this is how it learns the lot size.
-void Signal::decide(const State& state, const SubscriptionUpdated& subscription, const Moment& moment, Out<Events>& out) {
+void Signal::decide(const State& state, const SubscriptionUpdated& subscription, const Moment&, Out<Events>& out) {
   const bool arrives = subscription.version == 1 || subscription.previous_product;
-  if (!sends_product_terms(moment.rules) || !arrives || (!state.terms && subscription.source != delivery_source())) return;
+  if (!arrives || (!state.terms && subscription.source != delivery_source())) return;
   ProductTermsApplied terms = next_terms(state, subscription.product);
   terms.rows.push_back({subscription.investor, subscription.subscription});
   out(std::move(terms));
@@ -131,7 +129,7 @@ void Signal::decide(const State& state, const SubscriptionUpdated& subscription,
 void Signal::decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out) {
   const auto deny = [&](Code rule, const char* reason) { out(CommandDenied{ask.key, rule, reason}); };
   const Said* said = state.answered.find(key_of(ask.source, ask.key));
-  if (exits_despite_bad_ratio(moment.rules) && !is_stop_loss_ratio(ask.stop_loss_ratio) && is_direction(ask.direction)) {
+  if (!is_stop_loss_ratio(ask.stop_loss_ratio) && is_direction(ask.direction)) {
     const SendSignal exit{ask.key, ask.source, ask.product, {}, {}};
     if (ask.direction.value == 0) return decide(state, exit, moment, out);
     const auto last = state.directions.find(ask.source);
@@ -144,19 +142,15 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
     }
   }
   if (said && *said == Said{ask.direction, ask.stop_loss_ratio}) return;  // a retry changes nothing
-  if (said)
-    return deny(Code::KEY_REUSED,
-                worded(moment.rules, legacy::signal_key_reused, "this idempotency key was already used for a different signal"));
+  if (said) return deny(Code::KEY_REUSED, "this idempotency key was already used for a different signal");
   if (state.lot == Quantity{}) return deny(Code::UNKNOWN_PRODUCT, "the product is not defined in this account");
-  if (state.is_held && ask.source == holding_source() && !state.holding_name_taken && holds_products(moment.rules))
+  if (state.is_held && ask.source == holding_source() && !state.holding_name_taken)
     return deny(Code::SOURCE_BUILT_IN,
                 "this source is always long. To sell a held product, change the plan or use `tally flatten`");
   if (state.is_pair)
     return deny(Code::CURRENCY_PAIR, "the product only converts cash. To trade it by signals, define it without a base currency");
-  if (!is_direction(ask.direction))
-    return deny(Code::DIRECTION_OUT_OF_RANGE, worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
-  if (!is_stop_loss_ratio(ask.stop_loss_ratio))
-    return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE, worded(moment.rules, legacy::stop_loss_ratio_range, stop_ratio_range));
+  if (!is_direction(ask.direction)) return deny(Code::DIRECTION_OUT_OF_RANGE, "direction must be -1, 0 or 1");
+  if (!is_stop_loss_ratio(ask.stop_loss_ratio)) return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE, stop_ratio_range);
 
   SignalReceived received = priced_signal(state, ask, moment);
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
@@ -168,7 +162,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
 
 void Signal::decide(const State& state, const LateEntryRequested& request, const Moment& moment, Out<Events>& out) {
   const std::string source(request.source.text());
-  const auto last = last_signal_of(state, request.source, moment.rules);
+  const auto last = last_signal_of(state, request.source);
   if (moment.since < moment.now)
     return deny(request.key, Code::STALE, "the command waited for a stopped entity. Send it again if you still want the entry",
                 out);

@@ -162,7 +162,7 @@ BOOST_DESCRIBE_STRUCT(Signal::State, (),
                        priced, conversions, is_held, holding_name_taken, commission_min))
 
 // None if the source is flat.
-std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source, std::uint16_t rules);
+std::optional<Signal::Said> last_signal_of(const Signal::State& state, SignalSourceId source);
 
 // Passes the captured quote on, if there is one. It precedes the event that makes these subscriptions size their entries.
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,

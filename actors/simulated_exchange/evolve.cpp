@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/simulated_exchange/open_bar.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"

@@ -46,7 +46,7 @@ std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& st
   market_side.settings.fills = FillModel::same_close;
   market_side.bar.close = liquidation_price(bar, market_side.bar, point.price, order.side == Side::buy, market->product.tick);
   const auto quote = matching::quote(market_side.settings, state.models_or_null(), market->product, order, bar.closed_at,
-                                     market_side.bar, order.quantity, matching::Within::next_bar);
+                                     market_side.bar, order.quantity);
   VenueFactReported fact;
   fact.execution = liquidation_id(bar.product, point.at);
   fact.account = account;

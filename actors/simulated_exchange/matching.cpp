@@ -49,15 +49,14 @@ struct Base {
 constexpr std::int64_t open_holds_ns = ns_per_s;
 
 // Whether an order is there when the bar opens, as far as a bar can tell.
-bool at_opening(Time arrives_at, const BarObserved& bar, Within within) {
-  const std::int64_t late = within == Within::here ? std::min(open_holds_ns, (bar.closed_at - bar.opened_at) / 2) : 0;
-  return arrives_at - bar.opened_at <= late;
+bool at_opening(Time arrives_at, const BarObserved& bar) {
+  return arrives_at - bar.opened_at <= std::min(open_holds_ns, (bar.closed_at - bar.opened_at) / 2);
 }
 
-inline std::optional<Base> base_of(FillModel fills, Side side, Price tick, Time arrives_at, const BarObserved& bar, Within within) {
-  const bool under_way = within == Within::here && bar.opened_at < arrives_at && arrives_at < bar.closed_at;
+inline std::optional<Base> base_of(FillModel fills, Side side, Price tick, Time arrives_at, const BarObserved& bar) {
+  const bool under_way = bar.opened_at < arrives_at && arrives_at < bar.closed_at;
   if (under_way && (fills == FillModel::next_open || fills == FillModel::same_close))
-    return Base{at_opening(arrives_at, bar, within) ? bar.open : price_at(path_of(bar), arrives_at, side, tick), arrives_at};
+    return Base{at_opening(arrives_at, bar) ? bar.open : price_at(path_of(bar), arrives_at, side, tick), arrives_at};
   switch (fills) {
     case FillModel::next_open: return bar.opened_at >= arrives_at ? std::optional(Base{bar.open, bar.opened_at}) : std::nullopt;
     case FillModel::same_close: return bar.closed_at >= arrives_at ? std::optional(Base{bar.close, bar.closed_at}) : std::nullopt;
@@ -86,9 +85,8 @@ std::optional<Quote> touch(const OrderCommanded& order, const BarObserved& bar, 
 
 }  // namespace
 
-bool meets(const VenueConfigured& settings, const ProductDefined& product, Side side, Time arrives_at, const BarObserved& bar,
-           Within within) {
-  return base_of(settings.fills, side, product.tick, arrives_at, bar, within).has_value();
+bool meets(const VenueConfigured& settings, const ProductDefined& product, Side side, Time arrives_at, const BarObserved& bar) {
+  return base_of(settings.fills, side, product.tick, arrives_at, bar).has_value();
 }
 
 std::optional<Quote> quote(const VenueConfigured& settings, const VenueModelsConfigured* models, const ProductDefined& product,
@@ -100,15 +98,15 @@ std::optional<Quote> quote(const VenueConfigured& settings, const VenueModelsCon
 }
 
 std::optional<Quote> quote(const VenueConfigured& settings, const VenueModelsConfigured* models, const ProductDefined& product,
-                           const OrderCommanded& order, Time arrives_at, const BarObserved& bar, Quantity quantity, Within within) {
-  const auto base = base_of(settings.fills, order.side, product.tick, arrives_at, bar, within);
+                           const OrderCommanded& order, Time arrives_at, const BarObserved& bar, Quantity quantity) {
+  const auto base = base_of(settings.fills, order.side, product.tick, arrives_at, bar);
   if (!base) return std::nullopt;
   const Price impact = models ? impact::of(*models, base->price, quantity, bar.volume) : Price{};
   const Price at_market = market_price(settings, product, order.side, base->price, impact);
   if (order.type == OrderType::market || is_within(order.side, at_market, order.limit)) return Quote{at_market, false, base->at};
   if (settings.fills == FillModel::high_low_path) return touch(order, bar, base->at);
   const Price reached = order.side == Side::buy ? bar.low : bar.high;
-  if (at_opening(arrives_at, bar, within) && is_within(order.side, reached, order.limit)) return Quote{order.limit, true, base->at};
+  if (at_opening(arrives_at, bar) && is_within(order.side, reached, order.limit)) return Quote{order.limit, true, base->at};
   return std::nullopt;
 }
 

@@ -4,7 +4,6 @@
 
 #include <optional>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/state.hpp"
 
@@ -16,26 +15,21 @@ struct Quote {
   Time at{};           // within the bar
 };
 
-// What a bar says of an order that arrives while it is under way. next_bar: nothing, whatever the latency was (rules until 2). here: its
-// open still holds for a second, and later the price is where its path is.
-enum class Within : std::uint8_t { next_bar, here };
-inline constexpr Within within_bars(std::uint16_t rules) { return trades_within_bars(rules) ? Within::here : Within::next_bar; }
-
 // What an order trades at in this bar; none where it does not, or had not arrived.
 //  market  the model's price, worsened by half the spread, the slippage and the impact of `quantity`, never to or through zero
 //  limit   as a market order where that is within its limit; else at its limit where the bar's range reached it and the
 //          order was there when the bar opened; under high_low_path where the rest of the path reaches it
+// If an order arrives while the bar is under way, the open still holds for a second, and later the price is on the bar's path.
 // `arrives_at` may be later than the order's own: when a halt ended that it met. `models` may be null.
 std::optional<Quote> quote(const VenueConfigured& settings, const VenueModelsConfigured* models, const ProductDefined& product,
-                           const OrderCommanded& order, Time arrives_at, const BarObserved& bar, Quantity quantity, Within within);
+                           const OrderCommanded& order, Time arrives_at, const BarObserved& bar, Quantity quantity);
 
 // The same of an order whose stop was reached in this bar: `order` is what it became, a market or a limit order.
 std::optional<Quote> quote(const VenueConfigured& settings, const VenueModelsConfigured* models, const ProductDefined& product,
                            const OrderCommanded& order, const Reached& stop, const BarObserved& bar, Quantity quantity);
 
 // Whether a market order would have traded in this bar: an order that does not wait has had its chance then.
-bool meets(const VenueConfigured& settings, const ProductDefined& product, Side side, Time arrives_at, const BarObserved& bar,
-           Within within);
+bool meets(const VenueConfigured& settings, const ProductDefined& product, Side side, Time arrives_at, const BarObserved& bar);
 
 // How much of `leaves` a bar of this volume fills, of which orders took `taken` before: whole lots, in all at most
 // `participation` of the volume but at least one lot. A bar without volume (quotes have none) and a participation of zero bound

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "actors/simulated_exchange/draw.hpp"
-#include "actors/simulated_exchange/legacy_wording.hpp"
 
 namespace tally::reports {
 namespace {
@@ -60,9 +59,8 @@ ExecutionReported cancellation_of(const VenueOrder& order, Quantity filled, Time
   return report;
 }
 
-ExecutionReported expiry_of(const VenueOrder& order, Time at, std::uint16_t rules) {
-  ExecutionReported report =
-      cancellation_of(order, order.filled, at, worded(rules, legacy::day_order_expired, "the day order expired"));
+ExecutionReported expiry_of(const VenueOrder& order, Time at) {
+  ExecutionReported report = cancellation_of(order, order.filled, at, "the day order expired");
   report.type = ExecutionType::expired;
   return report;
 }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "actors/simulated_exchange/simulated_exchange.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::reports {
 
@@ -12,10 +11,7 @@ ExecutionReported report_of(const VenueOrder& order, ExecutionType type, std::st
 ExecutionReported acceptance_of(const VenueOrder& order);
 ExecutionReported rejection_of(const VenueOrder& order, std::string text);
 ExecutionReported cancellation_of(const VenueOrder& order, Quantity filled, Time at, std::string text);
-ExecutionReported expiry_of(const VenueOrder& order, Time at, std::uint16_t rules);
-inline ExecutionReported expiry_of(const VenueOrder& order, Time at) {  // released signature
-  return expiry_of(order, at, newest_rules);
-}
+ExecutionReported expiry_of(const VenueOrder& order, Time at);
 
 // The order's n-th trade, from 1.
 ExecutionReported trade_of(const VenueOrder& order, std::size_t n, const VenueTrade& trade);

@@ -9,7 +9,6 @@
 #include "actors/simulated_exchange/book_trading.hpp"
 #include "actors/simulated_exchange/draw.hpp"
 #include "actors/simulated_exchange/halts.hpp"
-#include "actors/simulated_exchange/legacy_wording.hpp"
 #include "actors/simulated_exchange/matching.hpp"
 #include "actors/simulated_exchange/open_bar.hpp"
 #include "actors/simulated_exchange/order_costs.hpp"
@@ -37,8 +36,7 @@ std::string refusal(const State& state, const VenueOrder& order) {
   if (!state.settings) return "the venue is not configured";
   if (!market) return "unknown product";
   const ProductDefined& product = market->product;
-  if (product.lot <= Quantity{} || product.tick <= Price{})
-    return worded(state.rules, legacy::no_lot_or_tick, "the product has no lot size or no tick size");
+  if (product.lot <= Quantity{} || product.tick <= Price{}) return "the product has no lot size or no tick size";
   if (command.quantity <= Quantity{}) return "the quantity is not positive";
   if (command.quantity.units() % product.lot.units() != 0) return "the quantity is not a whole number of lots";
   if (has_limit(command.type) && command.limit.units() % product.tick.units() != 0)
@@ -48,8 +46,7 @@ std::string refusal(const State& state, const VenueOrder& order) {
   if (matching::is_protective(order) && state.book(product.product))
     return order_obstacle::text(order_obstacle::stops_unsupported, "a recorded order book has no stop orders");
   if (state.book(product.product) && (has_stop(command.type) || command.time_in_force != TimeInForce::until_cancelled))
-    return worded(state.rules, legacy::unsupported_in_recorded_book,
-                  "a recorded order book supports only GTC market and limit orders");
+    return "a recorded order book supports only GTC market and limit orders";
   const VenueHalt* halt = halts::at(state.models_or_null(), command.batch.product, order.arrives_at);
   if (halt && halt->orders == HaltedOrders::rejected)
     return order_obstacle::text(matching::is_protective(order) ? OrderCause::market_closed : OrderCause::other, "halted (simulated)");
@@ -62,15 +59,14 @@ std::string refusal(const State& state, const VenueOrder& order) {
 inline std::optional<matching::Quote> quote_in(const State& state, const VenueConfigured& settings, const VenueMarket& market,
                                                const VenueOrder& order, Time arrives_at, const BarObserved& bar, Quantity fills) {
   const VenueModelsConfigured* models = state.models_or_null();
-  const auto within = matching::within_bars(state.rules);
   if (!has_stop(order.command.type))
-    return matching::quote(settings, models, market.product, order.command, arrives_at, bar, fills, within);
+    return matching::quote(settings, models, market.product, order.command, arrives_at, bar, fills);
   if (order.stop_reached_at == Time{}) return std::nullopt;
   OrderCommanded now = order.command;
   now.type = has_limit(now.type) ? OrderType::limit : OrderType::market;
   if (order.stop_reached_at >= bar.opened_at)
     return matching::quote(settings, models, market.product, now, {order.stop_reached_at, order.stop_reached_with}, bar, fills);
-  return matching::quote(settings, models, market.product, now, std::max(arrives_at, order.stop_reached_at), bar, fills, within);
+  return matching::quote(settings, models, market.product, now, std::max(arrives_at, order.stop_reached_at), bar, fills);
 }
 
 std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at,
@@ -87,8 +83,7 @@ bool waits_for_its_stop(const VenueOrder& order) { return has_stop(order.command
 bool had_its_chance(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at, const BarObserved& bar) {
   const TimeInForce time = order.command.time_in_force;
   if (time != TimeInForce::immediate && time != TimeInForce::whole_or_none) return false;
-  return !waits_for_its_stop(order) && matching::meets(*state.settings, market.product, order.command.side, arrives_at, bar,
-                                                       matching::within_bars(state.rules));
+  return !waits_for_its_stop(order) && matching::meets(*state.settings, market.product, order.command.side, arrives_at, bar);
 }
 
 bool is_of_an_earlier_day(const VenueOrder& order, const BarObserved& bar) {
@@ -100,7 +95,7 @@ bool is_of_an_earlier_day(const VenueOrder& order, const BarObserved& bar) {
 void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrder& order, const BarObserved& bar, Quantity& taken,
                   Out<Events>& out) {
   const VenueConfigured& settings = *state.settings;
-  if (is_of_an_earlier_day(order, bar)) return send(settings, expiry_of(order, bar.opened_at, state.rules), out);
+  if (is_of_an_earlier_day(order, bar)) return send(settings, expiry_of(order, bar.opened_at), out);
   const VenueModelsConfigured* models = state.models_or_null();
   Quantity filled = order.filled;
   const Time opens = models ? halts::resumption(models, bar.product, bar.opened_at) : bar.opened_at;
@@ -124,9 +119,8 @@ void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrde
     send(settings, cancellation_of(order, filled, *order.cancel_at, "cancelled on request"), out);
   else if (had_its_chance(state, market, order, arrives_at, bar))
     send(settings,
-         cancellation_of(
-             order, filled, quote ? quote->at : std::max(arrives_at, bar.opened_at),
-             worded(state.rules, legacy::immediate_order_unfilled, "the IOC or FOK order could not be filled completely")),
+         cancellation_of(order, filled, quote ? quote->at : std::max(arrives_at, bar.opened_at),
+                         "the IOC or FOK order could not be filled completely"),
          out);
 }
 
@@ -162,7 +156,7 @@ void SimulatedExchange::decide(const State& state, const OrderCommanded& command
   const VenueOrder& order = state.orders.at(command.order);
   if (!same_order(order.command, command)) {
     ExecutionReported other = report_of(order, ExecutionType::status, "s", command.commanded_at);
-    other.text = worded(state.rules, legacy::duplicate_order_id, "the client order id is already used by a different order");
+    other.text = "the client order id is already used by a different order";
     return out(std::move(other));
   }
   if (order.status == VenueOrderStatus::rejected) return out(rejection_of(order, order.text));

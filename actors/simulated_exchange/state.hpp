@@ -116,7 +116,7 @@ struct SimulatedExchangeState {
   Time since{};                                // orders that closed earlier may be forgotten
   std::optional<VenueModelsConfigured> models;  // none: VenueConfigured says it all
   boost::container::flat_map<ProductId, RecordedBook> books;  // of the products that trade in one
-  std::uint16_t rules = 1;                                    // by which it decides (messages/formats.hpp)
+  std::uint16_t rules = 1;                                    // of the newest ShardStarted
   boost::container::flat_map<AccountProduct, Quantity> adjustments;  // VenueStateRequested::adjustments that `positions` includes
 
   const VenueModelsConfigured* models_or_null() const { return models ? &*models : nullptr; }

@@ -3,8 +3,7 @@
 
 #include "actors/rules/payments/currency_debt.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
-#include "actors/subscription/legacy_wording.hpp"
+#include "actors/rules/wording.hpp"
 #include "actors/subscription/sale_size.hpp"
 #include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -21,14 +20,10 @@ Quantity exposure_of(const State& state) {
 
 Money left_to_release(const State& state) { return state.withdrawal->asked - state.withdrawal->released; }
 
-// A withdrawal goes on only when no intent is open. The end of the last one may not be folded yet, and rules 5 still counted it.
-Quantity exposure_to_keep(const State& state, const Moment& moment) {
-  return withdraws_from_position(moment.rules) ? abs(state.position) : exposure_of(state);
-}
-
-// What is free of what is left, in whole minimum units.
-Money releasable(const State& state, const Moment& moment) {
-  const Money free = free_cash(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
+// What is free of what is left, in whole minimum units. Only the position counts: a withdrawal goes on only when no intent is
+// open, but the end of the last one may not be folded yet.
+Money releasable(const State& state) {
+  const Money free = free_cash(state, abs(state.position), state.price, leverage_after_withdrawal(state));
   return std::min(left_to_release(state), whole_units(free, state.withdrawal->minimum_unit).whole);
 }
 
@@ -43,28 +38,28 @@ bool withdrawal_can_convert(const State& state) {
 }
 
 // The equity that the position must still free for the withdrawal.
-Money equity_to_free(const State& state, const Moment& moment) {
-  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_after_withdrawal(state));
+Money equity_to_free(const State& state) {
+  const Money required = required_equity(state, abs(state.position), state.price, leverage_after_withdrawal(state));
   return left_to_release(state) + required - (equity(state, state.price) - receivables(state));
 }
 
 // If each conversion costs a minimum commission, foreign cash waits for the proceeds of the sale.
-bool converts_after_sale(const State& state, const Moment& moment) {
+bool converts_after_sale(const State& state) {
   if (state.costs.per_conversion == Money{} || state.withdrawal->rounds > 0 || held(state) == Quantity{}) return false;
-  const Money short_by = equity_to_free(state, moment);
+  const Money short_by = equity_to_free(state);
   return short_by > Money{} && sale_for_withdrawal(state, short_by) != Quantity{};
 }
 
 // Only whole lots of the pair are converted, so a sale must bring this much more than `missing`.
-Money conversion_remainder(const State& state, Money missing, const Moment& moment) {
-  if (!counts_order_costs(moment.rules) || !state.auto_convert || !withdrawal_can_convert(state)) return {};
+Money conversion_remainder(const State& state, Money missing) {
+  if (!state.auto_convert || !withdrawal_can_convert(state)) return {};
   const Money needed = in_product_currency(state, missing + state.costs.per_conversion);
   return converted(state, pair_amount(conversion_quantity(state, needed, Rounding::up)) - needed);
 }
 
 }  // namespace
 
-bool is_withdrawal_covered(const State& state, const Moment& moment) { return releasable(state, moment) == left_to_release(state); }
+bool is_withdrawal_covered(const State& state) { return releasable(state) == left_to_release(state); }
 
 void cancel_reduction(const State& state, const Moment& moment, Outlet& out) {
   if (!works(state) || state.intent->reason != IntentReason::withdrawal || state.intent->cancelling) return;
@@ -79,42 +74,38 @@ void resume_withdrawal(const State& state, const Moment& moment, Outlet& out) {
 }
 
 WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outlet& out) {
-  return release(state, releasable(state, moment), true, moment, out);
+  return release(state, releasable(state), true, moment, out);
 }
 
 WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Withdrawal& ask = *state.withdrawal;
   const Money left = left_to_release(state);
   if (converting(state)) return {};  // after_conversion continues
-  const Money free = releasable(state, moment);
+  const Money free = releasable(state);
   const bool sells_no_more = free == left || held(state) == Quantity{};
-  if (guards_currency_debts(moment.rules) && sells_no_more && withdrawal_can_convert(state) &&
-      must_repay_currency(state, state.price, free)) {
+  if (sells_no_more && withdrawal_can_convert(state) && must_repay_currency(state, state.price, free)) {
     convert(state, conversion_quantity(state, currency_debt(state, state.price), Rounding::up), ask.key, moment, out);
     return {};
   }
   if (free == left) return finish_withdrawal(state, moment, out);
-  const bool covers_costs = sizes_sales_with_costs(moment.rules);
-  const bool backs_position = covers_costs && state.foreign && held(state) != Quantity{};  // foreign cash may be its margin
+  const bool backs_position = state.foreign && held(state) != Quantity{};  // foreign cash may be its margin
   const Money missing =
       left - (backs_position ? std::min(free, cash_without_conversion(state, leverage_after_withdrawal(state))) : free);
   if (const Quantity sale = currency_to_sell(state, missing);
-      sale > Quantity{} && withdrawal_can_convert(state) && !converts_after_sale(state, moment)) {
+      sale > Quantity{} && withdrawal_can_convert(state) && !converts_after_sale(state)) {
     sell_currency(state, sale, ask.key, moment, out);
     return {};
   }
-  if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
-  if (ask.rounds >= (covers_costs ? Subscription::sale_rounds_max : Subscription::withdrawal_rounds_max))
-    return finish_withdrawal(state, moment, out);
+  if (held(state) == Quantity{} || ask.rounds >= Subscription::sale_rounds_max) return finish_withdrawal(state, moment, out);
   const Money liquid = equity(state, state.price) - receivables(state);
   // Closing would free nothing, unless the position is a delivery, which ties up the investor's free cash.
   if (liquid <= Money{} && state.source != delivery_source()) return finish_withdrawal(state, moment, out);
 
-  const Money tied = equity_to_free(state, moment);
-  const Money short_by = std::max(tied + conversion_remainder(state, missing, moment), Money::from_units(1));
-  const Quantity reduction = covers_costs ? sale_for_withdrawal(state, short_by) : legacy_sale_for_withdrawal(state, short_by);
+  const Money tied = equity_to_free(state);
+  const Money short_by = std::max(tied + conversion_remainder(state, missing), Money::from_units(1));
+  const Quantity reduction = sale_for_withdrawal(state, short_by);
   const bool lacks_only_conversion = state.foreign && tied <= Money{} && !withdrawal_can_convert(state);
-  if (covers_costs && (reduction == Quantity{} || lacks_only_conversion)) return finish_withdrawal(state, moment, out);
+  if (reduction == Quantity{} || lacks_only_conversion) return finish_withdrawal(state, moment, out);
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;
@@ -171,10 +162,10 @@ bool unwanted(const Subscription::State& state) {
 // An id belongs to the investor who added it first; another's subscription of that name never comes to be.
 void Subscription::decide(const State& state, const SubscriptionUpdated& updated, const Moment& moment, Out<Events>& out) {
   // only the addition is denied
-  if (updated.investor == state.investor || (ignores_taken_names(moment.rules) && updated.version > 1)) return;
+  if (updated.investor == state.investor || updated.version > 1) return;
   out(CommandDenied{updated.key, rules::subscription_taken, "a subscription of this name belongs to another investor"});
   // The investor entity learns of the denial only from a refund, and the addition may have no capital.
-  if (offers_plans(moment.rules) && !updated.group && !is_plan_step(updated.key))
+  if (!updated.group && !is_plan_step(updated.key))
     out(CapitalReleased{updated.key, updated.investor, updated.subscription, {}, false, moment.now});
 }
 
@@ -190,12 +181,9 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
   if (state.investor.empty()) return deny(rules::unknown_subscription, "there is no subscription of this name");
   if (ask.investor != state.investor) return deny(rules::other_investor, "the subscription belongs to another investor");
   if (known == KeyMatch::same) return;  // a retry changes nothing
-  if (known == KeyMatch::other)
-    return deny(rules::key_reused, worded(moment.rules, legacy::release_key_reused,
-                                          "this idempotency key was already used with a different amount"));
-  if (shares_release_keys(moment.rules) && state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
-    return deny(rules::key_reused, worded(moment.rules, legacy::withdrawal_key_reused,
-                                          "this idempotency key was already used for a different command"));
+  if (known == KeyMatch::other) return deny(rules::key_reused, "this idempotency key was already used with a different amount");
+  if (state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
+    return deny(rules::key_reused, "this idempotency key was already used for a different command");
   if (ask.amount <= Money{}) return deny(rules::amount_not_positive, "the amount must be above zero");
   if (ask.minimum_unit <= Money{} || whole_units(ask.amount, ask.minimum_unit).residual != Money{})
     return deny(rules::amount_not_whole_units, "the amount is not a whole number of the currency's minimum units");
@@ -208,7 +196,7 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
                              : "the amount exceeds the subscription's free cash, which is its equity less the required margin. "
                                "At most {} can be released. To release more, close the position first";
     const Money available = whole_units(std::max(free_cash(state), Money{}), ask.minimum_unit).whole;
-    const std::string text = worded(moment.rules, legacy::free_cash_short, reason, available);
+    const std::string text = worded(reason, available);
     return deny(rules::insufficient_free_cash, text.c_str());
   }
   if (state.loss_limit && virtual_capital(state, state.price) - ask.amount < state.loss_limit->level)
@@ -224,7 +212,7 @@ void Subscription::decide(const State& state, const WithdrawalRequested& request
     return;
   }
   // An exit takes no cash, so the withdrawal need not wait for it.
-  if (works(state) && state.withdrawal->keeps_entry && !opens(*state.intent) && !state.foreign && is_withdrawal_covered(state, moment))
+  if (works(state) && state.withdrawal->keeps_entry && !opens(*state.intent) && !state.foreign && is_withdrawal_covered(state))
     return void(finish_withdrawal(state, moment, out));
   if (works(state)) return withdraw_intent(state, moment, out);
   continue_withdrawal(state, moment, out);

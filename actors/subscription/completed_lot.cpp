@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
-
 namespace tally::wishes {
 namespace {
 
@@ -25,7 +23,7 @@ bool split_completes_lot(const State& state, const PositionsConverted& event, co
 bool watch_completed_lot(const State& state, const PositionsConverted& event, const Moment& moment, Outlet& out) {
   const auto row = std::ranges::find(event.rows, SubscriptionId(moment.self), &ConvertedRow::subscription);
   if (row == event.rows.end() || !holds_unwanted_lot(state)) return false;
-  const bool is_pooled = settles_fractions(moment.rules) && event.kind == FactKind::cash_in_lieu && !closable(state, row->before);
+  const bool is_pooled = event.kind == FactKind::cash_in_lieu && !closable(state, row->before);
   if (!is_pooled && !split_completes_lot(state, event, *row) && !awaits_lot_sale(state)) return false;
   check_lot_later(works(state) ? ":again" : "", moment, out);
   return true;

@@ -67,7 +67,7 @@ Quantity conversion_back(const State& state) {
 
 // Any conversion takes the place of the conversion back.
 void sell_currency(const State& state, Quantity sale, const IdempotencyKey& cause, const Moment& moment, Outlet& out) {
-  convert(state, includes_conversion_back(moment.rules) ? std::min(-sale, conversion_back(state)) : -sale, cause, moment, out);
+  convert(state, std::min(-sale, conversion_back(state)), cause, moment, out);
 }
 
 Quantity currency_to_buy(const State& state, Quantity entry, const Moment& moment) {

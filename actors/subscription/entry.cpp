@@ -2,8 +2,6 @@
 #include <algorithm>
 
 #include "actors/rules/entry_obstacles.hpp"
-#include "actors/rules/rule_changes.hpp"
-#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -50,38 +48,37 @@ Opening sizing_inputs_of(const State& state, Price price, Money capital, Ratio s
 
 // The size that an earlier attempt has recorded, unsigned. It includes the position, which may have a fraction of a lot. So only
 // the addition is rounded, or each retry would lose a lot.
-Quantity recorded_size(const State& state, Quantity size, const Moment& moment) {
-  const bool adds = settles_fractions(moment.rules) && held(state) != Quantity{} && !unwanted(state);
+Quantity recorded_size(const State& state, Quantity size) {
+  const bool adds = held(state) != Quantity{} && !unwanted(state);
   const Quantity position = adds ? std::min(abs(state.position), size) : Quantity{};
   return position + in_whole_lots(state, size - position);
 }
 
 // A stock split converts the quantity of an open order. Until a new price arrives, a pending entry is capped at that quantity.
-Quantity capped_after_split(const State& state, Quantity size, const Moment& moment) {
+Quantity capped_after_split(const State& state, Quantity size) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size != Quantity{}) return size;  // the order may have been capped by a quote in new shares
   if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
-  return std::min(size, recorded_size(state, signal.split_size, moment));
+  return std::min(size, recorded_size(state, signal.split_size));
 }
 
 // An entry that waited for a quote keeps its size, just like an order queued at the broker. In an open market, however, a new
 // mark replaces one that was already old when the signal arrived, such as yesterday's close after a restart.
-bool keeps_waiting_size(const State& state, const Moment& moment) {
+bool keeps_waiting_size(const State& state) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.uncapped_size == Quantity{}) return false;
-  if (!replaces_old_marks(moment.rules) || failures_of(state, order_obstacle::market_closed) > 0) return true;
+  if (failures_of(state, order_obstacle::market_closed) > 0) return true;
   return state.price_at <= signal.price_at || signal.at - signal.price_at <= recent_price_age_ns_max;
 }
 
 // The unsigned size of this attempt.
-Quantity attempt_size(const State& state, const Opening& sizing, const Moment& moment, bool will_convert) {
+Quantity attempt_size(const State& state, const Opening& sizing, bool will_convert) {
   const Subscription::Heard& signal = *state.heard;
-  const bool keeps_size = keeps_waiting_size(state, moment);
-  Quantity size =
-      keeps_size ? recorded_size(state, signal.uncapped_size, moment) : size_of(sizing, sizing_terms(state, will_convert));
+  const bool keeps_size = keeps_waiting_size(state);
+  Quantity size = keeps_size ? recorded_size(state, signal.uncapped_size) : size_of(sizing, sizing_terms(state, will_convert));
   // A retry that is due while the node starts has no quote, and so no cash cap.
   if (keeps_size && !state.quote) size = std::min(size, size_of(sizing, sizing_terms(state, will_convert)));
-  return signal.funded_size == Quantity{} ? size : std::min(size, recorded_size(state, signal.funded_size, moment));
+  return signal.funded_size == Quantity{} ? size : std::min(size, recorded_size(state, signal.funded_size));
 }
 
 Sized capped_entry(const State& state, const IntentCreated& intent, const Sized& sized) {
@@ -102,25 +99,18 @@ bool waits_for_more_money(const State& state, Price price, Quantity entry) {
 
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
   const Subscription::Heard& signal = *state.heard;
-  if (!state.terms.active)
-    return refused_entry(rules::inactive, worded(moment.rules, legacy::subscription_inactive,
-                                                 "the subscription is inactive, so only exits are allowed"));
+  if (!state.terms.active) return refused_entry(rules::inactive, "the subscription is inactive, so only exits are allowed");
   if (late)
-    return refused_entry(rules::stale,
-                         worded(moment.rules, legacy::signal_stale,
-                                "the signal is stale: it was delayed, or it arrived while the subscription was inactive"));
+    return refused_entry(rules::stale, "the signal is stale: it was delayed, or it arrived while the subscription was inactive");
   if (state.ended) return refused_entry(rules::product_ended, "the product has expired or was delisted");
   if (signal.direction.value < 0 && !state.allows_short)
     return refused_entry(rules::short_not_allowed, "the venue does not allow short positions");
   if (state.terms.stop_required && !signal.stop_loss_ratio)
-    return refused_entry(rules::stop_required, worded(moment.rules, legacy::stop_required,
-                                                      "the subscription requires a stop_loss_ratio for every entry"));
+    return refused_entry(rules::stop_required, "the subscription requires a stop_loss_ratio for every entry");
   if (signal.arrived_expired) return refused_entry(rules::entry_expired, "the signal arrived after its entry had expired");
   if (!state.slot && signal.expires_at && moment.now > *signal.expires_at)  // a group has its own timeout for this wait
     return refused_entry(rules::entry_expired, "the entry expired while it waited for the subscription's previous order");
-  if (price == Price{})
-    return refused_entry(rules::mark_missing,
-                         worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
+  if (price == Price{}) return refused_entry(rules::mark_missing, "no mark price was available to size the position");
   if (state.currency_differs)
     return refused_entry(rules::currency_differs,
                          "the subscription was moved to a product in another currency. Add a new subscription for that product");
@@ -141,14 +131,11 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
     const Opening sizing = sizing_inputs_of(state, price, capital, entry_stop_ratio(state), state.heard->direction.value < 0);
     if (sizing.margin_per_lot > sizing.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = capped_after_split(state, attempt_size(state, sizing, moment, will_convert), moment);
-    if (size == Quantity{})
-      return refused_entry(rules::below_min_lot,
-                           worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
+    const Quantity size = capped_after_split(state, attempt_size(state, sizing, will_convert));
+    if (size == Quantity{}) return refused_entry(rules::below_min_lot, "the position size is less than one lot");
     return {state.heard->direction.value > 0 ? size : -size, {}};
   } catch (const DecimalError&) {
-    return refused_entry(rules::size_out_of_range, worded(moment.rules, legacy::size_out_of_range,
-                                                          "the position size exceeds the largest supported quantity"));
+    return refused_entry(rules::size_out_of_range, "the position size exceeds the largest supported quantity");
   }
 }
 

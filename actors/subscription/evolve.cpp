@@ -3,7 +3,7 @@
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/lot_terms.hpp"
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/resize.hpp"

@@ -4,7 +4,6 @@
 // position does not match the latest signal.
 #include <utility>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stop_level.hpp"
 #include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -103,8 +102,7 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
 // Closes a position that remains after its exit. This happens if the exit traded in pre-split shares before the split was booked,
 // or if a reversed booking restores the position.
 void close_leftover_position(const PositionsConverted& event, const State& state, const Moment& moment, Outlet& out) {
-  if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
-    return;
+  if (works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state))) return;
   const std::string cause = event.reversal ? "a reversal" : "a stock split";
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
@@ -214,7 +212,7 @@ void Subscription::evolve(State& state, const LotsReceived& received) {
 // A group sells the shares that a merger delivers, so that their value returns to its pool. An open exit takes them too.
 void Subscription::decide(const State& state, const LotsReceived&, const Moment& moment, Out<Events>& out) {
   const bool is_exiting = wishes::works(state) && held_flat(state);
-  if (exits_delivered_shares(moment.rules) && is_exiting && wishes::closable(state, state.position + outstanding(state)))
+  if (is_exiting && wishes::closable(state, state.position + outstanding(state)))
     return wishes::supersede_intent(state, moment, out);
   if (state.slot && !wishes::works(state) && wishes::closable(state, held(state)))
     wishes::close_position(state, IntentReason::forced_flat, moment, out);

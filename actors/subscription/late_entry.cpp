@@ -6,7 +6,6 @@
 // `state.heard` is the latest signal, works() is true while an intent (a requested trade) is open, and unwanted() is true if the
 // position does not match the latest signal.
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 
@@ -30,9 +29,7 @@ void accept_missed_entry(const Subscription::State& state, const EnterLate& comm
   out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
 }
 
-bool can_complete_entry(const Subscription::State& state, const Moment& moment) {
-  return completes_partial_entries(moment.rules) && !wishes::works(state) && is_incomplete_entry(state);
-}
+bool can_complete_entry(const Subscription::State& state) { return !wishes::works(state) && is_incomplete_entry(state); }
 
 // Whether the subscription has a fully entered position, to which new money could be added.
 bool may_add_to_position(const Subscription::State& state) {
@@ -90,8 +87,8 @@ void Subscription::decide(const State& state, const EnterLate& command, const Mo
                 out);
 
   Quantity expected = wishes::works(state) ? state.position + outstanding(state) : held(state);
-  const bool grows = grows_open_positions(moment.rules) && may_add_to_position(state);
-  if (grows || can_complete_entry(state, moment)) expected = {};
+  const bool grows = may_add_to_position(state);
+  if (grows || can_complete_entry(state)) expected = {};
   out(LateEntryRequested{command.key, command.subscription, state.source, state.product,
                          Direction{static_cast<std::int8_t>(sign(expected))}, moment.now + command.wait_ms * ns_per_ms, grows});
 }
@@ -103,7 +100,7 @@ void Subscription::decide(const State& state, const LateEntryGranted& granted, c
                 "the subscription already has a position in the direction of " + std::string(state.source.text()) +
                     ", and its capital pays for no further lot. Allot more with `tally subscription allot` first",
                 out);
-  if (!can_complete_entry(state, moment)) return decide(state, granted.signal, moment, out);
+  if (!can_complete_entry(state)) return decide(state, granted.signal, moment, out);
   if (!wishes::enforce_loss_limit(state, moment, out)) wishes::retry_entry(state, state.entry_size, moment, out);
 }
 

@@ -6,7 +6,6 @@
 // Closing an investor's account and a margin close-out use the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "actors/rules/wording.hpp"
@@ -68,8 +67,7 @@ void release_for_loss_limit(const State& state, const Moment& moment, Outlet& ou
   const SubscriptionId self(moment.self);
   if (closes_investor) {
     // The payout releases only whole units.
-    const Money fraction =
-        pays_fractions_at_closing(moment.rules) && unit > Money{} ? whole_units(state.cash, unit).residual : Money{};
+    const Money fraction = unit > Money{} ? whole_units(state.cash, unit).residual : Money{};
     if (fraction > Money{} && fraction <= std::min(state.cash, free_cash(state)))
       out(CapitalReleased{key, state.investor, self, fraction, true, moment.now});
     return out(SubscriptionExited{key, state.investor, self});

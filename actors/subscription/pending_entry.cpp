@@ -12,7 +12,6 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/epoch.hpp"
 #include "actors/rules/resolved_order.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/codes.hpp"
@@ -83,7 +82,7 @@ void retry_entry(const State& state, Quantity target, const Moment& moment, Outl
   const bool adds_to_open_position = is_growing(state) && held(state) != Quantity{} && !unwanted(state);
   const bool will_convert =
       adds_to_open_position && state.auto_convert && state.foreign && state.pair && !state.resize->converted;
-  const bool invests_new_money = adds_to_open_position && state.resize->by.empty() && reinvests_income(moment.rules);
+  const bool invests_new_money = adds_to_open_position && state.resize->by.empty();
   const Money capital = intent.virtual_capital - (invests_new_money ? receivables(state) : Money{});
   Sized sized = size_entry(state, state.price, capital, is_stale(*state.heard, moment), moment, will_convert);
   if (sign(held(state)) != state.heard->direction.value) {
@@ -109,8 +108,7 @@ void expire_entry(const State& state, const RuleId& obstacle, const Moment& mome
 
 bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment,
                  Outlet& out, OrderCause cause) {
-  if (!keeps_entries_pending(moment.rules) || !state.heard || state.heard->is_final || !state.terms.active || state.ended)
-    return false;
+  if (!state.heard || state.heard->is_final || !state.terms.active || state.ended) return false;
   const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
   if (!obstacle) return false;
   const RuleId code(obstacle->code);
@@ -163,8 +161,7 @@ Time expiry_in_book(const State& state, const Moment& moment) {
 
 void withdraw_intent(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Intent& intent = *state.intent;
-  if (!keeps_entries_pending(moment.rules) || !opens(intent) || intent.withdrawn ||
-      (intent.cancelling && !state.heard->has_window))
+  if (!opens(intent) || intent.withdrawn || (intent.cancelling && !state.heard->has_window))
     return supersede_intent(state, moment, out);
   out(IntentCancelRequested{intent_id(moment, intent.number), state.product, moment.now});
 }
@@ -238,8 +235,8 @@ bool can_renew_entry(const State& state, Time now) {
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out) {
   if (state.pending || !can_renew_entry(state, moment.now)) return;
   const Subscription::Heard& signal = *state.heard;
-  const Quantity position = settles_fractions(moment.rules) ? held(state) : state.position;  // dust is no entry
-  const bool has_entered = sign(position + outstanding(state)) == signal.direction.value && !unwanted(state);
+  // Dust is no entry.
+  const bool has_entered = sign(held(state) + outstanding(state)) == signal.direction.value && !unwanted(state);
   if (has_entered || state.stage != Subscription::Stage::none) return;
   const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
   if (moment.now < *signal.expires_at)

@@ -7,7 +7,6 @@
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/sale_size.hpp"
 
 namespace tally {
@@ -55,7 +54,7 @@ void end_resize(const State& state, const RuleId& refusal, const Moment& moment,
 bool advance_purchase(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Resize& resize = *state.resize;
   const RuleId& obstacle = resize.obstacle;
-  const bool is_void = allocates_lots(moment.rules) && obstacle == Code::INACTIVE;  // the end of an open exit may not be reported
+  const bool is_void = obstacle == Code::INACTIVE;  // the end of an open exit may not be reported
   if (obstacle != Code::ORDER_OPEN && !is_void &&
       (works(state) || converting(state) || state.pending || state.stage != Subscription::Stage::none))
     return false;

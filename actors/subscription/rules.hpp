@@ -63,6 +63,6 @@ inline const RuleId reduction_unfilled{Code::REDUCTION_UNFILLED};
 inline const RuleId loss_limit_reached{Code::LOSS_LIMIT_REACHED};
 
 // Text of the STOP_LOSS_CROSSED alert. The backtest fast path records the same text.
-std::string stop_loss_crossed_text(std::uint16_t rules_version, Price mark);
+std::string stop_loss_crossed_text(Price mark);
 
 }  // namespace tally::rules

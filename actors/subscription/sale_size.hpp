@@ -12,9 +12,6 @@ Ratio leverage_after_withdrawal(const State& state);
 // position cannot be valued, is below that minimum, or is worth less than the minimum commission.
 Quantity sale_for_withdrawal(const State& state, Money short_by);
 
-// The same before rules version 10. It ignores the costs, and its last round closes the position.
-Quantity legacy_sale_for_withdrawal(const State& state, Money short_by);
-
 // The cash that is free without selling foreign currency. Unlike free_cash(), it is negative if foreign cash covers part of the
 // margin.
 Money cash_without_conversion(const State& state, Ratio leverage);

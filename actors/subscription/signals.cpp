@@ -4,8 +4,6 @@
 
 #include "actors/rules/entry_obstacles.hpp"
 #include "actors/rules/given_back.hpp"
-#include "actors/rules/rule_changes.hpp"
-#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/lost_trades.hpp"
 #include "actors/subscription/completed_lot.hpp"
 #include "actors/subscription/resize.hpp"
@@ -29,16 +27,12 @@ std::string flat_retry_name(const State& state) { return "flat:" + std::to_strin
 
 constexpr const char* reduction_retry = "reduction";
 
-// A closed market is routine, so it raises no alert, or a warning before rules 8. Any other refusal is critical, once.
-void alert_unfilled_exit(const State& state, bool market_closed, const Moment& moment, Outlet& out) {
-  if (market_closed && retries_exits_quietly(moment.rules)) return;
-  const bool was_quiet = exit_awaits_open(state) || (retries_exits_quietly(moment.rules) && state.exit_delayed);
-  if (state.flat_retries > 0 && (market_closed || !was_quiet)) return;
-  const char* text = market_closed ? "the market is closed. The exit is sent when it opens"
-                                   : worded(moment.rules, legacy::exit_unfilled,
-                                            "an exit order was not filled and is retried until the position is flat");
-  out(AlertTriggered{rules::forced_flat_unfilled, market_closed ? Severity::warning : Severity::critical,
-                     std::string(moment.self.text()), text, moment.now});
+// The alert is raised once, at the first refusal that is not routine.
+void alert_unfilled_exit(const State& state, const Moment& moment, Outlet& out) {
+  const bool was_quiet = exit_awaits_open(state) || state.exit_delayed;
+  if (state.flat_retries > 0 && !was_quiet) return;
+  out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
+                     "an exit order was not filled and is retried until the position is flat", moment.now});
 }
 
 // For a withdrawal, the book puts its rule before the reason.
@@ -52,9 +46,8 @@ std::string open_deadline_name(const State& state) { return std::string(open_dea
 
 // The obstacle for which the withdrawal waits; null if there is no withdrawal, or this is a refusal. The wait begins with a closed
 // market. It outlasts other temporary obstacles, because the broker is not connected yet after a start or a wake.
-const EntryObstacle* withdrawal_obstacle(const State& state, const RuleId& why, std::string_view reason, OrderCause cause,
-                                         const Moment& moment) {
-  if (!sells_at_next_open(moment.rules) || !state.withdrawal) return nullptr;
+const EntryObstacle* withdrawal_obstacle(const State& state, const RuleId& why, std::string_view reason, OrderCause cause) {
+  if (!state.withdrawal) return nullptr;
   if (cause == OrderCause::dry_run) return temporary_obstacle(Code::MARKET_CLOSED);  // for the account, the market is closed
   const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause);
   if (!obstacle || obstacle->code == Code::INSUFFICIENT_FUNDS) return nullptr;
@@ -74,8 +67,7 @@ void defer_sale(const State& state, const RuleId& cause, Time at, std::string de
 }
 
 // Such a refusal raises no alert yet. A broker cancels open orders for a stock split, but only once.
-bool is_routine_refusal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment) {
-  if (!retries_exits_quietly(moment.rules)) return false;
+bool is_routine_refusal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause) {
   if (const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause))
     return is_brief_obstacle(text_of(obstacle->code)) && state.flat_retries < Subscription::quiet_exit_retries;
   return state.flat_retries == 0 && was_order_cancelled(why, reason);
@@ -83,39 +75,36 @@ bool is_routine_refusal(const State& state, const RuleId& why, std::string_view 
 
 void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
                       Outlet& out) {
-  const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason, cause) : nullptr;
-  // After a start or a wake, the broker is not connected yet. The status reports an exit that stays open.
-  const bool still_waits = is_routine_refusal(state, why, reason, cause, moment) ||
-                           (retries_exits_quietly(moment.rules) && obstacle &&
-                            obstacle->code != Code::INSUFFICIENT_FUNDS && exit_awaits_open(state));
+  const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause);
+  const bool market_closed = obstacle && obstacle->code == Code::MARKET_CLOSED;
+  // A closed market is routine. After a start or a wake, the broker is not connected yet. The status reports an exit that stays
+  // open.
+  const bool still_waits = market_closed || is_routine_refusal(state, why, reason, cause) ||
+                           (obstacle && obstacle->code != Code::INSUFFICIENT_FUNDS && exit_awaits_open(state));
   if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
-    alert_unfilled_exit(state, obstacle && obstacle->code == Code::MARKET_CLOSED, moment, out);
-  const bool open_is_reported = obstacle && rule_of_book(why, sells_at_next_open(moment.rules) ? reason : "") == Code::NOT_TRADING;
+    alert_unfilled_exit(state, moment, out);
+  const bool open_is_reported = obstacle && rule_of_book(why, reason) == Code::NOT_TRADING;
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, obstacle->code, at, moment, out);
-  if (retries_exits(moment.rules) && was_order_cancelled(why, retries_exits_quietly(moment.rules) ? reason : ""))
-    return defer_exit(state, Code::ORDER_CANCELED, at, moment, out);  // nobody goes first
+  if (was_order_cancelled(why, reason)) return defer_exit(state, Code::ORDER_CANCELED, at, moment, out);  // nobody goes first
   retry_exit_at(state, at, moment, out);
 }
 
 void retry_reduction_later(const State& state, bool is_routine, const Moment& moment, Outlet& out) {
   const char* text =
-      worded(moment.rules, legacy::reduction_unfilled,
-             "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
-             "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned");
-  if (!is_routine &&
-      (state.flat_retries == 0 || (retries_exits_quietly(moment.rules) && !state.failures.contains(rules::reduction_unfilled))))
+      "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
+      "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned";
+  if (!is_routine && (state.flat_retries == 0 || !state.failures.contains(rules::reduction_unfilled)))
     out(AlertTriggered{rules::reduction_unfilled, Severity::critical, std::string(moment.self.text()), text, moment.now});
   out(DeadlineSet{{Subscription::kind, moment.self}, reduction_retry, moment.now + flat_retry_ns(state.flat_retries)});
 }
 
 // The broker's minimum has refused the sale of a part of the position. That does not make the position dust.
-bool is_small_reduction(const State& state, const RuleId& why, const Moment& moment) {
+bool is_small_reduction(const State& state, const RuleId& why) {
   // An exit is such a sale too, if the position has grown since it was sent.
-  const bool is_outgrown = exits_beyond_dust(moment.rules) && state.intent->open == Quantity{} && unwanted(state) &&
-                           abs(outstanding(state)) < abs(state.position);
+  const bool is_outgrown = state.intent->open == Quantity{} && unwanted(state) && abs(outstanding(state)) < abs(state.position);
   const bool reduces = is_rebalance(*state.intent) || state.intent->reason == IntentReason::withdrawal || is_outgrown;
-  return survives_small_reductions(moment.rules) && reduces && given_back::is_dust(why) && abs(state.position + outstanding(state)) >= state.lot &&
+  return reduces && given_back::is_dust(why) && abs(state.position + outstanding(state)) >= state.lot &&
          outstanding(state) != -state.position;
 }
 
@@ -138,16 +127,14 @@ bool outgrows_exit(const State& state, Quantity released = {}) {
 }
 
 // Whether a bust or a drift has left an opposite position that is larger than the open entry.
-bool outweighs_entry(const State& state, const Moment& moment) {
-  return closes_restored_positions(moment.rules) && outlasts_intent(state) && state.intent->close == Quantity{} &&
-         sign(state.intent->open) == -sign(state.position);
+bool outweighs_entry(const State& state) {
+  return outlasts_intent(state) && state.intent->close == Quantity{} && sign(state.intent->open) == -sign(state.position);
 }
 
 // A reversal's entry also closes any growth of the position. If that entry is released, the exit must be sized again.
 void after_partial_release(const State& state, Quantity released, const Moment& moment, Outlet& out) {
   const Quantity growth = state.position + state.intent->close - state.intent->filled;
-  if (resizes_exits_after_release(moment.rules) && sign(growth) == sign(state.position) && outgrows_exit(state, released))
-    supersede_intent(state, moment, out);
+  if (sign(growth) == sign(state.position) && outgrows_exit(state, released)) supersede_intent(state, moment, out);
 }
 
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
@@ -171,9 +158,9 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
 // A position that nobody wished for, while the latest signal wants none.
 void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);  // the position may be gone
-  if (exits_late_additions(moment.rules) && outgrows_exit(state)) return supersede_intent(state, moment, out);
+  if (outgrows_exit(state)) return supersede_intent(state, moment, out);
   const bool outgrows_dust = sign(state.dust) == sign(state.position) && abs(state.position) > abs(state.dust);
-  if (exits_beyond_dust(moment.rules) && outgrows_dust && !held_flat(state) && closable(state, held(state)))
+  if (outgrows_dust && !held_flat(state) && closable(state, held(state)))
     return retry_exit(state, moment, out);  // a reversal's exit had left a rest below the broker's minimum
   if (!held_flat(state) || !closable(state, state.position + outstanding(state))) return;
   if (works(state)) return supersede_intent(state, moment, out);
@@ -181,11 +168,11 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
 }
 
 // Whether a signal arrived during the intent, and its entry has neither expired nor been cancelled since.
-bool has_queued_entry(const State& state, const Moment& moment) {
+bool has_queued_entry(const State& state) {
   if (!state.intent->newer_signal) return false;
-  if (!drops_ended_queued_entries(moment.rules) || !state.heard->is_final || !state.missed) return true;
+  if (!state.heard->is_final || !state.missed) return true;
   // A signal without a window ends only if its entry was pending.
-  if (drops_entries_behind_exits(moment.rules) && failures_of(state, text_of(Code::EXIT_OPEN)) > 0) return false;
+  if (failures_of(state, text_of(Code::EXIT_OPEN)) > 0) return false;
   return !state.heard->has_window && state.missed->rule != rules::entry_expired &&
          failures_of(state, text_of(Code::QUOTE_MISSING)) == 0;
 }
@@ -203,25 +190,22 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   const bool has_turned = state.intent->close != Quantity{} && sign(state.position) == sign(state.intent->close);
   const Quantity entered = has_turned ? abs(state.position) : Quantity{};
   const Quantity entry_max = std::max(abs(state.intent->open) - abs(state.intent->released) - entered, Quantity{});
-  if (caps_repeated_entries(moment.rules) && state.intent->new_shares == 0 && abs(intent.open) > entry_max)
+  if (state.intent->new_shares == 0 && abs(intent.open) > entry_max)
     intent.open = intent.open > Quantity{} ? entry_max : -entry_max;
   // After a split or a stop's fill, the exit's rest is no entry either, if the whole entry was released before.
-  if (drops_entries_behind_exits(moment.rules) && abs(state.intent->released) >= abs(state.intent->open)) intent.open = {};
+  if (abs(state.intent->released) >= abs(state.intent->open)) intent.open = {};
   // The book may have held back a part of the exit for a drift. That part was released earlier, so `rest` lacks it.
-  if (exits_beyond_dust(moment.rules) && sign(state.intent->close) == -sign(state.position) && unwanted(state) &&
-      closable(state, held(state)))
+  if (sign(state.intent->close) == -sign(state.position) && unwanted(state) && closable(state, held(state)))
     intent.close = -state.position;
   // A quote in new shares may have capped the old order.
   const Quantity uncapped = state.heard->uncapped_size;
   if (state.intent->new_shares != 0 && uncapped != Quantity{} && intent.open != Quantity{} && held(state) == Quantity{})
     intent.open = in_whole_lots(state, intent.open > Quantity{} ? uncapped : -uncapped);
-  if (deducts_released_capital(moment.rules)) {
-    intent.virtual_capital -= released;
-    intent.target = state.position + intent.close;
-    const Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
-    if (await_quote(state, intent, entry, moment, out)) return;
-    intent.open = within_cash(state, intent, entry);
-  }
+  intent.virtual_capital -= released;
+  intent.target = state.position + intent.close;
+  const Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
+  if (await_quote(state, intent, entry, moment, out)) return;
+  intent.open = within_cash(state, intent, entry);
   intent.target = state.position + intent.close + intent.open;
   if (intent.open != Quantity{}) {
     intent.stop_loss_ratio = state.intent->stop_loss_ratio;
@@ -254,7 +238,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
   intent.report_end = stages_entries(state) || withdrawal_awaits_open(state) || is_resizing(state);
-  intent.cash_bound = caps_spot_sales(moment.rules) && reason != IntentReason::conversion && repeats_spot_sale(state);
+  intent.cash_bound = reason != IntentReason::conversion && repeats_spot_sale(state);
   if (state.loss_exit) intent.by = state.loss_exit->by;
   else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;
@@ -308,7 +292,7 @@ void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& 
 
 bool defer_withdrawal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
                       Outlet& out) {
-  const EntryObstacle* obstacle = withdrawal_obstacle(state, why, reason, cause, moment);
+  const EntryObstacle* obstacle = withdrawal_obstacle(state, why, reason, cause);
   if (!obstacle) return false;
   report_wait_for_open(state, out);
   const std::uint32_t waits = state.withdrawal->waits;
@@ -330,8 +314,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   const bool turns = !over.newer_signal && over.close != Quantity{} && !again;  // and its closing is not done
   // Before its first signal a subscription does not know the lot size, so the book has to tell it that nothing can be sold.
   const bool unsellable =
-      (given_back::is_dust(why) && !is_small_reduction(state, why, moment)) ||
-      (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
+      (given_back::is_dust(why) && !is_small_reduction(state, why)) || (why == rules::below_min_lot && state.lot == Quantity{});
   if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
     return defer_exit(state, Code::STOCK_SPLIT, moment.now, moment, out);
   if (!unsellable && closable(state, held(state)) && (held_flat(state) || holds_leftover(state) || (turns && unwanted(state)))) {
@@ -341,7 +324,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
                                 : over.newer_signal || !by_market ? IntentReason::forced_flat
                                                                   : IntentReason::late_fill;
     if (!refused) return close_position(state, reason, moment, out);
-    if (withdrawal_obstacle(state, why, text, cause, moment) && !is_withdrawal_covered(state, moment))
+    if (withdrawal_obstacle(state, why, text, cause) && !is_withdrawal_covered(state))
       report_wait_for_open(state, out);
     else if (state.withdrawal)
       finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
@@ -350,29 +333,26 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   // A reversal has cancelled the sale. The withdrawal continues when the book reports the end of the new intent.
   if (withdrawal_awaits_open(state) && over.reason == IntentReason::withdrawal && over.cancelling && !unsellable &&
       unwanted(state) && closable(state, held(state))) {
-    if (!has_queued_entry(state, moment)) return close_position(state, IntentReason::signal, moment, out);
+    if (!has_queued_entry(state)) return close_position(state, IntentReason::signal, moment, out);
     return open_position(state, {}, is_stale(*state.heard, moment), moment, out);
   }
   if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
   // If the book holds back the whole lots of a reduction, it returns the remaining fraction last.
-  const bool lots_held_back =
-      retries_held_reductions(moment.rules) && why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
+  const bool lots_held_back = why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
   const bool refused = (why == given_back::order_unfilled || lots_held_back) && over.filled == Quantity{};
   const bool goes_on = state.withdrawal && !(refused && defer_withdrawal(state, why, text, cause, moment, out));
   if (goes_on && refused && state.flat_retries < Subscription::reduction_retries_max) {
-    retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
+    retry_reduction_later(state, is_routine_refusal(state, why, text, cause), moment, out);
   } else if (goes_on) {
-    const bool gives_up = refused || (sizes_sales_with_costs(moment.rules) ? unsellable : is_small_reduction(state, why, moment));
-    step = gives_up ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
+    step = refused || unsellable ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
     if (!step.finished) return;
   }
   if (held_flat(state)) return;
   if (again && !over.cancelling) ask_again(state, step.released, moment, out);  // a signal in between only repeated it
-  else if (has_queued_entry(state, moment))
+  else if (has_queued_entry(state))
     open_position(state, step.released, why == given_back::not_judged || is_stale(*state.heard, moment), moment, out);
-  else if (retries_exits(moment.rules) && !unsellable && (!state.withdrawal || step.finished) && unwanted(state) &&
-           closable(state, held(state)))
+  else if (!unsellable && (!state.withdrawal || step.finished) && unwanted(state) && closable(state, held(state)))
     close_position(state, IntentReason::signal, moment, out);  // the signal's entry is cancelled or pending, but not its exit
 }
 
@@ -387,7 +367,7 @@ void Subscription::decide(const State& state, const SignalReceived& signal, cons
   if (signal.direction.value == 0 || is_stopped_out(state)) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
   const bool valued = signal.mark != Price{} || state.position == Quantity{};
   if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
-  if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
+  if (outweighs_entry(state)) return supersede_intent(state, moment, out);
   // If only the exit of a reversal is left, a signal that may wait enters after it.
   if (works(state) && sign(state.intent->open) == signal.direction.value && (opens(*state.intent) || !signal.window)) return;
   if (withdrawal_awaits_open(state) && unwanted(state) && state.position + outstanding(state) != Quantity{})
@@ -424,17 +404,16 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   // A return may concern one leg only; the intent is over when nothing of it is outstanding.
   const Quantity working = outstanding(state);
   if (back.unfilled == Quantity{} && working != Quantity{}) {  // what ended it was set aside by an operator
-    out(IntentReleased{back.intent, state.product, working, returned.rule,
-                       worded(moment.rules, legacy::intent_not_open, "the intent no longer has an open order")});
+    out(IntentReleased{back.intent, state.product, working, returned.rule, "the intent no longer has an open order"});
     return after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);
   }
   // A late fill of what comes back may stand in the same entry, and is folded already.
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
   TALLY_ASSERT(unfilled == Quantity{} || sign(back.unfilled) == sign(working));
   if (unfilled != Quantity{}) {
-    RuleId rule = is_small_reduction(state, returned.rule, moment) ? rules::below_min_lot : returned.rule;
+    RuleId rule = is_small_reduction(state, returned.rule) ? rules::below_min_lot : returned.rule;
     // Another trade's fee in this coin has left a fraction of a lot. Unless that counts as dust, it would block the next entry.
-    if (exits_beyond_dust(moment.rules) && rule.text() == "FILLED" && unfilled == -held(state) && abs(unfilled) < state.lot)
+    if (rule.text() == "FILLED" && unfilled == -held(state) && abs(unfilled) < state.lot)
       rule = given_back::quantity_below_minimum;
     out(IntentReleased{back.intent, state.product, unfilled, rule, returned.reason});
     defer_released_entry(state, returned.rule, returned.reason, moment, out, returned.cause);
@@ -450,7 +429,7 @@ void Subscription::decide(const State& state, const DriftResolved& drift, const 
 // A busted closing leaves what it had closed. After a completed reversal that position is only listed, because an operator who
 // corrects a quantity assigns the true trade next, and an exit would double it.
 void Subscription::decide(const State& state, const FillCorrected&, Row, const Moment& moment, Out<Events>& out) {
-  if (outweighs_entry(state, moment)) return supersede_intent(state, moment, out);
+  if (outweighs_entry(state)) return supersede_intent(state, moment, out);
   keep_flat(state, moment, out);
 }
 

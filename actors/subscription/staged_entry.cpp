@@ -8,7 +8,6 @@
 // intent (a requested trade) is open, and unwanted() is true if the position does not match the latest signal.
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/subscription/wishes.hpp"
 
@@ -42,7 +41,7 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
   if (quantity == Quantity{}) return false;
   // A purchase that is retried would pay for two conversions each time. A group needs its member's cash back.
   const bool will_retry = is_resizing(state) && is_purchase(state.resize->kind) && !held_flat(state);
-  if (keeps_currency_for_retries(moment.rules) && will_retry && !state.slot) return false;
+  if (will_retry && !state.slot) return false;
   convert(state, quantity, {}, moment, out);
   return true;
 }
@@ -52,8 +51,8 @@ bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
   if (is_resizing(state) && (held(state) != Quantity{} || !is_purchase(state.resize->kind))) return false;
   // An operator may still complete the entry.
-  if (completes_partial_entries(moment.rules) && is_partial_entry(state) && !state.entry_accepted &&
-      (state.quote || state.heard->has_window) && !(state.entry && state.entry->gives_up))
+  if (is_partial_entry(state) && !state.entry_accepted && (state.quote || state.heard->has_window) &&
+      !(state.entry && state.entry->gives_up))
     return false;
   const Money free = free_cash(state, state.position, state.price, std::min(state.terms.leverage_max, Ratio::whole(1)));
   const Money surplus = whole_units(std::min(free, state.cash), state.slot->minimum_unit).whole;
@@ -64,11 +63,10 @@ bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   return true;
 }
 
-SlotStatus slot_status(const State& state, const Moment& moment) {
+SlotStatus slot_status(const State& state) {
   if (works(state)) {
     // After a split or a settlement, the quantity of an open exit no longer matches the position.
-    if (groups_await_delayed_exits(moment.rules) && !opens(*state.intent) && (state.ended || unwanted(state)))
-      return SlotStatus::exiting;
+    if (!opens(*state.intent) && (state.ended || unwanted(state))) return SlotStatus::exiting;
     const bool keeps_position = opens(*state.intent) ? !state.intent->cancelling || (state.intent->resized && !held_flat(state))
                                                      : state.position + outstanding(state) != Quantity{};
     return keeps_position ? SlotStatus::held : SlotStatus::exiting;
@@ -81,7 +79,7 @@ SlotStatus slot_status(const State& state, const Moment& moment) {
 }
 
 void report_slot(const State& state, const Moment& moment, Outlet& out) {
-  const SlotStatus status = slot_status(state, moment);
+  const SlotStatus status = slot_status(state);
   if (status == state.slot->status) return;
   const Price rate = state.foreign ? state.foreign->rate : Price{};
   out(SlotUpdated{state.investor, SubscriptionId(moment.self), state.slot->number + 1, status, state.price, rate});

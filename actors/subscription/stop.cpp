@@ -2,21 +2,14 @@
 // The source may be about to exit at the same price, so the node decides whether a warning is needed (stop_distance_watch.hpp).
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/subscription/entry_value.hpp"
-#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/plan_terms.hpp"
 
 namespace tally {
 
-std::string rules::stop_loss_crossed_text(std::uint16_t rules_version, Price mark) {
-  if (notes_crossed_stop_distance(rules_version))
-    return "the mark price " + mark.text() + " has crossed the stop distance of the position";
-  return worded(
-      rules_version, legacy::stop_loss_crossed,
-      "the mark price {} has crossed the stop distance of the open position. No stop order exists, so the position stays open",
-      mark);
+std::string rules::stop_loss_crossed_text(Price mark) {
+  return "the mark price " + mark.text() + " has crossed the stop distance of the position";
 }
 
 // A split that is booked after a reversal adds shares at almost no cost, so only traded lots determine the price.
@@ -49,9 +42,9 @@ namespace wishes {
 namespace {
 
 // The position's signed market value at the stop distance. Empty if there is no stop distance to watch, or the alert was raised.
-std::optional<Money> market_value_at_stop(const State& state, bool from_trades = true) {
+std::optional<Money> market_value_at_stop(const State& state) {
   if (state.stop_alerted || !state.stop_loss_ratio) return std::nullopt;
-  const Money entry = from_trades ? entry_value(state) : cost_basis(state.lots, state.multiplier);
+  const Money entry = entry_value(state);
   const auto loss = stop_loss_of(state, entry);
   return loss ? std::optional(entry - *loss) : std::nullopt;
 }
@@ -61,11 +54,10 @@ Money marked_position_value(const State& state) { return notional(state.price, s
 }  // namespace
 
 void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out) {
-  const auto stop = market_value_at_stop(state, measures_stops_from_trades(moment.rules));
+  const auto stop = market_value_at_stop(state);
   if (!stop || marked_position_value(state) > *stop) return;
-  const Severity severity = notes_crossed_stop_distance(moment.rules) ? Severity::info : Severity::warning;
-  out(AlertTriggered{rules::stop_loss_crossed, severity, std::string(moment.self.text()),
-                     rules::stop_loss_crossed_text(moment.rules, state.price), moment.now});
+  out(AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(moment.self.text()),
+                     rules::stop_loss_crossed_text(state.price), moment.now});
 }
 
 }  // namespace wishes

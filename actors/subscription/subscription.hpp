@@ -72,9 +72,8 @@ struct Subscription {
                         MissedEntryAccepted, PositionProtected, PayoutHeld, ResizeDeferred, ResizeEnded, LotMoveAccepted>;
 
   static constexpr std::uint32_t sale_rounds_max = 6;        // of a withdrawal's reductions that were traded whole or too small
-  static constexpr std::uint32_t withdrawal_rounds_max = 3;  // the same before rules 10, when the last one closed everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
-  static constexpr std::uint32_t withdrawal_conversions_max = withdrawal_rounds_max + 1;
+  static constexpr std::uint32_t withdrawal_conversions_max = 4;
   static constexpr std::uint32_t quiet_exit_retries = 6;     // after a temporary refusal, before the alert: about a minute
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;

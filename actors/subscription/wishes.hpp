@@ -1,7 +1,6 @@
 // What its decisions share: inside the subscription only.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/stake_changes.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -33,8 +32,7 @@ inline bool is_conversion(const State& state, const IntentId& intent) {
 
 // The signal may have waited for an entity that was resumed since, or it came while the subscription was inactive.
 inline bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
-  return (heard.at != Time{} && moment.resumed != Time{} && heard.at < moment.resumed) ||
-         (heard.while_inactive && cancels_waiting_entries(moment.rules));
+  return (heard.at != Time{} && moment.resumed != Time{} && heard.at < moment.resumed) || heard.while_inactive;
 }
 
 inline Money in_product_currency(const State& state, Money amount) {
@@ -97,12 +95,6 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& sized, co
 bool await_quote(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment, Outlet& out);
 // Completes an intent that has an entry.
 void set_entry_terms(const State& state, IntentCreated& intent, const Moment& moment);
-// The released signature. The entry is the whole target, and a refusal is final.
-inline void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out) {
-  const Moment under_first_rules{{}, intent.intent.subscription.symbol()};
-  intent.target = {};
-  emit_entry(state, std::move(intent), sized, under_first_rules, out);
-}
 // As much of an entry as its leverage and margin allow, at the last price and beside the position that it `keeps`.
 Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity);
 
@@ -199,9 +191,6 @@ void retry_exit(const State& state, const Moment& moment, Outlet& out);
 // What to do once the latest intent is over, given back for the reason `why`.
 void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out,
                   OrderCause cause = {});
-inline void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out) {  // released signature
-  after_intent(state, why, "", moment, out);
-}
 
 // At a venue without credit, a loan could only come from the other investors.
 inline Ratio leverage_allowed(const State& state) {
@@ -220,7 +209,7 @@ WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outle
 inline constexpr std::string_view open_deadline_prefix = "open:";
 inline bool withdrawal_awaits_open(const State& state) { return state.withdrawal && state.withdrawal->awaits_open; }
 // Whether the free cash covers the rest of the withdrawal.
-bool is_withdrawal_covered(const State& state, const Moment& moment);
+bool is_withdrawal_covered(const State& state);
 // Schedules another attempt if this refusal of a sale or a conversion only means waiting for the open. Returns whether it did.
 bool defer_withdrawal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
                       Outlet& out);

@@ -53,7 +53,9 @@ std::optional<Resemblance> resemblance_of(const TransfersState& state, const Pay
              std::abs(value_at.value_or(now) - deposit.at) < (value_at ? bank_delay_ns : same_entry_ns);
     };
     if (has_deposit(state, payment.investor, is_confirmed_twin))
-      return Resemblance{Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text};
+      return Resemblance{Code::DEPOSIT_DUPLICATE,
+                         "an announced deposit of about this amount has just been confirmed, so this payment seems to be "
+                         "credited already. If it is another payment, repeat the command with --another"};
   } else if (payment.kind == PaymentType::withdrawal) {
     if (const Transfer* payout = similar_payout(state, payment, value_at.value_or(now)))
       return Resemblance{Code::WITHDRAWAL_DUPLICATE,
@@ -99,8 +101,7 @@ std::optional<Resemblance> earlier_payment(const TransfersState& state, const Pa
 
 std::optional<Resemblance> booked_since_request(const TransfersState& state, const Transfer& request, Time now) {
   const auto held = state.payments.held.find(request.key);
-  if (held == state.payments.held.end() || request.kind != TransferKind::amendment || !declares_payments(state.rules))
-    return std::nullopt;
+  if (held == state.payments.held.end() || request.kind != TransferKind::amendment) return std::nullopt;
   for (const Payment& payment : held->second) {
     const bool is_new_row = payment.key != request.key && !is_booked_payment(state, payment);
     if (earlier_payment(state, payment, now) || (is_new_row && repeats_recorded_deposit(state, payment, held->second)))

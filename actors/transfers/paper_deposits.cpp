@@ -20,7 +20,6 @@ const Transfer* deposit_paid_by(const TransfersState& state, const Transfer& wit
 }  // namespace
 
 std::string paper_funding_obstacle(const TransfersState& state) {
-  if (!funds_paper_deposits(state.rules)) return "the account still follows an older release's rules. Upgrade every node first";
   if (!state.has_balance)
     return "the broker has reported no cash balance. At a broker, start tallyd and wait until it has connected. On synthetic "
            "prices, a deposit needs no funding";

@@ -1,6 +1,5 @@
 // Creates transfers for deposits and withdrawals that were booked without an announcement or request. Confirms (posts) transfers
 // once the broker's balance shows them.
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfer_steps.hpp"
@@ -41,7 +40,7 @@ bool complete_waiting_transfer(const TransfersState& state, const PendingTransfe
 
 // Handles deposits and backdated withdrawals. The transfer of an ordinary withdrawal is created on WithdrawalSettled.
 void Transfers::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
-  if (!lists_pending_transfers(moment.rules) || moved.reverses) return;
+  if (moved.reverses) return;
   const bool is_deposit = moved.reason == LedgerReason::deposit;
   if (is_deposit ? transfer_of_deposit_key(moved.key) != 0 || moved.key == state.import_key : !moved.value_at || moved.rebooked)
     return;
@@ -49,7 +48,7 @@ void Transfers::decide(const State& state, const InvestorLedgerUpdated& moved, c
                                abs(moved.amount), moved.value_at.value_or(moved.at)};
   TransferSteps steps(state, moment, out);
   if (!is_deposit && complete_waiting_transfer(state, booked, steps)) return;
-  if (declares_payments(moment.rules) && !moved.rebooked) warn_of_resemblance(state, moved, out);
+  if (!moved.rebooked) warn_of_resemblance(state, moved, out);
   if (state.has_balance) open_booked_transfer(booked, TransferStatus::sent, steps);
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/transfers/paper_deposits.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
@@ -45,7 +44,7 @@ void request_withdrawal(const TransfersState& state, const ApprovalRequested& re
   transfer.amount = withdrawal.amount;
   transfer.payee = withdrawal.payee;
   transfer.command = request.command;
-  if (is_paper_funding(withdrawal, state.rules) && !accepts_paper_funding(state, transfer, steps)) return;
+  if (is_paper_funding(withdrawal) && !accepts_paper_funding(state, transfer, steps)) return;
   transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.submit(std::move(transfer));
 }
@@ -111,7 +110,7 @@ void track_open_withdrawal(const TransfersState& state, const WithdrawFunds& wit
 
 void Transfers::decide(const State& state, const ApprovalRequested& request, const Moment& moment, Out<Events>& out) {
   TransferSteps steps(state, moment, out);
-  if (tracks_delayed_withdrawals(moment.rules) && request.command.withdrawal && is_left_unattended(*request.command.withdrawal))
+  if (request.command.withdrawal && is_left_unattended(*request.command.withdrawal))
     return track_open_withdrawal(state, *request.command.withdrawal, steps);
   if (request.command.withdrawal) return request_withdrawal(state, request, steps);
   request_change(request, steps);
@@ -131,19 +130,16 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 // A loss limit or the closure of an investor's account withdraws money without a request. The money is collected at once. If
 // approval is required, it must be given before the money is sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
-  const bool lists_all = lists_pending_transfers(moment.rules);
-  if (lists_all && state.last_dated == std::pair{settled.investor, settled.key}) return;
-  const bool is_supplement = pays_leavers(moment.rules) && is_supplementary_payout(settled.key);
+  if (state.last_dated == std::pair{settled.investor, settled.key}) return;
+  const bool is_supplement = is_supplementary_payout(settled.key);
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
   const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
-  const bool was_left_unattended =
-      requested && tracks_delayed_withdrawals(moment.rules) && is_left_unattended(*requested->command.withdrawal);
+  const bool was_left_unattended = requested && is_left_unattended(*requested->command.withdrawal);
   // Closing an investor's account may finish days after the command.
-  const bool unattended = tracks_unattended_withdrawals(moment.rules) &&
-                          (requested ? was_left_unattended || is_own_withdrawal(*requested->command.withdrawal)
-                                     : closes_investor || is_loss_limit_withdrawal(settled.key));
+  const bool unattended = requested ? was_left_unattended || is_own_withdrawal(*requested->command.withdrawal)
+                                    : closes_investor || is_loss_limit_withdrawal(settled.key);
   const bool is_announced = requested || state.policy.enabled || unattended || is_supplement;
-  if (!requested && (!(is_announced || settled.delayed || (lists_all && state.has_balance)) || settled.paid == Money{})) return;
+  if (!requested && (!(is_announced || settled.delayed || state.has_balance) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
   Transfer transfer =
@@ -233,8 +229,7 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
     return steps.record(moved);
   }
   const bool is_deposit = transfer->kind == TransferKind::deposit;
-  const bool is_unposted =
-      lists_pending_transfers(moment.rules) && transfer->status == TransferStatus::sent && (is_deposit || reversed.value_at);
+  const bool is_unposted = transfer->status == TransferStatus::sent && (is_deposit || reversed.value_at);
   if (!is_unposted && transfer->status != (is_deposit ? TransferStatus::confirmed : TransferStatus::collected))
     steps.alert(Code::REVERSAL_CONFLICT, Severity::critical, *transfer,
                 "changed while it was being reversed. Compare it with the broker's statement");

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/rules/keys/transfer_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfers.hpp"
 
@@ -38,8 +38,7 @@ bool may_be_same_payment(const RecentDeposit& deposit, const Transfer& announced
          (deposit.transfers >= announced.number || deposit.is_recent(announced.requested_at));
 }
 
-// Forgets the recorded deposit that matches a cancelled announcement, because a deposit can match only one announcement. Rules
-// version 8 uses `recorded` and drops the newest match, although that may belong to a later announcement.
+// Forgets the recorded deposit that matches a cancelled announcement, because a deposit can match only one announcement.
 void drop_recorded_twin(TransfersState& state, const Transfer& cancelled) {
   if (const RecentDeposit* deposit = state.recorded_as(cancelled)) {
     RecentDeposits& deposits = state.recorded.at(cancelled.investor);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/wording.hpp"
 #include "messages/codes.hpp"
 
@@ -123,7 +122,7 @@ void TransferSteps::release(Transfer transfer) {
 
 void TransferSteps::alert(Code rule, Severity severity, const Transfer& transfer, const std::string& text) {
   const std::string name = "Transfer " + std::to_string(transfer.number);
-  const std::string description = transfer_text(guards_notifications(moment_.rules) ? without_bank_details(transfer) : transfer);
+  const std::string description = transfer_text(without_bank_details(transfer));
   out_(AlertTriggered{
       rule, severity,
       transfer.investor.empty() ? "transfer-" + std::to_string(transfer.number) : std::string(transfer.investor.text()),

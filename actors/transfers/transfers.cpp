@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/transfers/duplicates.hpp"
 #include "actors/transfers/transfer_steps.hpp"
@@ -106,7 +105,7 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
   steps.release(std::move(transfer));
 }
 
-void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const Moment& moment, TransferSteps& steps) {
+void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, TransferSteps& steps) {
   const bool sends = command.action == TransferAction::send;
   if (transfer.status != TransferStatus::collected && (sends || transfer.status != TransferStatus::sent))
     return steps.deny(Code::TRANSFER_STATE,
@@ -114,8 +113,7 @@ void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const
   if (transfer.awaits_approval())
     return steps.deny(Code::APPROVAL_REQUIRED, "the withdrawal must be approved first: " + transfer.approval_reason);
   // A loss limit's withdrawal has no requester, so its sender is the second operator.
-  if (separates_approver_and_sender(moment.rules) && transfer.status == TransferStatus::collected &&
-      transfer.requested_by.empty() && command.by == transfer.approved_by)
+  if (transfer.status == TransferStatus::collected && transfer.requested_by.empty() && command.by == transfer.approved_by)
     return steps.deny(Code::SAME_OPERATOR, "no operator requested this withdrawal, and " + std::string(command.by.text()) +
                                                " approved it, so another operator must send it");
   if (!accepts_confirmed_amount(transfer, command, steps)) return;
@@ -132,32 +130,22 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
                       transfer_state_text(transfer) + (reverses ? ". Only a confirmed deposit can be reversed"
                                                                 : ". Only an announced deposit can be confirmed"));
   if (reverses && command.note.empty()) return steps.deny(Code::REASON_MISSING, "specify why the deposit is reversed");
-  const RecentDeposit* recorded = state.recorded_as(transfer);
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
-  if (!recorded) recorded = state.recorded_as(transfer);  // try again with the amount that actually arrived
-  const bool denies_duplicates = denies_duplicate_deposits(moment.rules);
   const bool is_separate =
       is_another_payment(command.key) || is_declared_separate(state, transfer.investor, deposit_key_of(transfer.number, false));
-  const bool resembles = denies_duplicates && !reverses && !is_separate &&
-                         (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer));
-  if (resembles && !(declares_payments(moment.rules) && state.policy.enabled))
-    return steps.deny(Code::DEPOSIT_DUPLICATE, recorded_already_text(transfer));
-  const bool may_be_duplicate = recorded && !reverses && !denies_duplicates && warns_of_duplicate_deposits(moment.rules);
+  const bool resembles =
+      !reverses && !is_separate && (may_be_recorded(state, *state.find(transfer.number)) || may_be_recorded(state, transfer));
   // With a policy enabled, operators confirm what they see at the broker, so an equal payment may be genuine and only gets a
   // warning.
-  if (may_be_duplicate && !state.policy.enabled)
-    return steps.deny(Code::DEPOSIT_DUPLICATE,
-                      "a deposit of " + recorded_money_text(recorded->amount) + " by " + std::string(transfer.investor.text()) +
-                          " is recorded already, so cancel this transfer. If it is another payment, cancel "
-                          "it too, and record the payment as a deposit");
-  if (may_be_duplicate || resembles)
+  if (resembles && !state.policy.enabled) return steps.deny(Code::DEPOSIT_DUPLICATE, recorded_already_text(transfer));
+  if (resembles)
     steps.alert(Code::DEPOSIT_DUPLICATE, Severity::warning, transfer,
                 "resembles a deposit that is recorded already. If they are one payment, reverse one with `tally undo`");
 
   const DepositFunds deposit{deposit_key_of(transfer.number, reverses), transfer.investor,
                              reverses ? -transfer.amount : transfer.amount, command.minimum_unit};
-  if (!reverses || !approves_reversals(moment.rules) || state.policy.control() != TransferControl::second_approval)
+  if (!reverses || state.policy.control() != TransferControl::second_approval)
     return book_deposit(std::move(transfer), deposit, command.by, moment, steps, out);
   if (!steps.has_room({})) return;
   Transfer request = steps.create(TransferKind::reversal, {});
@@ -196,8 +184,7 @@ void Transfers::decide(const State& state, const PaymentInstructionsProposed& pr
   if (!steps.begin({}, proposed.key, proposed.by, proposed.description) || !steps.has_room({})) return;
   Transfer request = steps.create(TransferKind::policy, {});
   request.reference = proposed.description;
-  request.approval_reason = guards_notifications(moment.rules) ? "it changes where deposits or alerts are sent"
-                                                               : "it changes where investors send their deposits";
+  request.approval_reason = "it changes where deposits or alerts are sent";
   steps.submit(std::move(request));
 }
 
@@ -206,7 +193,7 @@ void Transfers::decide(const State& state, const AnnounceDeposit& command, const
   if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
     return;
   // An investor's own announcement is tracked even without a policy, because no operator would know of it otherwise.
-  const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
+  const bool is_own = command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)
     return steps.deny(Code::TRANSFERS_OFF,
                       "transfer workflows are off. Turn them on with `tally transfer policy --on`, or book "
@@ -226,8 +213,7 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   const std::string action(shape::enumerator_name(command.action));
   const std::string amount = command.amount ? command.amount->text() : "-";
   if (!steps.begin({}, command.key, command.by, action + ' ' + std::to_string(command.transfer) + ' ' + amount)) return;
-  if (denies_duplicate_deposits(moment.rules) &&
-      state.answered.find(transfer_key_fingerprint({}, another_payment_key(command.key))))
+  if (state.answered.find(transfer_key_fingerprint({}, another_payment_key(command.key))))
     return;  // a retry of a confirmation that was accepted as another payment
   const Transfer* existing = known_transfer(state, command.transfer, {}, steps);
   if (!existing) return;
@@ -242,9 +228,8 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
     return;
   }
   if (transfer.kind == TransferKind::withdrawal && command.action != TransferAction::reverse)
-    return advance_withdrawal(std::move(transfer), command, moment, steps);
-  if (lists_pending_transfers(moment.rules) && transfer.kind == TransferKind::withdrawal &&
-      transfer.status == TransferStatus::sent)
+    return advance_withdrawal(std::move(transfer), command, steps);
+  if (transfer.kind == TransferKind::withdrawal && transfer.status == TransferStatus::sent)
     return steps.close(transfer, TransferStatus::collected, command.note);  // the bank refused the payment, so it is still owed
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
     return advance_deposit(state, std::move(transfer), command, moment, steps, out);
@@ -266,7 +251,7 @@ void Transfers::decide(const State& state, const CancelTransfer& command, const 
                            transfer->status >= TransferStatus::collected && transfer->status <= TransferStatus::confirmed;
     std::string reason = transfer_state_text(*transfer);
     reason += collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits" : ", and can no longer be cancelled";
-    if (is_booked && advises_undo(moment.rules)) reason += ". If it is a mistake, find its booking with `tally undo`";
+    if (is_booked) reason += ". If it is a mistake, find its booking with `tally undo`";
     return steps.deny(Code::TRANSFER_STATE, reason);
   }
   steps.close(*transfer, TransferStatus::cancelled, command.note);

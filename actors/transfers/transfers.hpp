@@ -63,13 +63,13 @@ struct TransfersState {
   KeyFingerprints answered;  // deduplication index of idempotency keys
   // Each investor's latest account closure and its requester.
   std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};
-  std::map<InvestorId, RecentDeposits> recorded{};     // deposits that were booked without an announcement
+  std::map<InvestorId, RecentDeposits> recorded{};     // like `unannounced`, but no decision reads it
   std::uint64_t automatic = 0;                         // the count of automatically created transfers
   bool has_balance = false;                            // the broker's balance has been reconciled at least once
   std::set<std::uint64_t> matched{};                   // closed transfers that the broker's balance confirmed
   IdempotencyKey import_key{};                         // key of the latest import of opening balances
   std::pair<InvestorId, IdempotencyKey> last_dated{};  // the newest withdrawal that was recorded after its payment
-  std::map<InvestorId, RecentDeposits> unannounced{};  // replaces `recorded` since rules version 9
+  std::map<InvestorId, RecentDeposits> unannounced{};  // deposits that were booked without an announcement
   std::uint16_t rules = 1;
   PaymentHistory payments{};
   bool is_paper = false;                    // the broker has declared that its money is simulated
@@ -77,7 +77,7 @@ struct TransfersState {
 
   const Transfer* find(std::uint64_t number) const;
   const Transfer* open_under(InvestorId investor, const IdempotencyKey& key, TransferKind kind) const;
-  // The recorded deposit that matches the announcement under rules version 8, or null.
+  // The entry of `recorded` that matches the announcement, or null.
   const RecentDeposit* recorded_as(const Transfer& announced) const;
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/epoch.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally {
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 
 namespace tally {
@@ -62,7 +61,6 @@ FactRefusal stopped_entity_refusal(const EntityRef& entity) {
 }
 
 std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const TreasuryDraft& draft) {
-  if (!gates_treasury_commands(draft.moment().rules)) return std::nullopt;
   for (const EntityRef& entity : draft.base().stopped)
     if (must_wait_for(command, entity.kind)) return stopped_entity_refusal(entity);
   if (draft.moment().since < draft.now() && must_wait_for(command, Treasury::kind))

@@ -6,7 +6,7 @@
 
 #include "actors/rules/epoch.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"

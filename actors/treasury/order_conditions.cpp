@@ -2,7 +2,7 @@
 #include "actors/treasury/order_conditions.hpp"
 
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/stake_changes.hpp"
 #include "actors/rules/trading_costs.hpp"
 #include "actors/treasury/paid_orders.hpp"
@@ -82,7 +82,7 @@ LotTerms current_lot_terms(const TreasuryState& state, ProductId product) {
     terms.cost_rate = *orders.fee_rate + slippage_reserve;
     terms.cash_cap_rate = *orders.fee_rate + (orders.has_gaps ? gap_reserve : slippage_reserve);
   }
-  if (counts_order_costs(state.rules)) terms.cost_rate = std::max(terms.cost_rate, expected_cost_rate(state, market));
+  terms.cost_rate = std::max(terms.cost_rate, expected_cost_rate(state, market));
 
   const Price price = market.price.value_or(Price{});
   const Money value = notional(price, terms.lot, market.multiplier);
@@ -109,7 +109,7 @@ std::vector<LotTerms> subscribed_lot_terms(const TreasuryState& state, InvestorI
 
 void add_fixed_costs(const TreasuryState& state, ProductId product, std::vector<FixedCosts>& costs) {
   const auto found = state.markets.find(product);
-  if (!counts_order_costs(state.rules) || found == state.markets.end()) return;
+  if (found == state.markets.end()) return;
   const HeldMarket& market = found->second;
   FixedCosts own{product, rounded_up_value(state, market, fixed_cost_of_lot(state, market)),
                  rounded_up_value(state, market, minimum_commission_in(state, market))};

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
@@ -120,9 +119,9 @@ void authorize_payout(const TreasuryState& state, const OpenPayout& payout, cons
     if (market.price && market.terms.base_currency.empty() && std::ranges::any_of(account.subscriptions, holds))
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
-  if (request.immediate && sizes_sales_with_costs(state.rules)) cleared.lots = subscribed_lot_terms(state, request.investor);
+  if (request.immediate) cleared.lots = subscribed_lot_terms(state, request.investor);
   for (const LotTerms& lot : cleared.lots) add_fixed_costs(state, lot.product, cleared.costs);
-  if (const InvestmentPlan* plan = plan_of(state, request.investor); plan && request.immediate && allocates_lots(state.rules)) {
+  if (const InvestmentPlan* plan = plan_of(state, request.investor); plan && request.immediate) {
     cleared.plan = *plan;
     cleared.sources = open_sources(state, *plan);
     cleared.pending_deposits = solvency.pending_deposits;
@@ -145,7 +144,7 @@ bool spends_pending_deposit(const TreasuryState& state, InvestorIndex investor, 
 
 // A withdrawal changes the high-water mark and the fees of later days, so all earlier days must be accrued before it is paid.
 bool awaits_daily_fees(const TreasuryState& state, InvestorId investor, Time now) {
-  return values_missed_days(state.rules) && state.waiting.has_day_before(now) && state.fees.balances.contains(investor);
+  return state.waiting.has_day_before(now) && state.fees.balances.contains(investor);
 }
 
 // Selects the investors whose equity review_account() checks.
@@ -157,7 +156,6 @@ enum class ReviewScope : std::uint8_t {
 
 // Checks for negative equity, and then authorizes or holds each withdrawal that is due.
 void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryDraft& out) {
-  if (!reviews_investor_equity(moment.rules)) return;
   if (scope == ReviewScope::everybody) {
     for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor) review_equity(state, investor, moment, out);
   } else {
@@ -169,7 +167,6 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
 
   std::vector<InvestorSolvency> solvency;
   Money cleared;
-  bool pooled = false;  // after pooling, the fractional lots in `state` are out of date
   for (const auto& [investor, payout] : state.payouts) {
     if (!payout.due) continue;
     const InvestorIndex index = state.account_index.at(investor);
@@ -191,10 +188,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
       continue;
     }
     if (takes_cash && !defers_payment) cleared += amount;
-    if (settles_fractions(moment.rules))
-      settle_fractions_for_payout(state, payout, out);
-    else
-      pooled = pooled || pool_fractions(state, investor, out);
+    settle_fractions_for_payout(state, payout, out);
     authorize_payout(state, payout, solvency[index], defers_payment, out);
   }
   if (scope != ReviewScope::debtors) start_supplementary_payouts(state, out);
@@ -208,17 +202,11 @@ void review_after_input(const TreasuryState& state, ReviewScope scope, const Mom
   review_account(state, scope, moment, draft);
 }
 
-bool predates_corporate_action(const TreasuryState& state, ProductId product, Time filled_at) {
-  const auto listed = state.facts.by_product.find(product);
-  return listed != state.facts.by_product.end() && filled_at != Time{} && filled_at < listed->second.newest_booked;
-}
-
 // Restates later bookings if the input is backdated, then reviews the account. `at` is the input's effective time, or zero.
 template <class Input>
 void review_after_change(const TreasuryState& state, const Input& input, ProductId product, Time at, const Moment& moment,
                          Out<Treasury::Events>& out) {
-  if (!restates_facts(moment.rules) || !precedes_a_booking(state, product, at))
-    return review_after_input(state, ReviewScope::debtors, moment, out);
+  if (!precedes_a_booking(state, product, at)) return review_after_input(state, ReviewScope::debtors, moment, out);
   TreasuryDraft draft(state, moment, out);
   draft.note(input);
   restate_dependents(draft);
@@ -231,7 +219,7 @@ void TreasuryDraft::review() {
   restate_dependents(*this);
   if (may_cause_shortfall || !base_.insolvent.empty() || !base_.payouts.empty())
     review_account(state(), ReviewScope::everybody, moment_, *this);
-  else if (pays_leavers(moment_.rules) && !base_.supplements.awaited.empty())
+  else if (!base_.supplements.awaited.empty())
     start_supplementary_payouts(state(), *this);
 }
 
@@ -283,7 +271,7 @@ void Treasury::decide(const State& state, const ShardStarted& started, const Mom
 // An investor's price watch fires when their equity crosses zero. The treasury's own watch drives payouts and the close-out.
 void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
   if (reached.target.kind == kind) return review_margins(state, moment, out);
-  if (!reviews_investor_equity(moment.rules) || reached.target.kind != EntityKind::investor) return;
+  if (reached.target.kind != EntityKind::investor) return;
   if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end()) {
     TreasuryDraft draft(state, moment, out);
     review_equity(state, index->second, moment, draft);
@@ -309,16 +297,13 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& update, c
 }
 
 void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
-  const bool is_late = !restates_facts(moment.rules) && predates_corporate_action(state, fill.batch.product, fill.at);
-  const bool has_fee_asset =
-      fill.fee_quantity != Quantity{} && (!requires_fee_product(moment.rules) || !fill.fee_product.empty());
-  if (!is_late && !has_fee_asset) return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
+  const bool has_fee_asset = fill.fee_quantity != Quantity{} && !fill.fee_product.empty();
+  if (!has_fee_asset) return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
   TreasuryDraft draft(state, moment, out);
   draft.note(fill);
-  std::vector<FactHolder> changes;
-  for (const SplitRow& row : fill.rows) changes.push_back({row.investor, row.intent.subscription, row.quantity});
-  if (is_late) reallocate_after_fill(fill.batch.product, fill.at, changes, draft);
-  if (has_fee_asset) book_fee_asset(fill, std::move(changes), draft);
+  std::vector<FactHolder> owners;
+  for (const SplitRow& row : fill.rows) owners.push_back({row.investor, row.intent.subscription, row.quantity});
+  book_fee_asset(fill, std::move(owners), draft);
   draft.may_cause_shortfall = draft.may_cause_shortfall || !state.flat_debtors.empty();
   draft.review();
 }
@@ -328,15 +313,7 @@ void Treasury::decide(const State& state, const InternalNettingSettled& cross, c
 }
 
 void Treasury::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
-  if (restates_facts(moment.rules) || corrected.price ||
-      !predates_corporate_action(state, corrected.product, corrected.filled_at))
-    return review_after_change(state, corrected, corrected.product, corrected.filled_at, moment, out);
-  TreasuryDraft draft(state, moment, out);
-  std::vector<FactHolder> changes;
-  for (const CorrectedRow& row : corrected.rows) changes.push_back({row.investor, row.intent.subscription, -row.quantity});
-  reallocate_after_fill(corrected.product, corrected.filled_at, changes, draft);
-  draft.may_cause_shortfall = true;
-  draft.review();
+  review_after_change(state, corrected, corrected.product, corrected.filled_at, moment, out);
 }
 
 void Treasury::decide(const State& state, const DriftResolved& drift, const Moment& moment, Out<Events>& out) {
@@ -373,9 +350,8 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
   if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft,
                              "to confirm another product's price"))
     return;
-  const bool needs_values = !state.fees.terms.empty() || offers_plans(moment.rules);  // for a fee or a rebalance
   const bool delays_valuation =
-      needs_values && (is_mark_stale(state, command.product, moment.now) || may_have_split(state, command.product, moment.now));
+      is_mark_stale(state, command.product, moment.now) || may_have_split(state, command.product, moment.now);
   const bool delays_close_out = state.instructions.in_force.close_out.enabled &&
                                 std::ranges::count(investor_margins(state), command.product, &InvestorMargin::doubted) > 0;
   if (!state.jumps.contains(command.product) && !delays_valuation && !delays_close_out)

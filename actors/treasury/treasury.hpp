@@ -10,7 +10,6 @@
 // - A payout is cleared only while no hold applies (solvency.hpp), at the latest prices.
 // - A waiting payout is reviewed after each input that can end its hold.
 // - An investor's equity turning negative is recorded once, and so is its recovery.
-// - It makes no decisions under rules version 5 and earlier.
 #pragma once
 
 #include "actors/entity.hpp"

@@ -43,32 +43,27 @@ Money interest_balance_adjustment(const HeldMarket& market, Quantity position) {
   return is_short_stock || (market.terms.margin && !is_option) ? market_value(market, position) : Money{};
 }
 
-std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, std::optional<InvestorIndex> only_investor,
-                                                  Time now, bool accepts_stale = false) {
-  const auto affects_investor = [&](ProductId product, Time since) {
-    return !only_investor || has_held_since(state, *only_investor, product, since);
-  };
+std::optional<FactRefusal> find_valuation_problem(const TreasuryState& state, InvestorIndex investor, Time now,
+                                                  bool accepts_stale = false) {
   for (const auto& [number, drift] : state.drifts)
-    if (drift.kind == DriftKind::position && affects_investor(drift.product, drift.origin.first_at))
+    if (drift.kind == DriftKind::position && has_held_since(state, investor, drift.product, drift.origin.first_at))
       return FactRefusal{Code::DRIFT_OPEN, "the broker's position in " + std::string(drift.product.text()) +
                                                " differs from the books. Resolve the drift first (see `tally drift list`)"};
   for (const auto& [product, market] : state.markets) {
     if (market.open == 0) continue;
     const std::string name(product.text());
-    if (!accepts_stale && is_mark_stale(state, product, now) && affects_investor(product, Time{INT64_MAX}))
+    if (!accepts_stale && is_mark_stale(state, product, now) && has_held_since(state, investor, product, Time{INT64_MAX}))
       return FactRefusal{
           Code::MARK_STALE,
           "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
-    if (may_have_split(state, product, now) && affects_investor(product, market.last_jump->at))
+    if (may_have_split(state, product, now) && has_held_since(state, investor, product, market.last_jump->at))
       return FactRefusal{Code::PRICE_JUMP, "the price of " + name +
                                                " jumped as it would in a stock split. Book the split, or confirm the price with "
                                                "`tally price confirm`"};
   }
   if (accepts_stale) return std::nullopt;
-  for (InvestorIndex investor = only_investor.value_or(0);
-       investor < (only_investor ? *only_investor + 1 : state.accounts.size()); ++investor)
-    if (const auto currency = stale_currency(state, investor, now))
-      return FactRefusal{Code::RATE_STALE, "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
+  if (const auto currency = stale_currency(state, investor, now))
+    return FactRefusal{Code::RATE_STALE, "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
   if (state.restore.active) return restore_refusal();
   return std::nullopt;
 }
@@ -191,10 +186,6 @@ bool may_have_split(const TreasuryState& state, ProductId product, Time now) {
   const auto market = state.markets.find(product);
   return market != state.markets.end() && market->second.last_jump && !market->second.ended &&
          !is_older_than(market->second.last_jump->at, state.mark_age_ms_max, now);
-}
-
-std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now) {
-  return find_valuation_problem(state, std::nullopt, now);
 }
 
 std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now) {

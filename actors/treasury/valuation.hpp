@@ -45,9 +45,9 @@ std::optional<std::string> stale_currency(const TreasuryState& state, InvestorIn
 // Whether a held product's price is too old for fees, and no operator has confirmed it since.
 bool is_mark_stale(const TreasuryState& state, ProductId product, Time now);
 
-// Why unrealized P&L is not reliable enough to charge a fee: a stale price or rate, a recent price jump that is unconfirmed,
-// or an open position drift.
-std::optional<FactRefusal> check_valuation(const TreasuryState& state, Time now);
+// Why the investor's unrealized P&L is not reliable enough to charge a fee: a stale price or rate, a recent price jump that is
+// unconfirmed, or an open position drift.
+std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now);
 
 // The products whose prices a host records with the treasury's deadlines and commands, ascending.
 std::vector<ProductId> products_to_mark(const TreasuryState& state);

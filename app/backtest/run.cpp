@@ -8,7 +8,6 @@
 #include "app/backtest/results/run_warnings.hpp"
 #include "app/noun_count.hpp"
 #include "messages/codes.hpp"
-#include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
@@ -183,10 +182,10 @@ void Run::begin(const MarketChunk& first) {
   Time start = first.bars.front().opened_at;
   for (const BarObserved& bar : first.bars) start = std::min(start, bar.opened_at);
   began_ = start;
-  const ShardStarted started{"backtest", run_id_, start, 0, newest_rules};
+  const ShardStarted started{"backtest", run_id_, start};
   engine_.pair().configure_venue(started, start);
   for (Message& message : venue_configuration(config_.profile)) engine_.pair().configure_venue(std::move(message), start);
-  engine_.pair().submit(started, start, "backtest");  // selects the rules, and reconciles with the venue, which allows entries
+  engine_.pair().submit(started, start, "backtest");  // reconciles with the venue, which allows entries
   set_up_account();
   if (!config_.plans.empty()) set_up_plans();
   for (std::size_t i = 0; i < programs_.size(); ++i) add_strategy(i);
@@ -394,14 +393,14 @@ void Run::open_desk(EngineHooks& hooks) {
   for (const StrategyChoice& choice : config_.strategies)
     for (const ContractRoleChoice& role : choice.contracts) desk_->add(choice.source(), role.binding, role.rule);
   hooks.contracts.take = [this](const StrategyIntent& said) {
-    const bool ours = desk_->takes(said);
+    const bool ours = desk_->handles(said);
     if (ours) desk_->fold(said.strategy, said);
     return ours;
   };
-  hooks.contracts.go_on = [this](Time now) { desk_->go_on(now); };
+  hooks.contracts.go_on = [this](Time now) { desk_->advance(now); };
   hooks.contracts.waits = [this] { return desk_->waits(); };
-  hooks.contracts.next_look = [this] { return desk_->next_look(); };
-  hooks.contracts.look = [this](Time now) { desk_->look(now); };
+  hooks.contracts.next_look = [this] { return desk_->next_roll_check(); };
+  hooks.contracts.look = [this](Time now) { desk_->run_roll_checks(now); };
 }
 
 // What a role says and why stands with the strategies, what follows from it in the account; the venue lists what is to be traded.

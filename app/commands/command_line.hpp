@@ -40,7 +40,7 @@ bool on_terminal();
 void add_signal_commands(Command app, CommandLine& line);
 void add_subscription_commands(Command app, CommandLine& line);
 void add_investor_commands(Command app, CommandLine& line);
-void add_statement_command(Command parent, const std::string& name, CommandLine& line);
+void add_statement_command(Command app, CommandLine& line);
 void add_investor_name_command(Command group, CommandLine& line);
 void add_period_commands(Command app, CommandLine& line);
 void add_fact_commands(Command app, CommandLine& line);

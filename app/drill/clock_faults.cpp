@@ -10,7 +10,7 @@
 namespace tally::drill {
 namespace {
 
-std::string time_namespace_missing(const Means&) {
+std::string time_namespace_missing() {
   if (::geteuid() != 0) return "creating a time namespace requires root";
   static const bool there = ::system("unshare --fork --time --boottime 1000 true > /dev/null 2>&1") == 0;
   return there ? "" : "`unshare --time` is not available, or the kernel does not support time namespaces";

@@ -112,7 +112,7 @@ void damage(Scene& scene, FaultSeen& seen) {
 
 // ---- strace stands between a process and its disk ----
 
-std::string strace_missing(const Means&) {
+std::string strace_missing() {
   static const bool there = ::system("strace -e trace=none true > /dev/null 2>&1") == 0;
   return there ? "" : "strace is not installed or is not permitted to trace processes";
 }
@@ -173,7 +173,7 @@ void hang_disk(Scene& scene, FaultSeen& seen) {
 
 // ---- a small disk of its own ----
 
-std::string mount_missing(const Means&) { return ::geteuid() == 0 ? "" : "mounting a small test disk requires root"; }
+std::string mount_missing() { return ::geteuid() == 0 ? "" : "mounting a small test disk requires root"; }
 
 constexpr const char* small_disk = "size=1g";   // twice what a profile keeps free if it says nothing
 

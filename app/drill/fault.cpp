@@ -26,10 +26,10 @@ DrillNode& Scene::following() {
 
 bool Scene::majority_without_one() const { return world.targets().size() >= 3; }
 
-std::string can_always(const Means&) { return {}; }
+std::string can_always() { return {}; }
 
-std::function<std::string(const Means&)> cannot(std::string why) {
-  return [why = std::move(why)](const Means&) { return why; };
+std::function<std::string()> cannot(std::string why) {
+  return [why = std::move(why)] { return why; };
 }
 void never(Scene&, FaultSeen&) { throw CommandFailed(exit_failed, "this drill cannot run on real processes. Choose another from "
                                                      "`tally drill list`."); }
@@ -56,7 +56,6 @@ const std::vector<Fault>& faults() {
     add_certificate_faults(list);
     add_clock_faults(list);
     add_double_faults(list);
-    add_version_faults(list);
     return list;
   }();
   return all;

@@ -10,11 +10,6 @@
 
 namespace tally::drill {
 
-// What a person gave for the drills that need it.
-struct Means {
-  std::filesystem::path old_tallyd;   // of an earlier version; empty: none
-};
-
 // How long faults last.
 struct Pace {
   int dead_ms = 2'000;       // a killed node stays away so long
@@ -26,7 +21,6 @@ struct Scene {
   World& world;
   std::function<Ms()> now;
   std::function<void(int ms)> watch;
-  Means means;
   Pace pace;
   // If the tree is recorded, waits until it shows the actors running without this node. Call it before the node returns.
   std::function<void(const DrillNode& absent)> await_tree_without{};
@@ -43,7 +37,7 @@ struct Fault {
   std::string what;                // one sentence for a person
   std::size_t nodes = 1;           // the fewest it makes sense with
   // Why it cannot be injected here; empty where it can.
-  std::function<std::string(const Means&)> missing;
+  std::function<std::string()> missing;
   // Injects and heals; `seen` is filled in. Runs on the thread that made the world.
   std::function<void(Scene&, FaultSeen& seen)> inject;
   bool in_a_row = false;           // may be held again and again on one cluster: no damage is left

@@ -14,11 +14,10 @@ void add_limit_faults(std::vector<Fault>& all);
 void add_certificate_faults(std::vector<Fault>& all);
 void add_clock_faults(std::vector<Fault>& all);
 void add_double_faults(std::vector<Fault>& all);
-void add_version_faults(std::vector<Fault>& all);
 
-std::string can_always(const Means&);   // Fault::missing of what needs nothing
+std::string can_always();   // Fault::missing of what needs nothing
 // Fault::missing of what no machine can, with the reason; and its Fault::inject.
-std::function<std::string(const Means&)> cannot(std::string why);
+std::function<std::string()> cannot(std::string why);
 void never(Scene&, FaultSeen&);
 
 // Kills it; a node that had ended by itself before is a finding.

@@ -75,8 +75,6 @@ struct Plan {
   int pause_ms = 20;          // of the load's senders
   std::size_t bars = bars_of_one;
   bool in_a_row = false;
-
-  bool mixes_versions() const { return faults.size() == 1 && faults.front()->name == "mixed-versions"; }
 };
 
 // Drills under way.
@@ -85,8 +83,7 @@ class Drill {
   Drill(Plan plan, const DrillSettings& settings)
       : plan_(std::move(plan)),
         settings_(settings),
-        world_(settings.directory, settings.profile, settings.nodes, settings.programs,
-               plan_.mixes_versions() ? settings.means.old_tallyd : std::filesystem::path()),
+        world_(settings.directory, settings.profile, settings.nodes, settings.programs),
         began_ns_(monotonic_ns()) {}
 
   DrillReport hold();
@@ -137,7 +134,7 @@ void Drill::await_tree(const std::string& absent) {
 void Drill::strike(const Fault& fault, const Load& load) {
   FaultSeen seen;
   seen.drill = fault.name;
-  Scene scene{world_, [this] { return now(); }, [this](int ms) { watch(ms); }, settings_.means, plan_.pace};
+  Scene scene{world_, [this] { return now(); }, [this](int ms) { watch(ms); }, plan_.pace};
   scene.await_tree_without = [&](const DrillNode& absent) {
     if (scene.majority_without_one()) await_tree(absent.name);
   };
@@ -295,7 +292,7 @@ DrillReport run_drill(const Fault& fault, const DrillSettings& settings) {
   skipped.what = fault.what;
   skipped.nodes = settings.nodes;
   if (settings.nodes < fault.nodes) skipped.skipped = "requires at least " + std::to_string(fault.nodes) + " nodes";
-  else skipped.skipped = fault.missing(settings.means);
+  else skipped.skipped = fault.missing();
   if (!skipped.skipped.empty()) return skipped;
   return Drill({fault.name, fault.what, {&fault}, {}}, settings).hold();
 }
@@ -304,7 +301,7 @@ DrillReport run_in_a_row(const std::string& name, std::size_t count, const Drill
   std::vector<const Fault*> able;
   for (const Fault& fault : faults())
     if ((name == "all" || name == fault.name) && fault.in_a_row && fault.nodes <= settings.nodes &&
-        fault.missing(settings.means).empty())
+        fault.missing().empty())
       able.push_back(&fault);
   if (able.empty())
     throw CommandFailed(exit_usage,

@@ -23,7 +23,6 @@ struct DrillSettings {
   int lead_in_ms = 2'000;                              // of load before the fault
   int tail_ms = 2'000;                                 // of load after commands are acknowledged again
   std::uint64_t seed = 1;                              // of the bars, and of when in its second the fault falls
-  Means means;
   Patience patience;
   std::filesystem::path programs = program_directory();   // where the tally of the venue and the tallyd of the nodes lie
   std::function<void(const std::string&)> tell;        // what happens, in plain words; none: silence

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
-#include <cstdlib>
 #include <fstream>
 #include <set>
 #include <thread>
@@ -71,7 +70,7 @@ std::string with_address(const std::string& profile, const std::string& address)
 
 }  // namespace
 
-World::World(const fs::path& directory, const fs::path& profile, std::size_t nodes, fs::path programs, const fs::path& old_tallyd)
+World::World(const fs::path& directory, const fs::path& profile, std::size_t nodes, fs::path programs)
     : directory_(fs::absolute(directory)), programs_(std::move(programs)) {
   try {
     refuse_real_venues(read_profile(profile));
@@ -79,7 +78,6 @@ World::World(const fs::path& directory, const fs::path& profile, std::size_t nod
     throw CommandFailed(exit_usage, error.what());
   }
   make_drill_directory(directory_);
-  if (!old_tallyd.empty()) old_format_ = format_of(old_tallyd);
   fs::copy_file(profile, directory_ / "venue.yaml");
   start_venue();
   write_file_atomically(directory_ / "profile.yaml", with_address(read_file(profile), venue_address_));
@@ -96,19 +94,6 @@ World::World(const fs::path& directory, const fs::path& profile, std::size_t nod
 World::~World() {
   for (DrillNode& node : nodes_) node.process.reset();
   venue_.reset();
-}
-
-std::uint16_t World::format_of(const fs::path& tallyd) const {
-  constexpr std::string_view label = "journals up to format ";
-  const fs::path output = directory_ / "old-version.out";
-  ChildProcess version({tallyd.string(), "--version"}, output);
-  const std::string text = within(start_patience_ms, [&] { return !version.running(); }) ? read_file(output) : "";
-  const std::size_t at = text.find(label);
-  const int format = at == std::string::npos ? 0 : std::atoi(text.c_str() + at + label.size());
-  if (format < 1 || format > newest_format)
-    throw CommandFailed(exit_usage, "`" + tallyd.string() + " --version` names no journal format that this program knows. "
-                                    "Pass the tallyd of an earlier release to --old-tallyd.");
-  return static_cast<std::uint16_t>(format);
 }
 
 // One node alone needs no cluster.
@@ -139,7 +124,6 @@ void World::settle_links(const DrillNode& node) {
                                      "drill's directory.");
   for (const DrillNode& other : nodes_)
     if (&other != &node) settings->reach[other.name] = mesh_->address(node.name, other.name);
-  settings->knows = old_format_.value_or(settings->knows);
   write_cluster_settings(node.data, *settings);
 }
 

@@ -47,9 +47,8 @@ class World {
   // (CommandFailed) a directory that holds anything but a former drill, and a profile whose venue is not the simulated one of
   // this machine. Processes belong to the thread that calls this.
   // `programs`: where the tally and the tallyd lie that are started.
-  // `old_tallyd`: if set, the cluster keeps that program's format, as it does until the end of a rolling upgrade.
   World(const std::filesystem::path& directory, const std::filesystem::path& profile, std::size_t nodes,
-        std::filesystem::path programs = program_directory(), const std::filesystem::path& old_tallyd = {});
+        std::filesystem::path programs = program_directory());
   ~World();   // ends them all
   World(const World&) = delete;
   World& operator=(const World&) = delete;
@@ -99,14 +98,12 @@ class World {
   void stop_all();
 
  private:
-  std::uint16_t format_of(const std::filesystem::path& tallyd) const;
   void found();
   void settle_links(const DrillNode& node);
   void tally(const std::vector<std::string>& arguments);
 
   std::filesystem::path directory_;
   std::filesystem::path programs_;
-  std::optional<std::uint16_t> old_format_;
   Profile profile_;
   std::string venue_address_ = "127.0.0.1:0";
   std::unique_ptr<ChildProcess> venue_;

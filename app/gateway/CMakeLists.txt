@@ -3,7 +3,7 @@ tally_library(gateway
   "COLD http/*.cpp"
   "COLD metrics/*.cpp reads/reader_text.cpp wire/recorded_text.cpp"  # tallyd links only this group and http/
   "COLD */*.cpp")
-target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
+target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE Boost::url prometheus-cpp::core)
 precompiled_header(node tally_gateway)
 
 twins_of(twins tally_gateway)

@@ -133,8 +133,6 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
                suggest(ActionKind::CONFIRM_GONE, "machine wiped"))));
   if (!broker.leads || broker.start_blocker.empty()) return;
   const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.start_blocker);
-  if (!broker.needs_confirmation)
-    return report.problems.push_back(problem_of(Code::PROCESS_DOWN, Severity::critical, text, "", "Upgrade all nodes."));
   report.problems.push_back(problem_of(
       Code::CONFIRMATION_NEEDED, text, "",
       broker.is_pinned_elsewhere

@@ -17,8 +17,6 @@
 namespace tally {
 namespace {
 
-constexpr std::uint16_t format_with_order_deadlines = 7;
-constexpr std::uint16_t format_with_key_fingerprints = 11;
 constexpr std::chrono::seconds record_again_after{2};
 constexpr std::chrono::minutes broker_failure_cooldown{5};
 constexpr std::chrono::seconds broker_silence_max{10};
@@ -53,7 +51,7 @@ void BrokerSupervisor::configure(const Profile& profile) {
 
 // The broker process keeps its address across restarts, because an order with an unknown outcome is resolved sooner if it was
 // sent from the same address.
-void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format) {
+void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::NodeKind kind) {
   std::unique_lock lock(mutex_);
   if (profile_.service.runs_broker()) {
     const std::string previous = read_if_there(directory_.broker_address()).value_or("");
@@ -65,7 +63,7 @@ void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format)
     if (broker_journal_is_stale_) process_.plan(std::nullopt);
   }
   journal_ = &journal;
-  journal_format_ = std::move(format);
+  node_kind_ = kind;
   reconcile_process(*journal_);
   lock.unlock();
   process_.wait_for_old_process_exit();
@@ -112,9 +110,7 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
       setup_.keys && authorization_.through > 0 && authorization_.shares_keys(*setup_.keys, journal.generation(account_));
   state.may_affect_all_nodes = setup_.missing.empty() && !state.unready.empty();
   const auto& assignment = authorization_.assignment;
-  if (state.leads && journal_format_ && journal_format_() < format_with_order_deadlines) {
-    state.start_blocker = "the broker process cannot follow the leader until all cluster nodes are upgraded";
-  } else if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
+  if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
     state.start_blocker = "this account was restored or recovered, and its original may still be trading";
     state.needs_confirmation = true;
   } else if (setup_.is_pinned_session && assignment && !assignment->session_store.empty()) {
@@ -155,10 +151,9 @@ bool BrokerSupervisor::sync_session_assignment() {
   return is_here || !setup_.is_pinned_session;
 }
 
-// Empty if there are no keys, or if the journal cannot store the message yet.
+// Empty if there are no keys.
 std::optional<BrokerKeysAssigned> BrokerSupervisor::keys_of_this_copy(OperatorId by) const {
-  if (!journal_ || !node_ || !setup_.keys || (journal_format_ && journal_format_() < format_with_key_fingerprints))
-    return std::nullopt;
+  if (!journal_ || !node_ || !setup_.keys) return std::nullopt;
   return BrokerKeysAssigned{journal_->generation(account_), *setup_.keys, by, node_->time().now()};
 }
 
@@ -206,7 +201,7 @@ void BrokerSupervisor::check_connection() {
   const int pid = process_.status().pid;
   std::unique_lock lock(mutex_);
   // A standalone node cannot fail over, and a FIX session is expected to be down outside its hours.
-  if (!journal_format_ || setup_.kind == "fix" || pid == 0) return;
+  if (node_kind_ == ServiceHooks::NodeKind::standalone || setup_.kind == "fix" || pid == 0) return;
   lock.unlock();
   try {
     if (const auto running = standing_of_running(directory_.broker()); running && process_.status().pid == pid) {

@@ -1,7 +1,7 @@
 // The supervisor of one account's broker process on one node. Thread-safe.
 //
 // Invariants
-// - The process runs only while this node is the account's leader and the journal format supports order deadlines.
+// - The process runs only while this node is the account's leader.
 // - It sends orders to a real account only if the journal holds an approval.
 // - A restored copy of an account connects to no broker until an operator has confirmed that the original has stopped.
 // - The journal has a fingerprint of the keys that each copy of the account has used, and never the keys.
@@ -41,7 +41,7 @@ class BrokerSupervisor {
 
   void configure(const Profile& profile);
   // Called before this node starts to lead the account. Chooses the broker process's address, which locate_service() reads.
-  void lead(const Journal& journal, ServiceHooks::Format format);
+  void lead(const Journal& journal, ServiceHooks::NodeKind kind);
   void attach(AccountNode* node);  // pass null when the node stops
   // Starts or stops the process according to the journal and the current leadership.
   Condition update(const Journal& journal, const std::function<bool()>& leads);
@@ -88,7 +88,7 @@ class BrokerSupervisor {
   std::string session_store_;  // a random id of this node's storage, to which a FIX session can be pinned
   BrokerAuthorization authorization_;
   const Journal* journal_ = nullptr;  // set while this node leads
-  ServiceHooks::Format journal_format_;
+  ServiceHooks::NodeKind node_kind_ = ServiceHooks::NodeKind::standalone;
   AccountNode* node_ = nullptr;
   std::optional<PortReservation> port_;
   bool broker_journal_is_stale_ = false;

@@ -161,11 +161,11 @@ std::string Service::complete_products(const std::string& profile, const std::st
   return with_broker_products(profile, broker_file, std::filesystem::absolute(data_.path));
 }
 
-void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) {
+void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, NodeKind kind) {
   BrokerSupervisor& broker = service_of(profile.account.account.symbol()).broker();
   service_of(profile.account.account.symbol()).standby().cancel_key_test();
   broker.configure(profile);
-  broker.lead(*journal, format);
+  broker.lead(*journal, kind);
   locate_service(profile, data_);
 }
 

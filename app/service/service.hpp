@@ -41,7 +41,7 @@ class Service final : public ServiceHooks {
   void check_change(const Profile& before, const Profile& after, const Journal& journal, bool contacts_broker) const override;
   void validate(const Profile& profile) const override;
   std::string complete_products(const std::string& profile, const std::string& broker_file) const override;
-  void prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) override;
+  void prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, NodeKind kind) override;
   std::shared_ptr<void> attach(AccountNode& node, ControlServer::Operations& operations) override;
   std::string unready(Symbol account) const override;
   bool lacks_only_programs(Symbol account) const override;

@@ -8,9 +8,9 @@
 
 namespace tally::training {
 
-using advice::Answer;
 using advice::BarrierWatch;
 using advice::Features;
+using advice::LabelOutcome;
 
 // Feeds the bars and imported columns to `features` in time order, and calls `on_bar` for each accepted bar.
 void replay_features(Features& features, std::span<const AnchorBar> bars, const Columns& columns,
@@ -63,17 +63,17 @@ Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& l
   BarrierWatch watch(label);
   Matrix candidates{out.rows.columns, {}};
   std::vector<std::int64_t> candidate_times;
-  std::vector<Answer> answers;
+  std::vector<LabelOutcome> answers;
   std::size_t bar_count = 0;
   replay_with_drift_samples(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     watch.take(bars[i].closed_at, bars[i].bar, answers);
-    if (bar_count++ % sample_stride != 0 || features.row().empty() || !watch.ask()) return;
+    if (bar_count++ % sample_stride != 0 || features.row().empty() || !watch.start_sample()) return;
     candidates.add(features.row());
     candidate_times.push_back(bars[i].closed_at);
   });
-  std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
+  std::erase_if(answers, [](const LabelOutcome& answer) { return answer.unchanged; });
   // Match the labels to their candidates. A candidate whose outcome is still unknown at the last bar is dropped.
-  std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
+  std::sort(answers.begin(), answers.end(), [](const LabelOutcome& a, const LabelOutcome& b) { return a.asked_at < b.asked_at; });
   for (std::size_t row = 0, answer = 0; row < candidate_times.size() && answer < answers.size(); ++row) {
     if (candidate_times[row] != answers[answer].asked_at) continue;
     const std::span<const float> values = candidates.row(row);

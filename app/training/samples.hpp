@@ -15,9 +15,9 @@ namespace tally::training {
 
 struct Samples {
   Matrix rows;
-  std::vector<advice::Answer> answers;  // one label per row, in time order
-  std::int64_t from = 0, until = 0;     // closes of the first and last bar
-  Matrix drift_samples;                 // the features of evenly spaced bars, whether or not they are labelled (drift_limits.hpp)
+  std::vector<advice::LabelOutcome> answers;  // one label per row, in time order
+  std::int64_t from = 0, until = 0;           // closes of the first and last bar
+  Matrix drift_samples;  // the features of evenly spaced bars, whether or not they are labelled (drift_limits.hpp)
 };
 
 // A value of an imported column, and the time at which it became known.

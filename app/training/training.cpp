@@ -15,11 +15,11 @@
 
 namespace tally::training {
 
-using advice::Answer;
 using advice::FoldRows;
 using advice::Forest;
-using advice::Judged;
+using advice::LabelOutcome;
 using advice::ModelFacts;
+using advice::ShiftTestResult;
 using advice::Test;
 using advice::Verdict;
 
@@ -39,9 +39,9 @@ std::string three_decimal_score(double value) {
   return std::to_string(thousandths / 1'000) + '.' + std::string(3 - digits.size(), '0') + digits;
 }
 
-double positive_label_rate(std::span<const Answer> answers) {
+double positive_label_rate(std::span<const LabelOutcome> answers) {
   if (answers.empty()) return 0.5;
-  return static_cast<double>(std::count_if(answers.begin(), answers.end(), [](const Answer& a) { return a.yes; })) /
+  return static_cast<double>(std::count_if(answers.begin(), answers.end(), [](const LabelOutcome& a) { return a.yes; })) /
          static_cast<double>(answers.size());
 }
 
@@ -119,7 +119,7 @@ class Training {
   Calibration evaluate(ModelFacts& facts) const {
     std::vector<Test> tests;
     for (const TestedFold& tested : folds_) tests.push_back(tested.test);
-    const Judged significance = advice::shift_test(tests, settings_.seed);
+    const ShiftTestResult significance = advice::shift_test(tests, settings_.seed);
     facts.auc = ratio(significance.auc);
     facts.chance = ratio(significance.chance, 1'000'000);
     facts.verdict = advice::verdict_of(significance, settings_.attempts);
@@ -166,7 +166,7 @@ class Training {
   }
 
   advice::Fold fold_of(const TestedFold& tested) const {
-    const std::span<const Answer> answers =
+    const std::span<const LabelOutcome> answers =
         std::span(samples_.answers).subspan(tested.rows.test_begin, tested.rows.test_end - tested.rows.test_begin);
     return {Time{answers.front().asked_at},
             Time{answers.back().asked_at},
@@ -231,7 +231,7 @@ class Training {
     return predicted;
   }
 
-  std::string verdict_text(Verdict verdict, const Judged& significance) const {
+  std::string verdict_text(Verdict verdict, const ShiftTestResult& significance) const {
     std::string score = " The AUC is " + three_decimal_score(significance.auc) + " (0.5 is random).";
     if (settings_.attempts > 1)
       score += " The test allows for " + std::to_string(settings_.attempts) + " attempts on these bars.";
@@ -240,7 +240,7 @@ class Training {
       return "No edge: the model did not do significantly better than chance out of sample." + score;
     if (significance.spread == 0)
       return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
-    const double detectable_auc = advice::auc_visible(significance, settings_.attempts);
+    const double detectable_auc = advice::smallest_detectable_auc(significance, settings_.attempts);
     const double bars_factor = std::pow((detectable_auc - 0.5) / (advice::auc_worth_finding - 0.5), 2);
     return "Too few bars: the test cannot detect an edge with an AUC below " + three_decimal_score(detectable_auc) + "." + score +
            " Provide about " + std::to_string(static_cast<int>(std::ceil(bars_factor))) + " times as many bars.";
@@ -279,7 +279,7 @@ TrainedModel import(const std::string& xgboost_model, const advice::FeatureSetPt
   Training training(nullptr, features, samples, terms);
   ModelFacts facts = training.facts("imported", bars_hash);
   facts.seen_until = std::max(facts.seen_until, Time{trained_until + terms.label.horizon_ns + terms.embargo_ns});
-  const auto later = std::find_if(samples.answers.begin(), samples.answers.end(), [&](const Answer& answer) {
+  const auto later = std::find_if(samples.answers.begin(), samples.answers.end(), [&](const LabelOutcome& answer) {
     return answer.asked_at > trained_until + terms.label.horizon_ns + terms.embargo_ns;
   });
   const auto first = static_cast<std::size_t>(later - samples.answers.begin()), rows = samples.answers.size() - first;

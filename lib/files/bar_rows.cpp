@@ -93,7 +93,7 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
   else blaming_rows(name_, [&] { rows_->expect_order(false, late == Late::given); });
   find_calendar();
   if (closes_only_ && calendar_.timeframe().empty()) throw TextFileError(name_ + ": " + missing_price_columns_text(*rows_));
-  if (closes_only_) rows_->also_say(std::string(closes_only_note));
+  if (closes_only_) rows_->add_note(std::string(closes_only_note));
   inspect_first_prices();
 }
 
@@ -143,7 +143,7 @@ void BarRows::find_calendar() {
   calendar_ = calendar_of_first(bytes_max);
   if (traded_ && calendar_.longer_than_months())
     throw TextFileError(name_ + ": the bars are longer than a month. Use monthly or shorter bars");
-  if (const std::string note = calendar_.note(); !note.empty()) rows_->also_say(note);
+  if (const std::string note = calendar_.note(); !note.empty()) rows_->add_note(note);
 }
 
 void BarRows::inspect_first_prices() {
@@ -178,7 +178,7 @@ std::optional<std::int64_t> BarRows::usual_length_ns() const {
   return calendar_.longer_than_months() ? median : rows_->usual_step_ns();
 }
 
-void BarRows::say_taken() { rows_->say_taken(); }
+void BarRows::report_notes() { rows_->report_notes(); }
 
 // What stands before the prices tells contracts apart, but for a row's number, another time, and figures.
 void BarRows::find_keys() {
@@ -229,7 +229,7 @@ bool BarRows::next(BarRow& row) {
         if (!is_bad_bar(error) && !is_bad_time(error)) throw;
         if (bad_bars_.empty() || is_bad_time(error)) refuse_invalid_rows(error);
         ++rows_invalid_;
-        rows_->leave_out("with invalid data");
+        rows_->count_skipped_row("with invalid data");
       }
     }
     if (rows_invalid_ > 10 && rows_invalid_ * 2 >= rows_read_)
@@ -281,11 +281,11 @@ bool BarRows::next(BarRow& row) {
   row.period = period;
   if (traded_ && boundary::is_future({period.end}, machine_) &&
       !boundary::is_future({period.start - ns_per_day}, machine_)) {
-    rows_->leave_out("of a period that has not ended");
+    rows_->count_skipped_row("of a period that has not ended");
     return false;
   }
   if (previous_period_ != period.start || previous_contract_ != row.contract) return true;
-  rows_->leave_out("within the period of the previous bar");
+  rows_->count_skipped_row("within the period of the previous bar");
   return false;
 }
 
@@ -356,7 +356,7 @@ bool BarRows::read_prices(BarRow& row) {
     row.volume = volume_ && !rows_->blank(*volume_) ? rows_->measurement(*volume_) : WrittenDecimal();
   const bool zeros = std::ranges::all_of(row.prices, [](const WrittenDecimal& price) { return price.value == Money{}; });
   if (!zeros || !zeros_are_none_ || (negative_prices_ && row.volume.value != Money{})) return true;
-  rows_->leave_out("without a price");
+  rows_->count_skipped_row("without a price");
   return false;
 }
 
@@ -371,7 +371,7 @@ bool BarRows::read_side(const PriceCells& cells, BarPrices& prices) {
     if (std::ranges::any_of(cells, [&](std::size_t cell) { return rows_->blank(cell); })) return false;
     prices[i] = rows_->measurement(cells[i]);
   }
-  if (rounding_.apply(prices)) rows_->also_say("long floating-point prices rounded to at most 9 decimals");
+  if (rounding_.apply(prices)) rows_->add_note("long floating-point prices rounded to at most 9 decimals");
   return true;
 }
 
@@ -379,7 +379,7 @@ bool BarRows::read_side(const PriceCells& cells, BarPrices& prices) {
 void BarRows::count_missing_prices() {
   const auto is_word = [&](std::size_t cell) { return rows_->blank(cell) && !rows_->cell(cell).empty(); };
   if (std::ranges::any_of(sides_, [&](const PriceCells& side) { return std::ranges::any_of(side, is_word); }))
-    rows_->leave_out("without a price");
+    rows_->count_skipped_row("without a price");
 }
 
 // Exact to the last decimal that was written, of which an account knows fewer.

@@ -102,7 +102,7 @@ class BarRows {
   const TableFile& table() const { return *rows_; }  // at the row read last, for its other columns
   std::string where() const;  // "bars.csv.gz line 17"
   // What was taken for what, for a reader that ends before the file does.
-  void say_taken();
+  void report_notes();
 
  private:
   using PriceCells = std::array<std::size_t, 4>;

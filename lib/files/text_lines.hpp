@@ -49,7 +49,6 @@ class TextLines {
   std::string read_all(std::size_t bytes_max);  // stops once the result is longer
   std::string where() const;  // "bars.csv.gz line 17"
   std::size_t number() const { return number_; }  // of the line read last, from 1
-  const Utf8Text& text() const { return *text_; }
 
   static constexpr std::size_t line_max = 65'536;
 

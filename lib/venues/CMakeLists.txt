@@ -1,7 +1,7 @@
 if(BUILDS_node)
   # The connection.cpp files share one unity translation unit, so that Boost.Beast's WebSocket over TLS is instantiated once.
   tally_library(venues "LATE */connection.cpp" "*.cpp binance/*.cpp" "LATE */*.cpp" EXCEPT fix/*.cpp)
-  target_link_libraries(tally_venues PUBLIC tally_market spdlog::spdlog OpenSSL::SSL Threads::Threads)
+  target_link_libraries(tally_venues PUBLIC tally_market Boost::url spdlog::spdlog OpenSSL::SSL Threads::Threads)
   precompiled_header(messages tally_venues)
 endif()
 

@@ -32,7 +32,7 @@ struct DeskOrder {
   std::uint32_t changes = 0;       // number of amendments requested
   Quantity filled;                 // the sum of its executions
   bool closed = false;
-  std::vector<Placement> placements{};  // empty if the account's journal has none, as with a node of an earlier release
+  std::vector<Placement> placements{};  // empty if the account's journal has none, as for an order of an earlier release
   bool restored = false;                // restored from the account's journal, rather than sent through this desk
   bool sent_elsewhere = false;          // its newest client id may still be sent by a process on another machine
 

@@ -78,7 +78,7 @@ struct HoursReply {
   std::string error = "the venue does not report market hours";
   std::int64_t retry_after_ms = 0;
   std::vector<MarketSession> sessions{};
-  std::optional<std::vector<TradingTerms>> terms{};  // older nodes would refuse new fields within `sessions`
+  std::optional<std::vector<TradingTerms>> terms{};
   std::optional<std::vector<MinimumCommission>> minimum_commissions{};
   std::optional<std::string> queue_setting{};  // the adapter's setting that would let the broker hold orders for the open
 };

@@ -1,5 +1,5 @@
 // The part of AccountNode that validates commands and venue reports before they are journaled (admission). The rules are in
-// node/account/admission. can_say() tests whether every cluster node can read a message's format.
+// node/account/admission.
 #include "actors/rules/payments/unattended_withdrawals.hpp"
 #include "messages/codes.hpp"
 #include "node/account/account_node.hpp"
@@ -12,7 +12,6 @@
 #include "node/storage/users/provider_sources.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "node/venue/clock_poller.hpp"
-#include "node/venue/venue_protocol.hpp"
 
 namespace tally {
 
@@ -24,7 +23,6 @@ AdmissionContext AccountNode::admission() const {
           .products = profile_.products,
           .market = &market_,
           .machine = wall_clock(),
-          .format = format_ ? format_() : newest_format,
           .entry_expiry_ns = profile_.entry_expiry_ns};
 }
 
@@ -47,9 +45,9 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (std::holds_alternative<ClosePeriod>(message) && live_marks_ && clock_status().verdict == ClockVerdict::checking)
     return done({false, "NOT_YET: the node is checking its clock, so no period can end. Try again in 30 seconds", 0, {}});
   if (auto* withdrawal = get_if<WithdrawFunds>(&message);
-      withdrawal && !((is_own_withdrawal(*withdrawal) || is_left_unattended(*withdrawal)) && can_say(message))) {
+      withdrawal && !is_own_withdrawal(*withdrawal) && !is_left_unattended(*withdrawal)) {
     std::lock_guard lock(outlook_mutex_);
-    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the message readable by older nodes
+    if (!outlook_.tracks_transfers) withdrawal->by = {};  // only a transfer policy needs the requesting operator
   }
   AdmissionContext context = admission();
   context.names = &subscription_names_;
@@ -79,10 +77,6 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   node_->submit(account(), std::move(messages), producer, std::move(done));
 }
 
-void AccountNode::fit_to_format(Message& message) const {
-  if (!can_say(message)) tally::fit_to_format(message, admission());
-}
-
 // Returns the context for input validation. It is needed for every price, so its expensive parts are built lazily. Validating a
 // product's first price rebuilds the positions from the journal. Share one context among all prices of the same instant.
 boundary::Context AccountNode::ground() const {
@@ -105,16 +99,11 @@ bool AccountNode::admit(Message& report) {
     return false;
   }
   fetch_prices_for(report);
-  if (format_) report = venue_protocol::report_in_format(std::move(report), format_());
-  if (std::holds_alternative<VenueStateReported>(report)) fit_to_format(report);
-  if (std::holds_alternative<BrokerTermsReported>(report) || std::holds_alternative<PlacementRequested>(report))
-    return can_say(report);
   if (std::holds_alternative<TradeRevisionReported>(report)) return admit_revision(report);
   if (!std::holds_alternative<FactReported>(report) && !std::holds_alternative<VenueFactReported>(report)) return true;
   AdmissionContext context = admission();
   if (!admit_report(report, context)) return false;
   if (std::holds_alternative<VenueFactReported>(report)) return true;
-  if (!can_say(report)) return false;  // the next reconciliation finds the difference
   note_history_read(report, context);
   return true;
 }

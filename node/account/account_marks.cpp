@@ -1,7 +1,6 @@
 // The part of AccountNode that connects it to LiveMarks, which fetches the current prices (marks) that value a live account. It
 // installs two hooks. One adds the prices that an input needs to the input's journal entry. The other passes each committed
 // journal entry to LiveMarks.
-#include "actors/host/live/process_clock.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/marks/live_marks.hpp"
 
@@ -13,10 +12,6 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
   MarkPorts ports{profile_, *journal_, market_, tape_};
   ports.now = [this] { return time_->now(); };
   ports.connected = [this] { return venue_connected(); };
-  ports.can_record = [this](const Message& message) {
-    const bool ends_day = std::holds_alternative<ClosingMarksRecorded>(message);
-    return can_say(message) && !(ends_day && clock_status().verdict == ClockVerdict::checking);
-  };
   ports.record = [this](Message message, std::function<void(bool)> done) {
     node_->submit(account(), {std::move(message)}, name_, [report = std::move(done)](const Outcome& outcome) {
       if (report) report(outcome.accepted);

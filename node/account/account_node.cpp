@@ -5,11 +5,8 @@
 #include "actors/host/backtest/same_close_guard.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
-#include "messages/catalog.hpp"
 #include "messages/codes.hpp"
-#include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/account/profile_guard.hpp"
@@ -67,7 +64,7 @@ void attach_same_close_guard(ShardOptions& options) {
 }  // namespace
 
 AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std::string name, ActingRight right)
-    : profile_(std::move(profile)), may_act_(right.may_act), format_(right.format), journal_(std::move(journal)) {
+    : profile_(std::move(profile)), may_act_(right.may_act), journal_(std::move(journal)) {
   if (!right.among_others) refuse_other_account(*journal_, account());
   const bool live = profile_.clock == ClockChoice::live;
   time_ = std::make_shared<TimeAuthority>(live ? TimeAuthority::Mode::live : TimeAuthority::Mode::backtest);
@@ -92,21 +89,10 @@ AccountNode::~AccountNode() {
 }
 
 void AccountNode::start_shards(const ActingRight& right, const StartingPoint& account_point) {
-  require_readable_profile(profile_, format());
   std::vector<Message> wanted = account_configuration(profile_, account_point);
-  for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
-    if (auto* configured = get_if<AccountConfigured>(&message); configured && !can_say(message))
-      configured->reconcile_overlap_ms = 0;
   // The treasury sizes sales with the simulated exchange's costs.
-  if (profile_.service.broker_file.empty() && counts_order_costs(rules_of_format(format()))) wanted.emplace_back(profile_.venue);
-  for (Message& command : profile_commands(profile_, account_point, format())) {
-    const auto* budgets = get_if<ChangeBudgets>(&command);
-    if (!budgets || can_say(command) || !changes_nothing_at_first(*budgets)) wanted.push_back(std::move(command));
-  }
-  for (const Message& message : wanted)
-    if (!can_say(message))
-      throw ProfileError("the profile uses a setting that some cluster nodes do not support yet (" +
-                         std::string(row_of(message).name) + "). Upgrade all nodes first");
+  if (profile_.service.broker_file.empty()) wanted.emplace_back(profile_.venue);
+  for (Message& command : profile_commands(profile_, account_point)) wanted.push_back(std::move(command));
   refuse_change_of_what_is_held(*journal_, account(), account_point, wanted);
   venue_guard_ = std::make_unique<VenueGuard>(account_point.trades, *journal_, profile_);
   if (!venue_is_remote())
@@ -125,7 +111,6 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   ShardOptions options;
   options.supervision = profile_.supervision;
   options.snapshot_every = profile_.storage.snapshot_every;
-  if (format_) options.rules = rules_of_format(format_());
   options.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
   options.effect = [this](const Entry& entry, const Event& event, Port port) { link_->perform(entry, event, port); };
   if (profile_.clock == ClockChoice::live) {
@@ -146,8 +131,8 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   }
   options.shard = account();
   options.program = &account_program();
-  sources_.know(account_point.sources);
-  investors_.know(account_point.investors);
+  sources_.add(account_point.sources);
+  investors_.assign(account_point.investors);
   options.told = [this](const Entry& entry) { take_committed(entry); };
   options.readmit = [this](Message& input) {
     if (!std::holds_alternative<BookFact>(input)) return;
@@ -177,8 +162,8 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
 }
 
 void AccountNode::take_committed(const Entry& entry) {
-  sources_.take(entry);
-  investors_.take(entry);
+  sources_.apply(entry);
+  investors_.apply(entry);
   denials_.take(entry);
   venue_guard_->take(entry);
   std::lock_guard lock(outlook_mutex_);
@@ -243,7 +228,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
 
 void AccountNode::record_connection(const VenueTraits& traits) {
   for (Message& message : venue_guard_->connect(traits, time_->now()))
-    if (can_say(message)) node_->submit(account(), {std::move(message)}, name_);
+    node_->submit(account(), {std::move(message)}, name_);
 }
 
 // With a remote venue the tape is read once a session has said how far it goes: nobody waits for that here.
@@ -253,14 +238,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   ports.record = [this](std::vector<Message> messages, const std::string& producer) {
     steps_->await_close();
     const auto answer = std::make_shared<std::promise<Outcome>>();
-    if (!can_say(SignalPriced{}))
-      std::erase_if(messages, [](const Message& one) { return std::holds_alternative<SignalPriced>(one); });
-    for (Message& message : messages) fit_to_format(message);
     for (const Message& message : messages) fetch_prices_for(message);
-    if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {
-      answer->set_value({false, "NOT_YET: some cluster nodes do not support this message. Upgrade all nodes first", 0, {}});
-      return answer->get_future();
-    }
     node_->submit(account(), std::move(messages), producer, [answer](const Outcome& outcome) { answer->set_value(outcome); });
     return answer->get_future();
   };
@@ -286,8 +264,6 @@ Outcome AccountNode::record(std::string_view rule, Severity severity, std::strin
   AlertTriggered said{RuleId(rule), severity, std::move(subject), std::move(text), time_->now()};
   return node_->submit_for(account(), std::move(said), name_).get();
 }
-
-bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
 
 void AccountNode::refuse(const boundary::Refusal& refusal) {
   auto alert = refusals_.take(refusal, wall_clock(), time_->now());

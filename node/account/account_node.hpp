@@ -49,8 +49,6 @@ struct ActingRight {
   std::function<bool()> may_act;          // asked right before every write to the venue; none: always
   std::function<std::uint64_t()> term;    // for the venue's record; none: 0
   std::shared_ptr<Standby> standby;       // of the account's shard; none: recovered from the journal
-  std::function<std::uint16_t()>
-      format;  // that all who have the journal know (messages/formats.hpp); none: this program's newest
   bool among_others = false;              // the journal holds other accounts, too
 };
 
@@ -63,8 +61,7 @@ class AccountNode {
   AccountNode(const AccountNode&) = delete;
   AccountNode& operator=(const AccountNode&) = delete;
 
-  // One command of a person or program, answered after its cascade is durable. Refused where is_command says no, and
-  // (NOT_YET) where not every node of the cluster knows such a message so far.
+  // One command of a person or program, answered after its cascade is durable. Refused where is_command says no.
   Outcome command(Message message, const std::string& producer);
   // The same, but it waits only for the quotes that the command needs; `done` comes from an actor's thread.
   void command(Message message, const std::string& producer, Node::Done done);
@@ -110,6 +107,7 @@ class AccountNode {
   // Asked before anything is broken on purpose: false unless it is certain.
   bool venue_is_simulated() const { return link_->simulated(); }
   bool venue_connected() const { return link_->tells_prices(); }  // an embedded venue always is
+  std::string venue_refusal() const { return link_->refusal(); }
   // On record, by no entity: what a node or a drill has to say about the account. Answered when it is durable.
   Outcome record(std::string_view rule, Severity severity, std::string subject, std::string text);
   Outcome record(Code code, Severity severity, std::string subject, std::string text) {
@@ -117,7 +115,6 @@ class AccountNode {
   }
   const std::string& name() const { return name_; }
   BarTape& tape() { return *tape_; }                            // of the venue's bars, wherever it is
-  std::uint16_t format() const { return format_ ? format_() : newest_format; }  // the newest that all nodes read
   bool may_act() const { return !may_act_ || may_act_(); }
   // Whether the venue has told this node of everything that it recorded up to that number, and strategies have judged it.
   bool judged_up_to(Offset number) const;
@@ -132,8 +129,6 @@ class AccountNode {
   std::set<ProductId> unpriced_products() const;
   void record_connection(const VenueTraits& traits);
   void start_strategies(bool files_at_start);
-  bool can_say(const Message& message) const;
-  void fit_to_format(Message& message) const;
   AdmissionContext admission() const;
   bool admit_revision(Message& said);
   void take_committed(const Entry& entry);
@@ -153,7 +148,6 @@ class AccountNode {
   Profile profile_;
   std::string name_;
   std::function<bool()> may_act_;
-  std::function<std::uint16_t()> format_;
   std::shared_ptr<Journal> journal_;
   std::shared_ptr<TimeAuthority> time_;
   MarketView market_;

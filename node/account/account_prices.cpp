@@ -63,9 +63,7 @@ void AccountNode::make_time_steps() {
     if (strategies_) strategies_->settle();
   };
   ports.set_price = [this](const BarObserved& bar) { market_.show(bar, half_spread_of(bar.product), "venue:bar-open"); };
-  ports.next_period_end = [this] {
-    return strategies_ && can_say(MarketHoursReported{}) ? strategies_->next_period_end() : std::nullopt;
-  };
+  ports.next_period_end = [this] { return strategies_ ? strategies_->next_period_end() : std::nullopt; };
   ports.close_periods = [this](Time end) {
     std::vector<Message> closures;  // reporting the market as closed keeps the last closes valid as marks
     for (const MarkCaptured& mark : market_.marks())

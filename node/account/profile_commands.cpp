@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/operator_overrides.hpp"
 #include "strategy/engine/contract_role.hpp"
@@ -21,16 +20,13 @@ void keep_rolled_terms(ProductDefined& product, const Profile& profile, const St
       if (strategy::is_contract_of(binding.underlying, product.product)) product.contract = recorded->second.contract;
 }
 
-std::vector<FeeTerms> changed_fee_terms(const Profile& profile, const StartingPoint& point, std::uint16_t format) {
+std::vector<FeeTerms> changed_fee_terms(const Profile& profile, const StartingPoint& point) {
   const std::vector<FeeTerms> before = point.fees ? point.fees->terms : std::vector<FeeTerms>{};
-  std::vector<FeeTerms> all = profile.fees;
+  std::vector<FeeTerms> changed = profile.fees;
   for (FeeTerms old : before)
-    if (std::exchange(old.rate, {}) != Ratio{} && !lists_fee(profile.fees, old)) all.push_back(old);
-  std::vector<FeeTerms> changed = all;
+    if (std::exchange(old.rate, {}) != Ratio{} && !lists_fee(profile.fees, old)) changed.push_back(old);
   std::erase_if(changed, [&](const FeeTerms& terms) { return std::ranges::count(before, terms) > 0; });
-  // An older node treats the last command as the complete fee list. On becoming leader it would resend the missing terms without
-  // a preview, so older formats get the full list.
-  return format < 8 && !changed.empty() ? all : changed;
+  return changed;
 }
 
 }  // namespace
@@ -42,25 +38,20 @@ std::vector<Message> account_configuration(const Profile& profile, const Startin
   return events;
 }
 
-std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format) {
+std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point) {
   const OperatorId by(profile_producer);
   ChangeLimits limits = limits_command(profile, fresh_key(), by);
   const bool had_key = point.limits && point.limits->picker_key;
-  // Omit the default, so that older nodes can read the command.
+  // The default is omitted, as in the recorded command. Otherwise an unchanged profile would look edited.
   if (limits.picker_key == PickerKey::account && !had_key) limits.picker_key.reset();
   std::vector<Message> commands{limits};
   if (auto budgets = budgets_command(profile, fresh_key(), by)) commands.emplace_back(*std::move(budgets));
-  if (std::vector<FeeTerms> terms = changed_fee_terms(profile, point, format); !terms.empty())
+  if (std::vector<FeeTerms> terms = changed_fee_terms(profile, point); !terms.empty())
     commands.emplace_back(SetFeeTerms{fresh_key(), by, std::move(terms)});
   if (auto protection = protection_command(profile, fresh_key(), point.protection)) commands.emplace_back(*std::move(protection));
   if (profile.transfers && *profile.transfers != (point.transfers ? point.transfers->policy : TransferPolicy{}))
     commands.emplace_back(SetTransferPolicy{fresh_key(), by, *profile.transfers});
   return commands;
-}
-
-void require_readable_profile(const Profile& profile, std::uint16_t format) {
-  if (format < 9 && !profile.payment_instructions.empty())
-    throw Refused("NOT_YET: some cluster nodes do not support account.paymentInstructions. Upgrade all nodes first");
 }
 
 }  // namespace tally

@@ -2,7 +2,6 @@
 // sent them, so that an operator's later changes stay in force.
 #pragma once
 
-#include "messages/formats.hpp"
 #include "node/config/profile.hpp"
 #include "node/storage/starting_point.hpp"
 
@@ -12,11 +11,7 @@ namespace tally {
 std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point);
 
 // Returns the commands for the limits, the budgets, the transfer policy and any changed fee terms. A fee that the profile no
-// longer lists is set to zero. `format` is the newest message format that all nodes support.
-std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format = newest_format);
-
-// Throws Refused if a node that supports only `format` cannot read the profile. It checks the keys that are not part of any
-// message.
-void require_readable_profile(const Profile& profile, std::uint16_t format);
+// longer lists is set to zero.
+std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point);
 
 }  // namespace tally

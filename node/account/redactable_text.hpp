@@ -51,7 +51,6 @@ class RedactableText {
  private:
   std::vector<Piece> pieces_;
 };
-using Said = RedactableText;  // former name, kept for compatibility
 
 inline RedactableText::Piece with_sign(Quantity quantity) { return RedactableText::Amount{quantity, true}; }
 std::string text_of(const RedactableText::Amount& amount);

@@ -21,7 +21,7 @@ inline constexpr std::array service_operation_names{"broker_status", "broker_mod
 
 class ServiceHooks {
  public:
-  using Format = std::function<std::uint16_t()>;  // returns the message format that all nodes support, like ActingRight::format
+  enum class NodeKind : std::uint8_t { standalone, clustered };
 
   virtual ~ServiceHooks() = default;
 
@@ -32,7 +32,7 @@ class ServiceHooks {
   // Returns the profile text with omitted lots, ticks and multipliers filled in from the broker. Throws ProfileError.
   virtual std::string complete_products(const std::string& profile, const std::string& /*broker_file*/) const { return profile; }
   // Completes the profile from which an AccountNode is about to be built, and starts its broker process.
-  virtual void prepare(Profile&, const std::shared_ptr<const Journal>&, const Format& = {}) {}
+  virtual void prepare(Profile&, const std::shared_ptr<const Journal>&, NodeKind) {}
   // Registers the account as running on this node until the returned handle is destroyed. Destroy the handle before the
   // AccountNode.
   virtual std::shared_ptr<void> attach(AccountNode&, ControlServer::Operations&) { return nullptr; }

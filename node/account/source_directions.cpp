@@ -11,7 +11,7 @@ namespace tally {
 SourceDirections::SourceDirections(ShardReading& reading) {
   reading.for_each<Signal>([&](Symbol product, const Signal::State& state) {
     for (const auto& [source, signal] : state.directions) directions_[source][ProductId(product)] = signal.direction;
-    if (const auto holding = last_signal_of(state, holding_source(), reading.core().rules))
+    if (const auto holding = last_signal_of(state, holding_source()))
       directions_[holding_source()][ProductId(product)] = holding->direction;
   });
 }

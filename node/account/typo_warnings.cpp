@@ -12,8 +12,8 @@ namespace tally {
 std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors) {
   std::vector<std::string> warnings;
   const CommandParties parties = command_parties(command);
-  for (const SignalSourceId source : parties.named_sources) warnings.push_back(sources.doubt(source));
-  for (const InvestorId investor : parties.named_investors) warnings.push_back(investors.doubt(investor));
+  for (const SignalSourceId source : parties.named_sources) warnings.push_back(sources.typo_warning(source));
+  for (const InvestorId investor : parties.named_investors) warnings.push_back(investors.typo_warning(investor));
   std::erase(warnings, "");
   return warnings;
 }

@@ -93,16 +93,6 @@ class BrokerRecord {
   Time last_report() const { return last_report_; }  // when it was recorded; ns 0: there was none
   Time newest() const { return newest_; }            // when the newest entry was recorded
 
-  // Names of earlier releases.
-  void take(const Entry& entry) { apply(entry); }
-  void take(const Message& message, Time recorded_at) { apply(message, recorded_at); }
-  bool is_news(const Message& report) const { return is_new_report(report); }
-  std::vector<Message> story_of(const ClientOrderId& order) const { return report_history_of(order); }
-  std::optional<OrderChangeReported> answer_to(const OrderChangeCommanded& change) const { return response_to(change); }
-  std::vector<Message> told_beside_executions(Time from, Time now) const { return supplementary_reports(from, now); }
-  JournalExtracted news_in(const JournalExtracted& extract) const { return missing_from_record(extract); }
-  std::vector<Message> missed_by(const JournalExtracted& extract) const { return missing_from_account(extract); }
-
  private:
   using TradeKey = std::pair<ClientOrderId, ExecutionId>;
   struct Trade {

@@ -33,7 +33,7 @@ struct BrokerStatus {
   std::vector<StandingOrder> orders;      // open orders
   std::vector<VenuePosition> positions;   // sum of the recorded fills
   std::vector<AlertTriggered> notes;      // the most recent alerts, oldest first
-  std::optional<CatchUpStep> catch_up{};  // this field and the next two are absent if an older release reports
+  std::optional<CatchUpStep> catch_up{};  // this field and the following are absent if the process is not running
   std::optional<std::vector<StuckProduct>> stuck{};
   std::optional<std::string> low_margin{};         // the text of the alert MARGIN_LOW while it applies, or else empty
   std::optional<std::string> key_expires{};        // an ISO time; empty if the API key does not expire
@@ -44,7 +44,6 @@ struct BrokerStatus {
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
                        stuck, low_margin, key_expires, failing_ms, nightly_pause_ms, fact_delay_ms))
-using BrokerStanding = BrokerStatus;  // the name in earlier releases, kept for compatibility
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);
 

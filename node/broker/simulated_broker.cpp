@@ -38,7 +38,7 @@ std::vector<Message> SimulatedBroker::execute(const Input& input) {
   std::uint64_t sequence = 0;
   Out<SimulatedExchange::Events> out({}, sequence, decided);
   SimulatedExchange::evolve(state_, input);
-  SimulatedExchange::decide(state_, input, Moment{desk_->now(), {}, {}, {}, newest_rules}, out);
+  SimulatedExchange::decide(state_, input, Moment{desk_->now(), {}}, out);
   std::vector<Message> reports;
   for (Event& event : decided) {
     if (const auto* report = get_if<ExecutionReported>(&event.body)) SimulatedExchange::evolve(state_, *report);

@@ -184,7 +184,7 @@ class LostDecision {
     if (!before_.books.fees.balances.contains(holder.investor)) return 0;
     const Investor::State& state = order_.past.investors.at(holder.investor);
     const InvestmentRow row{holder.investor, uncollectable_fees(before_.books, holder.investor)};
-    const Moment moment{.now = order_.at, .self = holder.investor.symbol(), .rules = before_.books.rules};
+    const Moment moment{.now = order_.at, .self = holder.investor.symbol()};
     std::uint64_t sequence = 0;
     std::vector<Event> events;
     Out<Investor::Events> out({Investor::kind, moment.self}, sequence, events);

@@ -1,8 +1,6 @@
-// Declares a payment before the command that books it. A cluster that is being upgraded gets the flags in their older form.
+// Declares a payment before the command that books it.
 #include "node/client/payment_declaration.hpp"
 
-#include "actors/rules/keys/transfer_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/transfers/duplicates.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/account/admission/opaque_keys.hpp"
@@ -14,30 +12,13 @@
 namespace tally {
 namespace {
 
-void keep_cash_under_older_rules(NodeAccess& node, const TransfersState& transfers, Payment payment,
-                                 const std::string& producer) {
-  if (payment.kind == PaymentType::confirmation) {
-    const Transfer* transfer = transfers.find(payment.transfer);
-    if (!transfer || !transfer->is_open()) return;
-    payment.investor = transfer->investor;
-    payment.key = transfer->is_recorded_deposit() ? transfer->key : deposit_key_of(transfer->number, false);
-  }
-  const IdempotencyKey key("keep-" + std::to_string(transfer_key_fingerprint(payment.investor, payment.key)));
-  const KeepCash command{key, OperatorId(producer.substr(producer.find(':') + 1)), payment.investor, payment.key};
-  require_booked(node.submit(command, producer), command);
-}
-
 // Returns the declaration's result if it was denied.
-std::optional<CommandAnswer> declare(NodeAccess& node, Message& command, DeclarePayment declared, const std::string& producer) {
+std::optional<CommandAnswer> declare(NodeAccess& node, const Message& command, DeclarePayment declared,
+                                     const std::string& producer) {
   Payment& payment = declared.payment;
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
   const TransfersState& transfers = reading.state<Transfers>(node.account());
-  if (!declares_payments(transfers.rules)) {
-    if (payment.keep_cash) keep_cash_under_older_rules(node, transfers, payment, producer);
-    if (payment.another) command = as_another_payment(command).value_or(command);
-    return std::nullopt;
-  }
   // A dated withdrawal that has completed a waiting one is booked under that one's key.
   if (payment.kind == PaymentType::withdrawal &&
       reading.state<Treasury>(node.account()).bookings.keys.find(fingerprint_of(payment.key.text())))
@@ -70,9 +51,7 @@ std::optional<Payment> payment_in(const Message& command) {
 }
 
 CommandResult submit_payment(NodeAccess& node, Message& command, PaymentFlags flags, const std::string& producer) {
-  if (opaque_key(key_of(command)) != key_of(command) &&
-      declares_payments(ShardReading(*node.journal(), node.account()).state<Transfers>(node.account()).rules))
-    make_keys_opaque(command);
+  make_keys_opaque(command);
   std::optional<Payment> payment = payment_in(command);
   if (payment && (flags.origin == PaymentOrigin::person || flags.another || flags.keep_cash)) {
     payment->another = flags.another;

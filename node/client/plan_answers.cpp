@@ -15,7 +15,6 @@
 #include "actors/treasury/order_conditions.hpp"
 #include "node/core/failure.hpp"
 #include "node/views/plan_notes.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "node/views/plan_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/statements/reports.hpp"
@@ -66,7 +65,7 @@ std::vector<std::string> closed_held_products(ShardReading& reading, InvestorId 
 // The sales are sized after the payout, so they can begin after the command has returned.
 std::string later_sales_sentence(ShardReading& reading, const TreasuryState& treasury, const WithdrawFunds& withdrawal) {
   const InvestmentPlan* plan = plan_of(treasury, withdrawal.investor);
-  if (!plan || !allocates_lots(treasury.rules)) return "";
+  if (!plan) return "";
   const auto has_position = [](const auto& holding) { return holding.second.stake.position != Quantity{}; };
   if (std::ranges::none_of(reading.state<Investor>(withdrawal.investor.symbol()).holdings, has_position)) return "";
   return "Sales follow the payout if it leaves the positions more than two percentage points from the weights of the plan " +
@@ -183,11 +182,11 @@ std::string unusual_terms_sentence(ShardReading& reading, const AddSubscription&
          (usual.stop_required ? " and a required stop" : " and no required stop");
 }
 
-Phrase idle_allotment_sentence(ShardReading& reading, Symbol account, SubscriptionId name) {
+Phrase idle_allotment_sentence(ShardReading& reading, SubscriptionId name) {
   const Subscription::State& state = reading.state<Subscription>(name.symbol());
   if (state.source == holding_source() && state.terms.active)
     return "A held part gets no signal. To invest the capital, " + suggest(ActionKind::ENTER, name);
-  if (state.position == Quantity{} || !state.terms.active || !offers_plans(reading.state<Treasury>(account).rules)) return "";
+  if (state.position == Quantity{} || !state.terms.active) return "";
   return "The capital stays cash until the next entry. To add it to the open position, " + suggest(ActionKind::ENTER, name);
 }
 
@@ -247,7 +246,7 @@ std::vector<Phrase> plan_sentences(ShardReading& reading, Symbol account, const 
       visit_one_of(Described{}, event.body, [&](const auto& body) { lines.push_back(sentence(body)); });
   if (const auto* added = get_if<AddSubscription>(&command)) lines.push_back(as_warning(unusual_terms_sentence(reading, *added)));
   if (const auto* allotted = get_if<AllotCapital>(&command))
-    lines.push_back(idle_allotment_sentence(reading, account, allotted->subscription));
+    lines.push_back(idle_allotment_sentence(reading, allotted->subscription));
   if (const auto* withdrawal = get_if<WithdrawFunds>(&command))
     lines.push_back(as_detail(later_sales_sentence(reading, sentence.treasury, *withdrawal)));
   std::erase_if(lines, [](const Phrase& line) { return line.empty(); });

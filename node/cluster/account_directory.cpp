@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "actors/host/live/time_authority.hpp"
+#include "messages/formats.hpp"
 #include "messages/json_text.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/failure.hpp"
@@ -21,6 +22,7 @@ constexpr std::uint16_t account_number = 60'001;
 constexpr std::uint16_t format_number = 60'002;
 constexpr std::uint16_t member_list_number = 60'003;
 constexpr std::uint16_t row_version = 1;
+constexpr std::uint16_t format_unsaid = 2;  // of a directory that has no format row
 
 consensus::Duty duty_of(std::string_view text) {
   if (text == "voter") return consensus::Duty::voter;
@@ -94,7 +96,7 @@ void AccountDirectory::follow(const std::function<void(const DirectoryRow&)>& vi
     if (const auto account = text_in(entry, account_number)) visit(row_of(std::string(*account)));
     if (const auto list = text_in(entry, member_list_number)) member_list_ = *list;
     if (const auto format = text_in(entry, format_number))
-      format_ = parse_json_text(*format).at("format").to_number<std::uint16_t>();
+      format_ = std::max(format_.load(), parse_json_text(*format).at("format").to_number<std::uint16_t>());
     else if (format_ == 0) format_ = format_unsaid;
     followed_ = entry.offset;
   });
@@ -115,6 +117,12 @@ void AccountDirectory::write(std::uint16_t row_number, const std::string& text, 
 void AccountDirectory::raise(std::uint16_t format) {
   std::lock_guard lock(adding_);
   write(format_number, json::serialize(json::object{{"format", format}}), journal_.take_over(shard()));
+}
+
+void AccountDirectory::refuse_newer_format() const {
+  if (format() > newest_format)
+    throw Refused("this cluster writes format " + std::to_string(format()) + ", but this program supports only formats up to " +
+                  std::to_string(newest_format) + ". Install the version that the other nodes run");
 }
 
 std::string AccountDirectory::change_member_list(const std::function<std::optional<std::string>(const std::string&)>& change) {

@@ -1,6 +1,6 @@
 // Which accounts a cluster has, and in which format their logs are written: a replicated log of its own (the shard "accounts").
-// One entry an account, with its profile and with the words that its log is founded with; one a format that all nodes have come
-// to know.
+// One entry an account, with its profile and with the words that its log is founded with; one for each format that its
+// leaders have used.
 //
 // Two nodes that add the same account at once, a retry, a leader that falls in between: one entry of a name is committed, every
 // node reads the same one, and founds the same log by it. No node's disk is needed in particular. Format:
@@ -46,12 +46,12 @@ class AccountDirectory {
   // Throws JournalError where a row cannot be read.
   void follow(const std::function<void(const DirectoryRow&)>& visit);
 
-  // The newest format (messages/formats.hpp) that entries may be written in, as far as this node has followed; 0: it has followed
-  // nothing. A directory whose first entry does not say which is of format_unsaid.
-  static constexpr std::uint16_t format_unsaid = 2;
+  // The newest format (messages/formats.hpp) that the cluster's logs may contain, as far as this node has followed. It is 0
+  // before the first entry.
   std::uint16_t format() const { return format_; }
-  // At the node that leads the directory, once all nodes know `format`. Never lowered again. Throws as add does.
+  // At the node that leads the directory. From then on, a program of an earlier format refuses the data. Throws as add does.
   void raise(std::uint16_t format);
+  void refuse_newer_format() const;  // throws Refused if this program is too old for the cluster's data
 
   // At the node that leads the directory: returns when the account is in it; false where it was, with the same profile. Throws
   // Failure: another profile of that name, too many, or UNKNOWN where leadership was lost meanwhile.

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "messages/formats.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/cluster/leader_calls.hpp"
@@ -43,12 +44,17 @@ void AccountFounding::register_account(const DirectoryRow& row) {
   spdlog::info("{}: account registered on this node", row.account.text());
 }
 
-// Adds the accounts given to `tally cluster init`, once this node leads the directory. `format_unsaid` is the journal format of
-// a directory that specifies none.
-void AccountFounding::found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given) {
+void AccountFounding::record_format() {
+  if (directory_.format() == 0 || directory_.format() >= newest_format || leaderships_.term(AccountDirectory::shard()) == 0)
+    return;
+  directory_.raise(newest_format);
+  spdlog::info("the cluster now writes journal format {}, which earlier versions cannot read", newest_format);
+}
+
+// Adds the accounts given to `tally cluster init`, once this node leads the directory.
+void AccountFounding::found_given(const std::optional<std::vector<std::string>>& given) {
   if ((initial_accounts_listed_ && pending_accounts_.empty()) || leaderships_.term(AccountDirectory::shard()) == 0) return;
-  if (journal_.end(AccountDirectory::shard()) == 0 && format != AccountDirectory::format_unsaid)
-    directory_.raise(format);  // safe, because the cluster has no other node yet
+  if (journal_.end(AccountDirectory::shard()) == 0) directory_.raise(newest_format);
   if (!std::exchange(initial_accounts_listed_, true)) {
     if (!given && accounts_.names().empty()) pending_accounts_ = accounts_kept(data_);
     if (given)

@@ -31,12 +31,13 @@ class AccountFounding {
         accounts_(accounts),
         host_(std::move(host)) {}
 
-  // Applies the directory's new entries. Call follow() and found_given() from one thread.
+  // Applies the directory's new entries. Call these three from one thread.
   void follow();
-  // Writes the initial accounts once this node leads the directory, and resumes an interrupted attempt. `format` is the
-  // cluster's first journal format. Without `given`, it adds every account that has a local profile, unless the directory
-  // already had accounts.
-  void found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given);
+  // Raises the format of a directory that an earlier version wrote, once this node leads it.
+  void record_format();
+  // Writes the initial accounts once this node leads the directory, and resumes an interrupted attempt. Without `given`, it adds
+  // every account that has a local profile, unless the directory already had accounts.
+  void found_given(const std::optional<std::vector<std::string>>& given);
 
   // add() is thread-safe and works on any node. The directory's leader writes the account, and the call returns when this
   // node has it too. Throws Failure.

@@ -56,12 +56,6 @@ class AddressBook {
   void broadcast(NodeCalls& calls);
   void schedule_broadcast();
 
-  // Names of earlier releases.
-  void enter() { register_self(); }
-  void take(const std::string& text) { merge_from_peer(text); }
-  void pass_on(NodeCalls& calls) { broadcast(calls); }
-  void somebody_came() { schedule_broadcast(); }
-
  private:
   // With mutex_ held.
   const ClusterMember& find(const std::string& name_or_id) const;

@@ -16,6 +16,7 @@
 #include "node/cluster/joining.hpp"
 #include "node/cluster/leader_calls.hpp"
 #include "node/cluster/node_calls.hpp"
+#include "node/cluster/node_versions.hpp"
 
 namespace tally {
 namespace {
@@ -40,6 +41,32 @@ std::string missing_nodes_text(const NodeHealth& cluster) {
     if (node.is_lost()) names.append(names.empty() ? "" : ", ").append(node.name);
   if (names.empty()) return "The nodes are electing a leader.";
   return "Node " + cluster.node + " cannot reach " + names + ". A majority of the nodes must be running and connected.";
+}
+
+// Without this, a node that waits for the upgrade of the others would look like the survivor of a lost majority, whose remedy
+// would start a second copy of the account.
+void explain_other_versions(NodeHealth& health, const std::vector<ClusterMember>& members, const OtherVersions& versions) {
+  std::string names;
+  for (const ClusterMember& member : members) {
+    const auto version = versions.find(member.id);
+    if (member.gone || version == versions.end()) continue;
+    const bool is_older = version->second == cluster::PeerVersion::older;
+    health.problems.push_back(
+        problem_of(Code::NODE_LOST,
+                   fmt::format("Node {} runs {} version of Tallystick than node {}, so they do not connect.", member.name,
+                               is_older ? "an older" : "a newer", health.node),
+                   member.name, "Upgrade node " + (is_older ? member.name : health.node) + '.'));
+    names.append(names.empty() ? "" : ", ").append(member.name);
+  }
+  if (names.empty()) return;
+  for (AccountHealth& account : health.accounts) {
+    if (!account.leader.empty() || account.current()) continue;
+    account.leader_detail = fmt::format(
+        "Node {} has no leader, because it runs another version than {}. The account trades if a majority runs one version.",
+        health.node, names);
+    account.hosted.problems = {problem_of(Code::NO_LEADER, account.leader_detail, "", "Upgrade the remaining nodes.")};
+    account.hosted.problems.front().since = account.leader_lost_at;
+  }
 }
 
 }  // namespace
@@ -90,7 +117,7 @@ std::map<std::string, ClusterHealth::PeerReport> ClusterHealth::peer_reports() {
     try {
       throw_if_failed(response);
       peers_[book_.name_of(peer)] = {health_in(response), Clock::now()};
-    } catch (const Failure& failure) {  // it is slow, or runs an older version
+    } catch (const Failure& failure) {  // it is slow
       spdlog::debug("no health report from node {}: {}", book_.name_of(peer), failure.what());
     }
   }
@@ -126,6 +153,7 @@ NodeHealth ClusterHealth::report() {
     append(health.tasks, peer.health.tasks);
   }
   for (AccountHealth& account : health.accounts) find_leader(account, health, peers);
+  explain_other_versions(health, members, other_versions(transport_));
   return health;
 }
 

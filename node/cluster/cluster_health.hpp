@@ -20,13 +20,22 @@ class LeaderCalls;
 class NodeCalls;
 class RocksDbJournal;
 class ServiceHooks;
+namespace cluster {
+class CafTransport;
+}
 
 class ClusterHealth {
  public:
   // The arguments outlive this object.
-  ClusterHealth(const AddressBook& book, const RocksDbJournal& journal, const ClusterAccounts& accounts, NodeCalls& calls,
-                const LeaderCalls& leaders, const ServiceHooks& service)
-      : book_(book), journal_(journal), accounts_(accounts), calls_(calls), leaders_(leaders), service_(service) {}
+  ClusterHealth(const AddressBook& book, const cluster::CafTransport& transport, const RocksDbJournal& journal,
+                const ClusterAccounts& accounts, NodeCalls& calls, const LeaderCalls& leaders, const ServiceHooks& service)
+      : book_(book),
+        transport_(transport),
+        journal_(journal),
+        accounts_(accounts),
+        calls_(calls),
+        leaders_(leaders),
+        service_(service) {}
 
   // These four are thread-safe.
   void announce_console(std::string url);
@@ -53,6 +62,7 @@ class ClusterHealth {
   void find_leader(AccountHealth& account, const NodeHealth& cluster, const std::map<std::string, PeerReport>& peers) const;
 
   const AddressBook& book_;
+  const cluster::CafTransport& transport_;
   const RocksDbJournal& journal_;
   const ClusterAccounts& accounts_;
   NodeCalls& calls_;

@@ -8,6 +8,7 @@
 #include <boost/json.hpp>
 
 #include "messages/codes.hpp"
+#include "messages/formats.hpp"
 #include "messages/json.hpp"
 #include "node/cluster/broker_files.hpp"
 #include "node/account/bundle/account_configuration.hpp"
@@ -44,6 +45,7 @@ cluster::TransportSettings link_settings(const ClusterSettings& settings, Access
   link.self = self;
   link.cluster = settings.cluster;
   link.name = settings.name;
+  link.version = newest_rules;
   link.listen = address_of(settings.listen);
   link.listens_later = true;
   link.advertised = address_of(announced_address(settings));
@@ -132,7 +134,6 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
       journal_(patiently([this] { return std::make_shared<RocksDbJournal>(data_.journal(), journal_options()); })),
       directory_(*journal_),
       system_log_(*journal_),
-      format_(std::min(settings.knows, newest_format), directory_, leaderships_, book_, calls_),
       clocks_(book_.name(), std::move(habits.clock), calls_),
       links_(book_, transport_),
       fitness_(*journal_, clocks_, calls_, *service_),
@@ -141,22 +142,22 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
                  return lead(shard, name, request, book_.self());
                },
                [this] { members_.refuse_if_removed(book_.self()); }),
-      health_(book_, *journal_, accounts_, calls_, leaders_, *service_),
+      health_(book_, transport_, *journal_, accounts_, calls_, leaders_, *service_),
       hand_overs_(habits.spread, *journal_, book_, accounts_, fitness_, calls_),
       reports_(system_log_, leaders_, calls_),
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
       members_(data_, access_, book_, directory_, *journal_, calls_, leaders_),
       certificates_(access_.certificates(), book_.name()),
       addresses_(settings, book_, transport_, calls_),
-      view_{book_, transport_, *journal_, accounts_, format_, fitness_, clocks_, links_, &certificates_} {
+      view_{book_, transport_, *journal_, accounts_, directory_, fitness_, clocks_, links_, &certificates_} {
   try {
     if (book_.founds())
       for (const Symbol shard : own_logs()) journal_->found(shard);
-    book_.enter();
+    book_.register_self();
     clocks_.set_members(present_members(book_));
     attempt([this] { founding_.follow(); });
     attempt([this] { members_.follow_directory(); });
-    format_.refuse_newer();
+    directory_.refuse_newer_format();
     if (!book_.certified())
       spdlog::warn("this cluster has no certificates, so any user of this machine can join it and send orders. Run tally cluster "
                    "certify");
@@ -211,7 +212,6 @@ std::shared_ptr<HostedAccount> ClusterNode::host(Symbol account) {
   here.to_leader = [this, account](const json::object& request) { return leaders_.run(account, text_at(request, "op"), request); };
   here.successor = [this](Symbol shard) { return fitness_.successor(shard); };
   here.tell_others = [this](const json::object& words) { calls_.tell_all(words); };
-  here.format = [this] { return directory_.format(); };
   return std::make_shared<HostedAccount>(account, std::move(here));
 }
 
@@ -226,7 +226,7 @@ void ClusterNode::connect() {
     calls_.came(peer);
     cursors_.pass_all_on();
     users_.peer_connected();
-    book_.somebody_came();
+    book_.schedule_broadcast();
   });
   access_.on_join([this](const cluster::PeerIdentity& peer, const std::string& request) {
     json::object response = members_.join(peer, json::parse(request).as_object());
@@ -266,18 +266,17 @@ void ClusterNode::keep() {
     keeper_.beat();
   };
   chore([this] { founding_.follow(); });
-  if (book_.founds()) chore([this] { founding_.found_given(format_.knows(), book_.given()); });
+  if (book_.founds()) chore([this] { founding_.found_given(book_.given()); });
   try {
-    format_.refuse_newer();
+    directory_.refuse_newer_format();
   } catch (const Failure& refused) {
     spdlog::critical("{}", refused.what());
     keeper_.request_stop();
     return stop_();
   }
   chore([this] { members_.follow_directory(); });
-  chore([this] { book_.pass_on(calls_); });
-  attempt_quietly([this] { format_.raise(); });
-  journal_->write_format(directory_.format());
+  chore([this] { book_.broadcast(calls_); });
+  attempt_quietly([this] { founding_.record_format(); });
   attempt_quietly([this] { members_.maintain(); });
   chore([this] { keep_members(*journal_, book_, calls_); });
   chore([this] { members_.revoke_removed(); });
@@ -286,8 +285,8 @@ void ClusterNode::keep() {
   chore([this] { watch(); });
   chore([this] { watch_certificates(); });
   attempt_quietly([this] { health_.watch(); });
-  attempt_quietly([this] { reports_.tell(directory_.format()); });
-  chore([this] { hand_overs_.spread(); });
+  attempt_quietly([this] { reports_.tell(); });
+  chore([this] { hand_overs_.rebalance(); });
   if (unexpected) std::rethrow_exception(unexpected);
 }
 
@@ -314,6 +313,7 @@ void ClusterNode::watch_certificates() {
 
 void ClusterNode::watch_members() {
   NodeAlerts::View view{book_.self(), book_.members(), calls_.reachable(), journal_->replicas()};
+  for (const auto& [peer, version] : other_versions(transport_)) view.of_other_version.insert(peer);
   std::erase_if(view.accounts, [](const auto& replica) { return !is_account_shard(replica.shard); });
   const auto record = [this](Symbol account, Code rule, const std::string& node, const std::string& text) {
     try {
@@ -333,7 +333,7 @@ void ClusterNode::watch_failover(const NodeAlerts::View& view) {
   const auto now = FailoverWatch::Clock::now();
   if (now < next_failover_look_) return;
   next_failover_look_ = now + 1s;
-  FailoverWatch::Links links{transport_.round_trips(), {}, directory_.format() >= replication::slow_link_frames_since_format};
+  FailoverWatch::Links links{transport_.round_trips()};
   const auto is_lost = [&](const ClusterMember& member) {
     return !member.gone && member.id != view.self && !view.reachable.contains(member.id);
   };
@@ -384,7 +384,7 @@ ClusterNode::Answers ClusterNode::answers() {
     };
   };
   return {
-      {"book", nothing([this](NodeId, const json::object& request) { book_.take(text_at(request, "text")); })},
+      {"book", nothing([this](NodeId, const json::object& request) { book_.merge_from_peer(text_at(request, "text")); })},
       {"members", nothing([this](NodeId, const json::object& request) { members_.receive(text_at(request, "list")); })},
       {"cursors", nothing([this](NodeId, const json::object& request) { cursors_.take(text_at(request, "rows")); })},
       {"users", [this](NodeId from, const json::object& request) { return users_.receive(from, request); }},
@@ -393,15 +393,16 @@ ClusterNode::Answers ClusterNode::answers() {
          for (const json::value& row : request.at("rows").as_array()) reports.push_back(message_from_json(row));
          system_log_.add(reports, "node:" + id_text(from));
        })},
-      {"placed",
-       nothing([this](NodeId, const json::object& request) { hand_overs_.was_put_here(Symbol(text_at(request, "account"))); })},
+      {"placed", nothing([this](NodeId, const json::object& request) {
+         hand_overs_.note_operator_assignment(Symbol(text_at(request, "account")));
+       })},
       {"hosting_failed", nothing([this](NodeId from, const json::object& request) {
          if (const auto account = accounts_.find(Symbol(text_at(request, "account"))))
            account->take_failure(from, text_at(request, "signature"));
        })},
       {"health", [this](NodeId, const json::object&) { return health_json(health_.own_report()); }},
       {"reachable", [this](NodeId, const json::object&) { return json::object{{"nodes", json::value_from(calls_.reachable())}}; }},
-      {"format", [this](NodeId, const json::object&) { return own_version(format_.knows()); }},
+      {"version", [](NodeId, const json::object&) { return own_version(); }},
       {"declines", [this](NodeId, const json::object& request) { return fitness_.respond(request); }},
       {"yielded", nothing([this](NodeId, const json::object& request) { fitness_.take_yield(request); })},
       {"clock", [this](NodeId, const json::object&) { return clocks_.response(); }},
@@ -418,8 +419,7 @@ json::object ClusterNode::lead_for_node(NodeId from, const json::object& request
   const json::object& inner = request.at("request").as_object();
   const Offset before = journal_->committed(shard);
   json::object response = lead(shard, text_at(inner, "op"), inner, from);
-  if (const Offset after = journal_->committed(shard); after != before && request.contains("report_writes"))
-    response[ForwardedWrites::offset_key] = after;
+  if (const Offset after = journal_->committed(shard); after != before) response[ForwardedWrites::offset_key] = after;
   return response;
 }
 
@@ -443,7 +443,7 @@ json::object ClusterNode::lead(Symbol shard, const std::string& name, const json
   const auto account = accounts_.find(shard);
   if (!account) throw no_leader(shard);  // this node has not heard of it so far
   if (name == "cluster_transfer") {
-    hand_overs_.put(shard, book_.named(text_at(request, "to")).id);
+    hand_overs_.transfer_by_operator(shard, book_.named(text_at(request, "to")).id);
     return {};
   }
   return from != book_.self() ? account->run_for_node(name, request) : account->run(name, request);
@@ -533,7 +533,7 @@ ControlServer::Operations ClusterNode::operations() {
     json::object status = view_.status();
     members_.describe(status);
     if (!request.contains("versions")) return status;   // only the rest waits for other nodes
-    add_node_versions(status, format_.knows(), calls_);
+    add_node_versions(status, calls_);
     NodeHealth nodes = members_.is_removed(book_.self()) ? NodeHealth{} : health_.report();
     nodes.problems = problems_of(nodes);
     for (const HealthProblem& task : nodes.tasks)

@@ -26,7 +26,6 @@
 #include "node/cluster/cluster_health.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/cluster_view.hpp"
-#include "node/cluster/common_format.hpp"
 #include "node/cluster/failover_watch.hpp"
 #include "node/cluster/fitness.hpp"
 #include "node/cluster/hand_overs.hpp"
@@ -123,7 +122,6 @@ class ClusterNode {
 
   AccountDirectory directory_;
   SystemLog system_log_;
-  CommonFormat format_;
   PeerClocks clocks_;
   PeerLinks links_;
   Fitness fitness_;

@@ -1,5 +1,6 @@
 // The cluster's status and metrics, as this node sees them. In the JSON, `gone` marks a removed node, `duty` is its Raft role,
-// `spreads` means that it takes part in leadership rebalancing, and `knows` is the newest format that it supports.
+// and `spreads` means that it takes part in leadership rebalancing. `other_version` is "older" or "newer" if the handshake with
+// the node fails for that reason.
 #include "node/cluster/cluster_view.hpp"
 
 #include <algorithm>
@@ -8,12 +9,13 @@
 #include <set>
 
 #include "files/time_text.hpp"
+#include "messages/formats.hpp"
 #include "messages/hex.hpp"
+#include "node/cluster/account_directory.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/certificate_watch.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/cluster_metrics.hpp"
-#include "node/cluster/common_format.hpp"
 #include "node/cluster/fitness.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/cluster/joining.hpp"
@@ -49,6 +51,8 @@ json::object node_json(const ClusterMember& member, bool self, const std::vector
     row["heartbeats_missed"] = peer.pulses_missed;
     row["changes"] = peer.changes;
     row["trouble"] = peer.trouble;
+    if (peer.version != cluster::PeerVersion::same)
+      row["other_version"] = peer.version == cluster::PeerVersion::older ? "older" : "newer";
   }
   return row;
 }
@@ -120,10 +124,17 @@ json::object ClusterView::status() const {
     majority_lost = majority_lost || lacks_majority(replica, book.self(), peers);
   }
   json::array expiries = certificates ? certificates_json(certificates->expiries(clocks.now()), book.name()) : json::array();
-  return {{"cluster", book.cluster()},           {"name", book.name()},           {"unfit", fitness.unfit()},
-          {"format", format.written()},          {"knows", format.knows()},       {"certified", book.certified()},
-          {"nodes", std::move(nodes)},           {"groups", std::move(groups)},   {"clock_ahead_ms", clocks.ahead_ms()},
-          {"certificates", std::move(expiries)}, {"majority_lost", majority_lost}};
+  const std::uint16_t format = directory.format() == 0 ? newest_format : directory.format();
+  return {{"cluster", book.cluster()},
+          {"name", book.name()},
+          {"unfit", fitness.unfit()},
+          {"format", format},
+          {"certified", book.certified()},
+          {"nodes", std::move(nodes)},
+          {"groups", std::move(groups)},
+          {"clock_ahead_ms", clocks.ahead_ms()},
+          {"certificates", std::move(expiries)},
+          {"majority_lost", majority_lost}};
 }
 
 json::object ClusterView::leaders() const {

@@ -8,10 +8,10 @@
 
 namespace tally {
 
+class AccountDirectory;
 class AddressBook;
 class CertificateWatch;
 class ClusterAccounts;
-class CommonFormat;
 class Fitness;
 class PeerClocks;
 class PeerLinks;
@@ -25,7 +25,7 @@ struct ClusterView {
   const cluster::CafTransport& transport;
   const RocksDbJournal& journal;
   const ClusterAccounts& accounts;
-  const CommonFormat& format;
+  const AccountDirectory& directory;
   const Fitness& fitness;
   const PeerClocks& clocks;
   const PeerLinks& links;

@@ -1,6 +1,5 @@
 // Detects problems that would keep a running cluster from trading or failing over. The check runs once a second, and reports a
-// problem only after several consecutive checks have seen it. Slower links are tolerated if all nodes support vote holds (see
-// consensus::Links).
+// problem only after several consecutive checks have seen it.
 #include "node/cluster/failover_watch.hpp"
 
 #include <spdlog/fmt/fmt.h>
@@ -14,10 +13,8 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t supported_round_trip_ms = 900;
-constexpr std::int64_t supported_round_trip_ms_without_holds = 250;
 
 void add_link_problems(const NodeAlerts::View& view, const FailoverWatch::Links& links, std::vector<HealthProblem>& problems) {
-  const std::int64_t limit_ms = links.holds_understood ? supported_round_trip_ms : supported_round_trip_ms_without_holds;
   for (const ClusterMember& member : view.members) {
     if (member.gone || member.id == view.self) continue;
     if (!view.reachable.contains(member.id) && links.reached_by_peers.contains(member.id))
@@ -27,11 +24,11 @@ void add_link_problems(const NodeAlerts::View& view, const FailoverWatch::Links&
                                  member.name, member.address),
                      member.name, "Check the address of node " + member.name + ", and the firewalls in between."));
     if (const auto trip = links.round_trips.find(member.id);
-        trip != links.round_trips.end() && trip->second / ns_per_ms > limit_ms)
-      problems.push_back(problem_of(
-          Code::LINK_SLOW,
-          fmt::format("The round trip to node {} exceeds {} ms, so orders may not be sent.", member.name, limit_ms), member.name,
-          links.holds_understood ? "Use a faster network." : "Upgrade all nodes, or use a faster network."));
+        trip != links.round_trips.end() && trip->second / ns_per_ms > supported_round_trip_ms)
+      problems.push_back(problem_of(Code::LINK_SLOW,
+                                    fmt::format("The round trip to node {} exceeds {} ms, so orders may not be sent.",
+                                                member.name, supported_round_trip_ms),
+                                    member.name, "Use a faster network."));
   }
 }
 

@@ -17,7 +17,6 @@ class FailoverWatch {
   struct Links {
     std::map<consensus::NodeId, std::int64_t> round_trips{};
     std::set<consensus::NodeId> reached_by_peers{};
-    bool holds_understood = true;  // every member's release supports vote holds (see consensus::Links)
   };
 
   // Call it once a second. Returns the persistent problems. Those of severity info are suggestions for the operator. Persistence

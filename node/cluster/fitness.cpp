@@ -14,14 +14,6 @@
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {
-namespace {
-
-const ServiceHooks without_child_processes{};
-
-}  // namespace
-
-Fitness::Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls)
-    : Fitness(journal, clocks, calls, without_child_processes) {}
 
 std::string Fitness::unfit(Symbol account) const {
   if (!journal_.accepts_commands()) return "the disk has only " + std::to_string(journal_.free_bytes() >> 20) + " MiB free";
@@ -41,8 +33,6 @@ boost::json::object Fitness::query(consensus::NodeId peer, Symbol account, const
     boost::json::object request{{"op", "declines"}, {"cause", cause}};
     if (!account.empty()) request["account"] = account.text();
     return calls_.ask(peer, request);
-  } catch (const BadRequest&) {
-    return {{"why", ""}};  // an earlier release does not know the request
   } catch (const Failure&) {
     return {{"why", "NO_ANSWER: that node does not respond"}};
   }
@@ -50,7 +40,7 @@ boost::json::object Fitness::query(consensus::NodeId peer, Symbol account, const
 
 boost::json::object Fitness::respond(const boost::json::object& request) const {
   const Symbol account = request.contains("account") ? Symbol(text_at(request, "account")) : Symbol();
-  const std::string cause = request.contains("cause") ? text_at(request, "cause") : "";
+  const std::string cause = text_at(request, "cause");
   boost::json::object response{{"why", declines(account)}};
   if (service_.lacks_only_programs(account) && declines().empty()) response["partly_ready"] = true;
   if (recent_yield(account, cause)) response["yielded"] = true;

@@ -28,7 +28,6 @@ class Fitness {
   // The references must outlive this object.
   Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls, const ServiceHooks& service)
       : journal_(journal), clocks_(clocks), calls_(calls), service_(service) {}
-  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls);  // kept for compatibility
 
   // Without an account, these consider only the machine.
   std::string unfit(Symbol account = {}) const;                             // why this node should not lead; empty: it may

@@ -8,20 +8,10 @@
 #include "node/core/request_fields.hpp"
 
 namespace tally {
-namespace {
-
-Offset acknowledged_offset(const boost::json::object& response) {
-  for (const char* key : {ForwardedWrites::offset_key, "through"})
-    if (response.contains(key)) return number_at(response, key);
-  // An older leader sends only the resulting journal entries.
-  const boost::json::value* cascade = response.if_contains("cascade");
-  return cascade && !cascade->as_array().empty() ? number_at(cascade->as_array().back().as_object(), "offset") : 0;
-}
-
-}  // namespace
 
 void ForwardedWrites::note(Symbol shard, const boost::json::object& response) {
-  const Offset offset = acknowledged_offset(response);
+  if (!response.contains(offset_key)) return;
+  const Offset offset = number_at(response, offset_key);
   const std::lock_guard lock(mutex_);
   if (Write& write = newest_[shard]; offset > write.offset) write = {offset, std::chrono::steady_clock::now() + arrival_timeout};
 }

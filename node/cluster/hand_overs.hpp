@@ -29,11 +29,6 @@ class HandOvers {
   void transfer_by_operator(Symbol account, consensus::NodeId target);
   void note_operator_assignment(Symbol account);  // notes that an operator assigned the account to this node
 
-  // Names of earlier releases.
-  void spread() { rebalance(); }
-  void put(Symbol account, consensus::NodeId target) { transfer_by_operator(account, target); }
-  void was_put_here(Symbol account) { note_operator_assignment(account); }
-
  private:
   const RocksDbJournal& journal_;
   const AddressBook& book_;

@@ -11,7 +11,6 @@
 #include "node/account/service_hooks.hpp"
 #include "node/account/bundle/account_configuration.hpp"
 #include "node/cluster/account_directory.hpp"
-#include "node/cluster/common_format.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/account/feeds/feed_view.hpp"
 #include "node/operations/node_operations.hpp"
@@ -67,7 +66,6 @@ std::shared_ptr<AccountConfiguration> HostedAccount::make_configuration() {
   ports.build = std::bind_front(&HostedAccount::build, this);
   ports.tear_down = [this] { tear_down(); };
   ports.wake = [this] { here_.leaderships.wake(account_); };
-  ports.may_record = [this] { return here_.format() >= BundleRecorded::about.since; };
   ports.has_entries = here_.runs;
   ports.service = here_.service.get();
   ports.to_leader = here_.to_leader;
@@ -110,10 +108,6 @@ void HostedAccount::step() {
 // ---- hosting ----
 
 void HostedAccount::follow_leadership() {
-  if (hosting_ && hosting_->format < here_.format()) {
-    spdlog::info("{}: restarting the account with the rules of format {}", account_.text(), here_.format());
-    stop_hosting();
-  }
   const std::uint64_t term = leading();
   const auto now = steady_clock::now();
   std::uint64_t hosted = 0;
@@ -192,10 +186,8 @@ AccountNode& HostedAccount::build(Profile profile) {
   right.may_act = [this, term] { return may_act_soon(term); };
   right.term = [term] { return term; };
   right.standby = std::move(standby_);
-  hosting->format = format_for_start(*here_.journal, account_, here_.format());
-  right.format = [format = hosting->format] { return format; };
   right.among_others = true;
-  here_.service->prepare(profile, here_.journal, right.format);
+  here_.service->prepare(profile, here_.journal, ServiceHooks::NodeKind::clustered);
   hosting->spreads = profile.cluster.spread;
   hosting->node = std::make_unique<AccountNode>(std::move(profile), here_.journal, here_.node, std::move(right));
   hosting->feeds = follow_feeds(*hosting->node);
@@ -298,7 +290,7 @@ json::object HostedAccount::run(const std::string& name, const json::object& req
   if (name == "config_propose") return configuration_->run_as_leader(request);
   if (closing_) throw no_leader(account_);
   std::shared_lock lock(mutex_);
-  if (!hosting_ || hosting_->format < here_.format()) throw no_leader(account_);
+  if (!hosting_) throw no_leader(account_);
   const auto operation = hosting_->operations.find(name);
   if (operation == hosting_->operations.end()) throw BadRequest("unknown op");
   return operation->second(request);

@@ -54,7 +54,6 @@ class HostedAccount {
     std::function<std::string(replication::NodeId)> declines;   // the same of another one, asked over the net
     std::function<replication::NodeId(Symbol)> successor;       // somebody who may lead the shard, or nobody
     std::function<void(const boost::json::object&)> tell_others;   // all that can be reached
-    std::function<std::uint16_t()> format;               // that the account's log may be written in
     ControlServer::Operation to_leader{};                // runs a request at the account's leader
     std::shared_ptr<ServiceHooks> service{};
     const Fitness* fitness = nullptr;                    // limits how often the account is yielded

@@ -9,7 +9,6 @@ namespace tally {
 
 struct HostedAccount::Hosting {
   std::uint64_t term = 0;
-  std::uint16_t format = 0;                // see format_for_start
   bool spreads = true;                     // the profile lets it move by itself
   std::unique_ptr<AccountNode> node;
   std::shared_ptr<void> attached;          // to the child processes

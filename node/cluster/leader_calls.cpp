@@ -79,8 +79,7 @@ json::object LeaderCalls::run_at(NodeId leader, Symbol shard, const std::string&
   require_member_();
   if (leader == self()) return run_locally_(shard, name, request);
   if (!calls_.reaches(leader)) throw no_leader(shard);
-  json::object response = calls_.ask(
-      leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}, {"report_writes", report_writes}}, timeout);
+  json::object response = calls_.ask(leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}}, timeout);
   if (report_writes) writes_.note(shard, response);
   response.erase(ForwardedWrites::offset_key);
   return response;

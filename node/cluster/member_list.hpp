@@ -4,8 +4,8 @@
 // has been disabled (`authority_joins`), only a new certificate authority enables it again.
 //
 // A key that was rotated from the listed one is admitted, but a newly issued key counts as a new peer's. A removed node's
-// connections end within about four seconds. `join --via` beside a running member's directory asks that member for admission. An
-// older cluster creates the list when its last node is upgraded.
+// connections end within about four seconds. `join --via` beside a running member's directory asks that member for admission. A
+// cluster from before the list creates it at its upgrade.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -44,7 +44,6 @@ BOOST_DESCRIBE_STRUCT(Invitation, (), (expires_at, sponsors, secret_hash, node, 
 
 // The mutating functions throw Failure.
 struct MemberList {
-  static constexpr std::uint16_t since_format = 7;
   static constexpr std::size_t invitations_max = 32;
   static constexpr std::size_t removed_max = 256;  // older ones are remembered only by the address book
 

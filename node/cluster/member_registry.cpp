@@ -131,14 +131,13 @@ void MemberRegistry::remove(const std::string& node) {
     throw OutcomeUnknown("'" + member.name + "' was removed, but may still be connected. Check with `tally cluster status`");
 }
 
-bool MemberRegistry::uses_member_list() const { return book_.certified() && directory_.format() >= MemberList::since_format; }
+bool MemberRegistry::uses_member_list() const { return book_.certified() && directory_.format() != 0; }
 
 void MemberRegistry::require_member_list() const {
   refuse_if_removed(book_.self());
   if (!book_.certified()) throw Refused("this cluster has no certificates. Add them first with `tally cluster certify`");
   if (!poll_until_true(directory_start_timeout, [this] { return directory_.format() != 0; }))
     throw TryAgain("NO_LEADER: this node has not reached the cluster yet. Check `tally cluster status`, and try again");
-  if (!uses_member_list()) throw Refused("NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first");
 }
 
 void MemberRegistry::propose(json::object change) {
@@ -270,9 +269,13 @@ void MemberRegistry::maintain() {
   bound.bind(own);
   if (bound != list) submit("bind", own);
   // Add removals that predate the list or come from a forced recovery. Do not add back those that a full list has dropped.
-  for (const ClusterMember& member : book_.members()) {
+  // A removal may disable joining by certificate alone, so it waits for the key of a member that has not been upgraded yet.
+  const std::vector<ClusterMember> members = book_.members();
+  const bool all_bound =
+      std::ranges::all_of(members, [&](const ClusterMember& member) { return member.gone || bound.find(member.id); });
+  for (const ClusterMember& member : members) {
     const ListedMember* listed = list.find(member.id);
-    if (member.gone && (listed ? !listed->removed : list.members.size() < MemberList::removed_max))
+    if (all_bound && member.gone && (listed ? !listed->removed : list.members.size() < MemberList::removed_max))
       submit("remove", listed_from(member));
   }
   report_due_ = Clock::now() + key_report_interval;

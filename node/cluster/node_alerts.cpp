@@ -13,17 +13,20 @@ bool has_duty_in(const replication::ReplicaStatus& replica, consensus::NodeId no
   return std::ranges::any_of(replica.members, [&](const auto& member) { return member.id == node && member.duty == duty; });
 }
 
-std::string lost_node_text(const std::string& name, const replication::ReplicaStatus& replica, const NodeAlerts::View& view) {
+std::string lost_node_text(const ClusterMember& lost, const replication::ReplicaStatus& replica, const NodeAlerts::View& view) {
   std::size_t voters = 0, available = 0;
   for (const replication::MemberStatus& member : replica.members) {
     if (member.duty == consensus::Duty::learner) continue;
     ++voters;
     if (member.id == view.self || view.reachable.contains(member.id)) ++available;
   }
+  const std::string remaining = fmt::format("{} of {} voters remain.{}", available, voters,
+                                            available <= voters / 2 + 1 ? " Trading stops if one more fails." : "");
+  if (view.of_other_version.contains(lost.id))
+    return fmt::format("Node {} runs another version of Tallystick, and {} Upgrade the remaining nodes.", lost.name, remaining);
   return fmt::format(
-      "Node {0} is unreachable, and {1} of {2} voters remain.{3} Start it, or replace it with "
-      "`tally cluster remove {0}` and `tally cluster invite`.",
-      name, available, voters, available <= voters / 2 + 1 ? " Trading stops if one more fails." : "");
+      "Node {0} is unreachable, and {1} Start it, or replace it with `tally cluster remove {0}` and `tally cluster invite`.",
+      lost.name, remaining);
 }
 
 }  // namespace
@@ -73,7 +76,7 @@ void NodeAlerts::watch_absences(Clock::time_point now, const View& view, const R
       const bool votes =
           has_duty_in(replica, member.id, consensus::Duty::voter) || has_duty_in(replica, member.id, consensus::Duty::witness);
       if (replica.leader != view.self || !votes || absence.alerted.contains(replica.shard)) continue;
-      if (record(replica.shard, Code::NODE_LOST, member.name, lost_node_text(member.name, replica, view)))
+      if (record(replica.shard, Code::NODE_LOST, member.name, lost_node_text(member, replica, view)))
         absence.alerted.insert(replica.shard);
     }
   }

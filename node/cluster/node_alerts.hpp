@@ -23,6 +23,7 @@ class NodeAlerts {
     std::vector<ClusterMember> members{};
     std::set<consensus::NodeId> reachable{};
     std::vector<replication::ReplicaStatus> accounts{};
+    std::set<consensus::NodeId> of_other_version{};
   };
   // Records an alert. Returns false if it must be retried.
   using Record = std::function<bool(Symbol account, Code rule, const std::string& node, const std::string& text)>;

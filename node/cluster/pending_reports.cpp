@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "messages/formats.hpp"
 #include "messages/json.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/leader_calls.hpp"
@@ -25,9 +24,9 @@ void PendingReports::add(Message report) {
   while (reports_.size() > reports_max) reports_.pop_front();
 }
 
-// Sends a batch to the leader. `format` is the newest message format that every node can decode.
-void PendingReports::tell(std::uint16_t format) {
-  if (reports_.empty() || steady_clock::now() < not_before_ || format < format_of(reports_.front())) return;
+// Sends a batch to the leader.
+void PendingReports::tell() {
+  if (reports_.empty() || steady_clock::now() < not_before_) return;
   not_before_ = steady_clock::now() + report_retry_delay;
   const auto end = reports_.begin() + static_cast<std::ptrdiff_t>(std::min(reports_.size(), SystemLog::reports_max));
   const consensus::NodeId leader = leaders_.leader_of(SystemLog::shard());

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <deque>
 
 #include "node/cluster/system_log.hpp"
@@ -22,9 +21,8 @@ class PendingReports {
 
   // Not thread-safe: call add() and tell() from one thread.
   void add(Message report);
-  // Sends the queued reports. Those that an older node cannot decode wait until `format`, the cluster's common format, allows
-  // them. Throws Failure or JournalError, in which case a later call sends them.
-  void tell(std::uint16_t format);
+  // Sends the queued reports. Throws Failure or JournalError, in which case a later call sends them.
+  void tell();
 
  private:
   SystemLog& log_;
@@ -33,6 +31,5 @@ class PendingReports {
   std::deque<Message> reports_;
   std::chrono::steady_clock::time_point not_before_;
 };
-using UntoldReports = PendingReports;  // the name in earlier releases, kept for compatibility
 
 }  // namespace tally

@@ -127,7 +127,6 @@ std::optional<ClusterSettings> read_cluster_settings(const DataDirectory& data) 
     settings.book = book_from(row.at("book").as_array());
     if (const json::value* reach = row.if_contains("reach"))
       for (const auto& [name, address] : reach->as_object()) settings.reach[name] = std::string(address.as_string());
-    if (const json::value* knows = row.if_contains("knows")) settings.knows = knows->to_number<std::uint16_t>();
     if (const json::value* converted = row.if_contains("converted")) settings.converted = converted->as_bool();
     if (const json::value* any = row.if_contains("any_interface")) settings.any_interface = any->as_bool();
     if (row.contains("announce")) settings.announce = member_text(row, "announce");
@@ -151,7 +150,6 @@ void write_cluster_settings(const DataDirectory& data, const ClusterSettings& se
     for (const auto& [name, address] : settings.reach) reach[name] = address;
     row["reach"] = std::move(reach);
   }
-  if (settings.knows < newest_format) row["knows"] = settings.knows;
   if (settings.converted) row["converted"] = true;
   if (settings.any_interface) row["any_interface"] = true;
   if (!settings.announce.empty()) row["announce"] = settings.announce;

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "messages/formats.hpp"
 #include "node/config/data_directory.hpp"
 #include "persistence/consensus/types.hpp"
 
@@ -35,7 +34,6 @@ struct ClusterSettings {
   std::vector<ClusterMember> book;   // everybody known, this node included
   std::map<std::string, std::string> reach;  // by name: where this node reaches that one, where it is not the book's address
                                              // (forwarded ports, a drill's proxies)
-  std::uint16_t knows = newest_format;       // the newest format that this node says it knows: less, to rehearse an upgrade
   bool converted = false;                    // from a running single node, whose start command must keep working
   bool any_interface = false;                // no --listen was given: `listen` has the port, and the last address that it announced
   std::string announce{};                    // HOST:PORT that the others dial; empty: derived from `listen`

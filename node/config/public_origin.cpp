@@ -1,4 +1,5 @@
 // Normalizes the console's public URL to the form that browsers send in the Origin header.
+// Boost.URL 1.81 cannot parse it: it cuts a host such as 10.0.0.1.example.com down to the IP address.
 #include "node/config/public_origin.hpp"
 
 #include <algorithm>

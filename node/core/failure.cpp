@@ -1,11 +1,9 @@
 // Converts request failures between exceptions and the JSON that is sent between processes.
 #include "node/core/failure.hpp"
 
-#include <algorithm>
 #include <boost/json.hpp>
 
 #include "actors/host/live/outcome.hpp"
-#include "messages/codes.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -13,7 +11,7 @@ namespace {
 
 namespace json = boost::json;
 
-// The error numbers sent between processes. They match the original exit codes, and must stay fixed for older releases.
+// The error numbers sent between processes.
 struct FailureNumber {
   enum : int { failed = 1, bad_request, denied, refused, not_found, damaged, unreachable };
 };
@@ -37,13 +35,6 @@ int failure_number_of(const std::exception& error) {
   return FailureNumber::bad_request;  // other exceptions come from parsing the request
 }
 
-// Older nodes send no "kind", so it is derived from the first word of the error.
-std::string_view failure_kind_in(const json::object& response, std::string_view error) {
-  if (const json::value* kind = response.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
-  if (error.starts_with("UNKNOWN")) return kind_unknown;
-  return error.starts_with(text_of(Code::NO_LEADER)) || error.starts_with("BUSY") ? kind_again : "";
-}
-
 std::string without_unknown_prefix(const std::string& error) {  // OutcomeUnknown adds the prefix again
   constexpr std::string_view prefix = "UNKNOWN: ";
   return error.starts_with(prefix) ? error.substr(prefix.size()) : "the command may or may not have been recorded";
@@ -52,14 +43,6 @@ std::string without_unknown_prefix(const std::string& error) {  // OutcomeUnknow
 }  // namespace
 
 bool is_permanent_refusal(std::string_view code) { return code.starts_with(boundary_code_prefix); }
-
-std::string refusal_code_in(const json::object& response, std::string_view text) {
-  if (const json::value* code = response.if_contains(refusal_code_key); code && code->is_string())
-    return std::string(code->get_string());
-  // An older peer sends no code, so look for the name of an input validation rule in the text.
-  text.remove_prefix(std::min(text.find(boundary_code_prefix), text.size()));
-  return std::string(text.substr(0, text.find(':')));
-}
 
 void throw_if_not_recorded(const Outcome& outcome) {
   if (outcome.unknown)
@@ -79,7 +62,7 @@ json::object failure_json(const std::exception& error) {
 void throw_if_failed(const json::object& response) {
   if (const json::value* ok = response.if_contains("ok"); ok && ok->as_bool()) return;
   const std::string error(response.at("error").as_string());
-  const std::string_view kind = failure_kind_in(response, error);
+  const std::string_view kind = response.at("kind").as_string();
   if (kind == kind_unknown) throw OutcomeUnknown(without_unknown_prefix(error));
   if (kind == kind_again) throw TryAgain(error);
   switch (response.at("code").to_number<int>()) {
@@ -88,7 +71,7 @@ void throw_if_failed(const json::object& response) {
     case FailureNumber::denied:
       throw Denied(error);
     case FailureNumber::refused:
-      throw Refused(error, refusal_code_in(response, error));
+      throw Refused(error, std::string(response.at(refusal_code_key).as_string()));
     case FailureNumber::not_found:
       throw NotFound(error);
     case FailureNumber::damaged:

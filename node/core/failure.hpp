@@ -1,6 +1,6 @@
 // The exceptions for failed requests to a node. Callers distinguish them by type, and what() is the message for the user.
 //
-// Between processes, the type is sent as a number beside the text (see failure_json). The numbers are the same in all releases.
+// Between processes, the type is sent as a number beside the text (see failure_json).
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -47,10 +47,8 @@ struct OutcomeUnknown : Failure {  // the request may have succeeded; a retry wi
 // Whether a refusal with this code (Outcome::code) is final, so that retrying the same input is pointless.
 bool is_permanent_refusal(std::string_view code);
 
-// The JSON key of a refusal's code between processes. It is sent even if the code is empty, so only older peers omit it.
+// The JSON key of a refusal's code between processes.
 inline constexpr std::string_view refusal_code_key = "refusal_code";
-// The code of a peer's refusal. If the peer sent none, it is recovered from `text`, the refusal's sentence.
-std::string refusal_code_in(const boost::json::object& response, std::string_view text);
 
 // Throws OutcomeUnknown, TryAgain or Refused unless the account has confirmed that it recorded the input.
 void throw_if_not_recorded(const Outcome& outcome);

@@ -62,15 +62,9 @@ std::vector<HealthProblem> account_problems(const AccountHealth& account) {
   if (account.leader.empty() && account.hosted.problems.empty())
     return {problem_since(problem_of(Code::NO_LEADER, no_leader_text(account)), account.leader_lost_at)};
   const HostedHealth& hosted = account.hosted;
-  if (!hosted.problems.empty()) return hosted.problems;
-  std::vector<HealthProblem> problems;
-  if (hosted.clock.empty())
-    problems.push_back(problem_of(Code::STATUS_UNKNOWN, Severity::warning, "The account's leader has not reported its status."));
-  if (hosted.broker == "disconnected")
-    problems.push_back(problem_since(problem_of(Code::BROKER_DISCONNECTED, broker_lost_text(hosted)), hosted.broker_lost_at));
-  if (!hosted.stale_products.empty())
-    problems.push_back(problem_since(problem_of(Code::PRICES_STALE, stale_prices_text(hosted)), hosted.stale_since));
-  return problems;
+  if (hosted.problems.empty() && hosted.clock.empty())
+    return {problem_of(Code::STATUS_UNKNOWN, Severity::warning, "The account's leader has not reported its status.")};
+  return hosted.problems;
 }
 
 std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
@@ -82,9 +76,8 @@ std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
 }  // namespace
 
 Phrase HealthProblem::remedy_phrase() const {
-  const bool has_plain_form = !plain_remedy.empty() || !actions.empty();
-  Phrase words = either(remedy, has_plain_form ? plain_remedy : remedy);
-  words.actions = has_plain_form || remedy.empty() ? actions : remedy_for(code, subject).actions;
+  Phrase words = either(remedy, plain_remedy);
+  words.actions = actions;
   return words;
 }
 
@@ -123,8 +116,13 @@ std::vector<HealthProblem> problems_of(const AccountHealth& account) { return wi
 
 std::vector<HealthProblem> problems_of(const NodeHealth& health) {
   std::vector<HealthProblem> problems;
+  const auto is_explained = [&](const ClusterNodeRow& node) {
+    return std::ranges::any_of(health.problems, [&](const HealthProblem& problem) {
+      return problem.code == Code::NODE_LOST && problem.subject == node.name;
+    });
+  };
   for (const ClusterNodeRow& node : health.nodes)
-    if (node.is_lost())
+    if (node.is_lost() && !is_explained(node))
       problems.push_back(
           problem_of(Code::NODE_LOST, "Node " + node.name + " is unreachable, so it cannot take over.", node.name));
   problems.insert(problems.end(), health.problems.begin(), health.problems.end());

@@ -39,7 +39,6 @@ struct HealthProblem {
   std::string plain_remedy{};
   std::vector<SuggestedAction> actions{};
 
-  // A node of an earlier release sends no plain form.
   Phrase text_phrase() const { return either(text, plain_text.empty() ? text : plain_text); }
   Phrase remedy_phrase() const;
   void set_remedy(Phrase words);
@@ -259,7 +258,7 @@ BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems,
 boost::json::object health_json(const NodeHealth& health);
 NodeHealth health_in(const boost::json::object& response);
 
-// Also covers an account without a leader, and a leader of an earlier release, which lists no problems itself.
+// Also covers an account without a leader, and a leader that has not reported its status.
 std::vector<HealthProblem> problems_of(const AccountHealth& account);
 // The problems of the nodes, including each one that is unreachable.
 std::vector<HealthProblem> problems_of(const NodeHealth& health);

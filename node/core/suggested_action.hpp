@@ -8,7 +8,7 @@
 namespace tally {
 
 struct SuggestedAction {
-  std::string kind{};                    // text, because a newer node may know more actions
+  std::string kind{};                    // its name in messages/actions.def
   std::vector<std::string> arguments{};  // in the order of the action's command
   bool operator==(const SuggestedAction&) const = default;
 };

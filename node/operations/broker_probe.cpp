@@ -14,36 +14,28 @@ namespace {
 
 constexpr int probe_connect_seconds = 1;
 
-// Parses the broker process's status. Older releases omit some keys.
+// Parses the broker process's status.
 BrokerCondition broker_condition_in(const boost::json::object& status, const BrokerCondition& previous) {
   const auto text = [](const boost::json::value& object, const char* key) { return std::string(object.at(key).as_string()); };
   BrokerCondition condition{"connected"};
   if (!status.at("connected").as_bool()) condition = {"disconnected", std::string(status.at("why").as_string())};
-  if (const auto* live = status.if_contains("live")) condition.dry_run = !live->as_bool();
-  if (const auto* step = status.if_contains("catch_up"); step && step->is_object())
-    condition.catch_up = {text(*step, "step"), step->at("done").to_number<std::uint32_t>(),
-                          step->at("total").to_number<std::uint32_t>()};
-  if (const auto* stuck = status.if_contains("stuck"); stuck && stuck->is_array())
-    for (const boost::json::value& row : stuck->as_array())
-      condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
-  const auto* margin = status.if_contains("low_margin");
-  condition.lacks_margin_status = !margin || !margin->is_string();
+  condition.dry_run = !status.at("live").as_bool();
+  const boost::json::value& step = status.at("catch_up");
+  condition.catch_up = {text(step, "step"), step.at("done").to_number<std::uint32_t>(),
+                        step.at("total").to_number<std::uint32_t>()};
+  for (const boost::json::value& row : status.at("stuck").as_array())
+    condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
   const bool is_current = condition.connection == "connected" && condition.catch_up.step.empty();
-  if (!condition.lacks_margin_status) condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
+  condition.low_margin = is_current ? std::string(status.at("low_margin").as_string()) : previous.low_margin;
   if (!is_current) condition.key_expires = previous.key_expires;
   if (const auto* expiry = status.if_contains("key_expires"); expiry && expiry->is_string() && !expiry->as_string().empty())
     condition.key_expires = time_of_iso(std::string(expiry->as_string()));
-  const auto duration = [&](const char* key) {
-    const auto* value = status.if_contains(key);
-    return value && value->is_number() ? value->to_number<std::int64_t>() : 0;
-  };
-  condition.nightly_pause_ms = duration("nightly_pause_ms");
-  condition.fact_delay_ms = duration("fact_delay_ms");
-  if (const auto* notes = status.if_contains("notes"))
-    for (const boost::json::value& note : notes->as_array())
-      if (text(note, "severity") == "critical" && (condition.lacks_margin_status || text(note, "rule") != Code::MARGIN_LOW))
-        condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
-                                    Time{note.at("at").as_int64()}});
+  condition.nightly_pause_ms = status.at("nightly_pause_ms").to_number<std::int64_t>();
+  condition.fact_delay_ms = status.at("fact_delay_ms").to_number<std::int64_t>();
+  for (const boost::json::value& note : status.at("notes").as_array())
+    if (text(note, "severity") == "critical" && text(note, "rule") != Code::MARGIN_LOW)
+      condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
+                                  Time{note.at("at").as_int64()}});
   return condition;
 }
 

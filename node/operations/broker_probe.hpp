@@ -19,7 +19,6 @@ struct BrokerCondition {
   std::vector<StuckProduct> stuck{};
   std::vector<AlertTriggered> alerts{};  // the broker process's recent critical alerts
   std::string low_margin{};              // why entries are rejected, as last known
-  bool lacks_margin_status = false;      // the process is an older release, which reports low margin only as an alert
   bool fills_on_bars = false;            // a simulated exchange, which fills an order when the next bar arrives
   std::optional<Time> key_expires{};     // none: never, or unknown
   std::int64_t nightly_pause_ms = 0;     // these two as in AdapterTerms

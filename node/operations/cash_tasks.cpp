@@ -347,7 +347,7 @@ Phrase cash_drift_remedy(const CashView& cash, std::uint64_t number, const Unass
     return "Find its owner in the broker's statement, and " + cash_drift_assignment(cash.treasury, number, drift);
   if (drift.origin.unexplained != Money{}) {
     const CashCheck& check = cash.treasury.cash_check;
-    if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // a cluster that is being upgraded
+    if (!cash.treasury.proof.doubt && check.deposits + check.withdrawals > Money{})  // an earlier release recorded the check
       return phrase("This may be a transfer in transit, so do not assign it. When the broker shows it, {}.", suggest(RECONCILE));
     if (Phrase specific = transfer_remedy(cash, drift); !specific.empty())
       return specific + button(ASSIGN_DRIFT, number, cash_drift_owner(cash.treasury, drift), "booked by the broker");

@@ -298,7 +298,6 @@ HostedHealth assess_health(const HealthObservations& observed) {
       since && observed.broker.fact_delay_ms > 0 && (observed.now - *since) / ns_per_ms < observed.broker.fact_delay_ms)
     await_late_payments(health.tasks);
   health.alert_causes = observed.account.alert_causes;
-  if (observed.broker.lacks_margin_status) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
   health.catch_up = catch_up_of(observed);
   health.exit_is_due = is_exit_due(observed);
   health.mismatches = observed.account.mismatches;

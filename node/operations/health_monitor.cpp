@@ -114,6 +114,7 @@ HealthObservations HealthMonitor::initial_observations() const {
 HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   HealthObservations observed = initial_observations();
   if (node_.venue_is_remote()) observed.broker = probe_.poll(node_.venue_connected(), stop);
+  if (std::string refusal = node_.venue_refusal(); !refusal.empty()) observed.broker.detail = std::move(refusal);
   forward_broker_alerts(observed.broker.alerts);
   observed.bars = node_.tape().progress();
   if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/keys/plan_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/plans/plan_register.hpp"
 
 namespace tally {

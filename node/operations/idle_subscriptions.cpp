@@ -66,7 +66,7 @@ std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& fol
       const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
       problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
     } else if (resembles_a_strategy(source, strategies) || followed.signalled_without_subscribers.contains(product)) {
-      if (const std::string cause = known_sources.doubt(source); !cause.empty())
+      if (const std::string cause = known_sources.typo_warning(source); !cause.empty())
         problems.push_back(idle_problem(subscription, cause, "If that is an outside source, let it send a flat signal"));
     }
   }

@@ -2,7 +2,6 @@
 #include "node/operations/income_and_fee_tasks.hpp"
 
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/plans/fee_collection.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/operations/task_text.hpp"
@@ -39,15 +38,13 @@ void add_unpaid_fee_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const auto& [investor, due] : uncovered)
     tasks.add(Code::FEES_UNPAID, investor.text(),
               phrase("{} owes {} in fees, and has no free cash for them.", investor, task_amount(treasury, due)),
-              !reinvests_income(treasury.rules) ? offer("To sell enough", REBALANCE, investor)
-              : uncovered.size() == 1           ? offer("To sell just enough", COLLECT_FEES, investor)
-                                                : offer("To sell just enough", COLLECT_ALL_FEES));
+              uncovered.size() == 1 ? offer("To sell just enough", COLLECT_FEES, investor)
+                                    : offer("To sell just enough", COLLECT_ALL_FEES));
 }
 
 void add_idle_income_tasks(ShardReading& reading, Symbol account, TaskList& tasks) {
   using enum ActionKind;
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  if (!reinvests_income(treasury.rules)) return;  // the remedies would be denied
   std::set<InvestorId> investing;
   for (const WaitingInvestment& waiting : treasury.plans.waiting)
     if (waiting.step == InvestmentStep::reinvest) investing.insert(waiting.investor);

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/operations/task_text.hpp"
@@ -48,7 +47,7 @@ LotFractions lot_fractions_of(const TreasuryState& treasury, InvestorIndex inves
 
 std::string lot_fraction_notice(const TreasuryState& treasury, InvestorId investor, std::optional<Money> amount) {
   const auto index = treasury.account_index.find(investor);
-  if (index == treasury.account_index.end() || !settles_fractions(treasury.rules)) return "";
+  if (index == treasury.account_index.end()) return "";
   const LotFractions fractions = lot_fractions_of(treasury, index->second);
   if (fractions.names.empty() || (amount && *amount <= equity_of(treasury, index->second) - fractions.value)) return "";
   if (fractions.has_shorts)
@@ -63,7 +62,6 @@ std::string lot_fraction_notice(const TreasuryState& treasury, InvestorId invest
 }
 
 void add_incomplete_payouts(const TreasuryState& treasury, std::vector<HealthProblem>& problems) {
-  if (!settles_fractions(treasury.rules)) return;  // the remedy would do nothing
   for (const auto& [investor, is_closed] : treasury.leavers) {
     if (!is_closed || treasury.payouts.contains(investor) || treasury.plans.followers.contains(investor)) continue;
     const LotFractions fractions = lot_fractions_of(treasury, treasury.account_index.at(investor));

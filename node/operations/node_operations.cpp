@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "messages/codes.hpp"
-#include "messages/json_for_peers.hpp"
+#include "messages/json.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/health_monitor.hpp"
@@ -66,7 +66,7 @@ json::object submit(AccountNode& node, const json::object& request) {
       answer["through"] = outcome.cascade.back()->offset;
       break;
     }
-    cascade.push_back(to_peer_json(*entry, node.account()));
+    cascade.push_back(to_json(*entry, node.account()));
   }
   json::array waits;
   for (const Waiting& waiting : outcome.waits)

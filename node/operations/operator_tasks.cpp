@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
@@ -76,7 +75,7 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     if (!closed) continue;
     const InvestorSolvency& investor_solvency = solvency[index];
     if (investor_solvency.equity < minimum_amount && !uncovered.contains(investor)) continue;
-    const bool is_automatic = pays_leavers(treasury.rules) && treasury.supplements.awaited.contains(investor);
+    const bool is_automatic = treasury.supplements.awaited.contains(investor);
     const std::string name(investor.text());
     if (plan_of(treasury, investor) && !is_automatic) {  // the closing had ended their plan, so they are staying after all
       if (!has_open_rebalance(treasury, investor))

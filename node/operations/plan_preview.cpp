@@ -238,7 +238,7 @@ class PlanDryRun {
         if (const EntityKind kind = task.entity.kind; kind == Signal::kind || kind == Investor::kind ||
                                                       kind == Subscription::kind || kind == Treasury::kind ||
                                                       (moves && kind == NettingBook::kind))
-          cell(task.entity).take(entry, steps.of(task), {now_, {}, reading_.core().rules}, decided);
+          cell(task.entity).take(entry, steps.of(task), now_, decided);
       for (const Event& event : decided) observe(event.body);
       entry.events = std::move(decided);
     }
@@ -352,7 +352,7 @@ class PlanDryRun {
       note("Does not trade, because " + cause_of_rule(refusal), name);
     else if (after.position != Quantity{} || !after.terms.active)
       return;
-    else if (last_signal_of(state<Signal>(after.product.symbol()), after.source, initial_treasury_.rules))
+    else if (last_signal_of(state<Signal>(after.product.symbol()), after.source))
       note("Stays flat until the next signal" + (after.missed ? ", because " + cause_of_rule(after.missed->rule) : ""), name);
     else if (!after.slot)
       note("Stays flat until its source signals an entry", name);

@@ -7,7 +7,6 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/portfolio.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/subscription/resize.hpp"
 #include "actors/transfers/transfers.hpp"
@@ -295,7 +294,6 @@ HealthProblem refused_resize_task(SubscriptionId name, const Subscription::State
 std::vector<HealthProblem> plan_tasks(ShardReading& reading, Symbol account, const IdleDeposits& idle,
                                       const BindingsByStrategy& strategies) {
   const TreasuryState& treasury = reading.state<Treasury>(account);
-  if (!offers_plans(treasury.rules)) return {};  // the remedies would be denied
   TaskList tasks;
   add_name_collision_tasks(reading, treasury, tasks);
   for (const Severity severity : {Severity::warning, Severity::info})  // warnings first, so the row limit hides none

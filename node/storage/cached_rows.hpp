@@ -36,10 +36,6 @@ class CachedRows {
   void add(std::span<const std::byte> chunk);
   void finish(const Journal& journal, const kept_fold::Row& end);
 
-  // Names of earlier releases.
-  bool begin_behind() { return begin_append(); }
-  bool begin_anew() { return begin_replace(); }
-
  private:
   using FileOffset = std::uint64_t;
 
@@ -54,7 +50,6 @@ class CachedRows {
   std::filesystem::path output_path_;  // the path of `out_`
   FileOffset rows_end_ = 0;
 };
-using KeptRows = CachedRows;  // former name, kept for compatibility
 
 // A hint that the reader needs only the newest `count` matching rows. It may still receive older or non-matching rows.
 template <class Row>

@@ -22,6 +22,5 @@ class DirectoryLock {
  private:
   int file_;
 };
-using NodeTurn = DirectoryLock;  // former name, kept for compatibility
 
 }  // namespace tally

@@ -17,11 +17,6 @@ class HeardSources {
   std::string typo_warning(SignalSourceId source) const;
   std::set<SignalSourceId> all() const;
 
-  // Names of earlier releases.
-  void know(const std::set<SignalSourceId>& sources) { add(sources); }
-  void take(const Entry& committed) { apply(committed); }
-  std::string doubt(SignalSourceId source) const { return typo_warning(source); }
-
  private:
   mutable std::mutex mutex_;
   std::set<SignalSourceId> sources_;

@@ -28,7 +28,6 @@ class JournalScrubber {
     std::chrono::milliseconds between{std::chrono::hours(24)};  // from one pass to the next
   };
   using DamageCallback = std::function<void(const JournalDamaged&)>;  // called on the scrubber's thread
-  using Told = DamageCallback;                                        // former name, kept for compatibility
 
   JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback on_damage)
       : JournalScrubber(std::move(journal), std::move(on_damage), Pace{}) {}
@@ -58,6 +57,5 @@ class JournalScrubber {
   std::chrono::steady_clock::time_point due_;  // when the next pass starts
   Worker worker_;                              // declared last, because its thread uses the other members
 };
-using LogCheck = JournalScrubber;  // former name, kept for compatibility
 
 }  // namespace tally

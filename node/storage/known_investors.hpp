@@ -19,11 +19,6 @@ class KnownInvestors {
   // Returns a one-line warning with the most similar name. Empty if the investor is known or resembles no known name.
   std::string typo_warning(InvestorId investor) const;
 
-  // Names of earlier releases.
-  void know(const std::set<InvestorId>& investors) { assign(investors); }
-  void take(const Entry& committed) { apply(committed); }
-  std::string doubt(InvestorId investor) const { return typo_warning(investor); }
-
  private:
   mutable std::mutex mutex_;
   std::set<InvestorId> investors_;

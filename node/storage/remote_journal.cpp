@@ -104,7 +104,7 @@ std::vector<Symbol> RemoteJournal::shards() const {
   return names;
 }
 
-// An older node knows no such question, and one that goes away says so to whoever reads an entry: without an answer all is folded.
+// Without a response, the caller folds the whole journal. If the node is down, reading an entry reports that.
 std::vector<Journal::SnapshotRow> RemoteJournal::snapshots(Symbol shard) const {
   std::vector<SnapshotRow> rows;
   try {

@@ -111,7 +111,7 @@ bool ContractRoller::step(Role& role, Time now) {
     record(role, {std::move(product)}, now);
   } else if (const auto* move = get_if<ChangeSubscription>(&next)) {
     record(role, {*move}, now);
-  } else if (const auto* signal_step = std::get_if<strategy::SayDirection>(&next)) {
+  } else if (const auto* signal_step = std::get_if<strategy::EmitContractSignal>(&next)) {
     record(role, {strategy::signal_of_step(signal_step->intent), signal_step->intent}, now);
     role.checked_at = now;
   } else {

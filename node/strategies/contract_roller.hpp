@@ -59,13 +59,6 @@ class ContractRoller {
   // Reloads futures chains whose files changed. Throws if one cannot be read, and then keeps its previous rule.
   void reload();
 
-  // Names of earlier releases.
-  bool takes(const StrategyIntent& intent) const { return handles(intent); }
-  void forget() { reset(); }
-  void go_on(Time now) { advance(now); }
-  std::optional<Time> next_look() const { return next_roll_check(); }
-  void look(Time now) { run_roll_checks(now); }
-
  private:
   struct Role {
     SignalSourceId strategy;
@@ -87,6 +80,5 @@ class ContractRoller {
   Ports ports_;
   std::vector<Role> roles_;
 };
-using ContractDesk = ContractRoller;  // former name, kept for compatibility
 
 }  // namespace tally

@@ -32,13 +32,6 @@ class MissedTrades {
   boost::json::value checkpoint() const;
   static MissedTrades resumed(const boost::json::value& state);  // empty if `state` is null. Throws if it is invalid
 
-  // Names of earlier releases.
-  using Sum = Totals;
-  using By = ModelKey;
-  void see(const BarObserved& bar) { record_close(bar); }
-  void take(const std::vector<strategy::Missed>& missed) { apply(missed); }
-  Totals of(const ModelKey& key) const { return totals(key); }
-
  private:
   struct BarClose {
     Time closed_at;

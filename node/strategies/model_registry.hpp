@@ -34,7 +34,6 @@ struct ModelRequest {
   OperatorId by;
   std::string reason;
 };
-using ModelWish = ModelRequest;  // former name, kept for compatibility
 
 // A model's state for one product.
 struct ModelAtWork {
@@ -52,7 +51,6 @@ struct ModelStatus {
   std::string trouble;              // why it is not available
   std::vector<ModelAtWork> products;
 };
-using ModelStanding = ModelStatus;  // former name, kept for compatibility
 
 class ModelRegistry {
  public:
@@ -102,13 +100,6 @@ class ModelRegistry {
 
   std::vector<ModelStatus> statuses() const;  // the status of every deployed model
 
-  // Names of earlier releases.
-  void see(Time closed_at) { note_bar_close(closed_at); }
-  const std::vector<Message>& told() const { return unrecorded_events(); }
-  void forget_told() { clear_unrecorded(); }
-  bool was_done(const IdempotencyKey& key) const { return has_processed(key); }
-  std::vector<ModelStatus> standing() const { return statuses(); }
-
  private:
   struct ModelSlot {
     std::vector<ModelAdopted> adoptions;  // rollback history. The last one is current
@@ -143,6 +134,5 @@ class ModelRegistry {
   Time newest_{INT64_MIN};  // close of the last bar taken
   std::vector<Message> unrecorded_;
 };
-using ModelDesk = ModelRegistry;  // former name, kept for compatibility
 
 }  // namespace tally

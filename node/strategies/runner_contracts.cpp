@@ -40,7 +40,7 @@ void StrategyWorker::create_roller(const std::vector<StrategySetting>& settings)
 
 void StrategyWorker::restore_roller() {
   if (!roller_) return;
-  roller_->forget();
+  roller_->reset();
   account_.reset();
   for (const auto& slot : slots_)
     for_each_contract_fact(*ports_.journal, ports_.account, slot->instance.name(),

@@ -65,12 +65,10 @@ bool StrategyWorker::try_recover() {
   return true;
 }
 
-// Falls back to the single row in which earlier releases cached all strategies. A very old row, such as a former leader's, is
-// ignored because recovery through the journal's index is faster.
+// A very old row, such as a former leader's, is ignored because recovery through the journal's index is faster.
 std::optional<StrategyCheckpoint> StrategyWorker::cached_checkpoint() const {
   constexpr Offset behind_max = 16'384;
-  auto cached = is_only_worker_ ? std::nullopt : kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), name_);
-  if (!cached) cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard());
+  auto cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), is_only_worker_ ? "" : name_);
   if (cached && ports_.live && cached->actions.read + behind_max < ports_.journal->end(ports_.account)) return std::nullopt;
   return cached;
 }
@@ -92,8 +90,6 @@ bool StrategyWorker::recover(const StrategyCheckpoint* cached, FactLookback look
     if (is_only_worker_) models_.known_until(facts.last_intent);
   }
   actions_ = facts.actions;
-  if (cached && std::ranges::any_of(cached->members, [](const auto& instance) { return !instance.live; }))
-    recorded.signals = strategy_facts(*ports_.journal, ports_.account, 0).signals;
   applied_through_ = recorded.through;
   for (const Message& fact : recorded.facts) {
     if (const auto* intent = get_if<StrategyIntent>(&fact); intent && (is_only_worker_ || slot_of(intent->strategy)))
@@ -251,7 +247,7 @@ std::string StrategyWorker::packed_state(Slot& slot) {
   return state;
 }
 
-// The account refuses a checkpoint if its disk is full, or if some nodes are of an earlier release. The next step tries again.
+// The account refuses a checkpoint if its disk is full. The next step tries again.
 void StrategyWorker::record_checkpoint(Slot& slot) {
   constexpr std::size_t bytes_per_position = 128;
   const StrategyMember& instance = slot.instance;

@@ -17,7 +17,8 @@ namespace {
 namespace json = boost::json;
 
 std::string row_key(Symbol account, Symbol tape, const std::string& worker) {
-  return "app/strategies/" + std::string(account.text()) + '/' + std::string(tape.text()) + (worker.empty() ? "" : '/' + worker);
+  return "app/strategies/2/" + std::string(account.text()) + '/' + std::string(tape.text()) +
+         (worker.empty() ? "" : '/' + worker);
 }
 
 std::string hex_of(const std::string& bytes) { return to_hex(std::as_bytes(std::span(bytes))); }
@@ -163,19 +164,11 @@ StrategyCheckpoint unpack_checkpoint(const std::string& packed) {
   return parse_checkpoint(text);
 }
 
-void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint) {
-  keep_checkpoint(journal, account, tape, checkpoint, "");
-}
-
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint,
                      const std::string& worker) {
   const std::string key = row_key(account, tape, worker);
   const CacheRow row{key, checked_value(key, checkpoint_text(checkpoint))};
   journal.cache().write({&row, 1}, {});
-}
-
-std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape) {
-  return kept_checkpoint(journal, account, tape, "");
 }
 
 std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape, const std::string& worker) {

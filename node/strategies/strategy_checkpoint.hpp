@@ -42,14 +42,10 @@ struct StrategyCheckpoint {
   ActionLog actions{};
 };
 
-void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint);
-
-// Nothing where there is none, or none that can be read, or it is of a longer log than this one.
-std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape);
-
-// The same for one of several workers, each of which has its own row.
+// Each worker has its own row in the journal's cache. `worker` is empty if there is only one.
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint,
                      const std::string& worker);
+// Empty if the row is missing or unreadable, or if it belongs to a longer journal.
 std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape, const std::string& worker);
 
 // StrategyCheckpointed::state: compressed JSON in base64. The text is empty if it would be longer than packed_checkpoint_max.

@@ -25,10 +25,6 @@ std::int64_t warm_up_span(const strategy::Program& program, WarmUpDepth depth = 
 WarmUpRequest warm_up_request(const StrategyVersionAdopted& version, std::optional<Time> oldest_entry);
 
 struct WarmUpBars {
-  WarmUpBars() = default;
-  // Implicit, for compatibility with StrategyMember::Learn callbacks that return anchor (base timeframe) bars.
-  WarmUpBars(std::vector<AnchorBar> anchor_bars) : combined(std::move(anchor_bars)) {}
-
   std::vector<AnchorBar> combined{};
   std::vector<BarObserved> bars{};  // in time order, and not adjusted for splits that are in the account's journal
   Time adjusted_at{INT64_MIN};      // the bars may be adjusted for other splits up to this time

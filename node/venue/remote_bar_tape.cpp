@@ -44,7 +44,7 @@ void RemoteBarTape::take_end(Offset end) {
 }
 
 void RemoteBarTape::welcomed(Offset end) {
-  take_progress({});  // an older venue reports none
+  take_progress({});  // a new session reports only progress that differs from the default
   take_end(end);
 }
 

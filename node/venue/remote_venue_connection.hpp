@@ -29,7 +29,6 @@ struct RemoteVenueLink::Connection {
   std::uint64_t reported = 0;                    // the request number of the newest state report. Reader thread only
   bool has_state = false;                        // a complete state report has arrived since login. Reader thread only
   bool has_terms = false;                        // the broker's terms have arrived. Set before `welcome`
-  bool reads_stops = false;                      // the venue supports stop orders. Set before `welcome`
   // Whether and when the account's journal extract was sent, and whether it listed all orders. Writer thread only.
   bool extracted = false;
   Clock::time_point extracted_at{};

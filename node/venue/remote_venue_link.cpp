@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <random>
 
-#include "messages/formats.hpp"
 #include "node/venue/remote_venue_connection.hpp"
 
 namespace tally {
@@ -53,6 +52,11 @@ void RemoteVenueLink::await_first_login() {
   wake_.wait_for(lock, std::chrono::milliseconds(order_wait_ms), [this] { return login_tried_; });
 }
 
+std::string RemoteVenueLink::refusal() const {
+  std::lock_guard lock(mutex_);
+  return refusal_;
+}
+
 void RemoteVenueLink::note_first_login() {
   std::lock_guard lock(mutex_);
   login_tried_ = true;
@@ -98,6 +102,7 @@ void RemoteVenueLink::run() {
     {
       std::lock_guard lock(mutex_);
       if (stopping_) return;
+      refusal_ = connection.how == End::refused ? connection.why : "";
     }
     const std::chrono::milliseconds wait = pause_after(connection);
     note_first_login();
@@ -168,10 +173,8 @@ void RemoteVenueLink::log_in(Connection& connection) {
     login.after = last_report_;
   }
   login.account = options_.account;
-  login.format = newest_format;
   login.node = options_.node;
   login.lock_step = options_.step && !on_trial_;
-  login.bar_progress = options_.tape != nullptr;
   login.term = options_.term ? options_.term() : 0;
   login.cancel_on_disconnect = options_.cancel_on_disconnect;
   if (options_.created) login.created = options_.created().value_or(Time{});

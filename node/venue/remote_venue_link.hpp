@@ -97,6 +97,7 @@ class RemoteVenueLink final : public VenuePort {
   // As the venue said of itself when it welcomed this node; false before.
   bool simulated() const override { return simulated_; }
   bool tells_prices() const override { return connected_ && !holds_prices_; }  // the newest bars come before the welcome
+  std::string refusal() const override;
   // Closes the connection; where this node may still act, after waiting a moment for what is on its way. Of what was not answered
   // nothing is said: the next start finds it in doubt.
   void stop() override;
@@ -162,13 +163,14 @@ class RemoteVenueLink final : public VenuePort {
   std::atomic<bool> connected_{false};
   std::atomic<bool> simulated_{false};
   std::atomic<bool> holds_prices_{false};
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Hop> waiting_;
   std::size_t delivering_ = 0;
   std::deque<venue_protocol::Report> queued_;  // for bookings_, until they are durable
   std::optional<Offset> last_report_;
   Connection* connection_ = nullptr;  // that stop() shuts
+  std::string refusal_;
   bool stopping_ = false;
   bool login_tried_ = false;
   std::thread thread_;

@@ -99,8 +99,6 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     check_venue(traits_in(*welcome));
     take_terms(connection, *welcome->terms);
   }
-  if (const auto* welcome = std::get_if<protocol::Welcome>(&received); welcome && !connection.welcome)
-    connection.reads_stops = welcome->reads_stops;
   if (auto* report = std::get_if<protocol::Report>(&received)) return take_report(connection, std::move(*report));
   if (const auto* progress = std::get_if<BarProgress>(&received); progress && options_.tape)
     return options_.tape->take_progress(*progress);

@@ -140,8 +140,6 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
     if (const auto* order = get_if<OrderCommanded>(&message))
       std::erase_if(extract.whole.orders, [&](const ExtractedOrder& listed) { return listed.order == order->order; });
   };
-  if (!connection.reads_stops)
-    std::erase_if(extract.whole.orders, [](const ExtractedOrder& order) { return order.batch.kind == BatchKind::stop; });
   omit_unsent(next);
   for (const Hop& hop : waiting_) omit_unsent(hop.message);
   if (std::exchange(connection.extracted, true)) extract.whole.positions.reset();
@@ -163,9 +161,6 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
 std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& hop) {
   const bool is_placement = std::holds_alternative<PlacementDecided>(hop.message);
   const bool is_state_request = std::holds_alternative<VenueStateRequested>(hop.message);
-  if (const auto* order = get_if<OrderCommanded>(&hop.message);
-      order && order->batch.kind == BatchKind::stop && !connection.reads_stops)
-    return order_obstacle::text(order_obstacle::stops_unsupported, "the broker process is of an earlier release. Upgrade it");
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
   if (options_.extract && (!connection.extracted || (is_state_request && !connection.extract_is_complete)))
     if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_state_request || is_placement)) return why;

@@ -22,7 +22,6 @@ struct VenueListener {
   std::function<void()> recorded;  // the venue's journal grew without a request from the server
   std::function<void()> compare;   // the venue may have missed events, so accounts should reconcile
 };
-using DoorBell = VenueListener;  // former name, kept for compatibility
 
 class ServedVenue {
  public:

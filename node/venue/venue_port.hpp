@@ -30,6 +30,9 @@ class VenuePort {
   // Whether what is known of prices is what the venue knows now: not while it is away.
   virtual bool tells_prices() const { return true; }
 
+  // Why the newest login was refused, by either side. Empty if it was not.
+  virtual std::string refusal() const { return {}; }
+
   // While the caller holds this lock, an embedded venue and its account receive nothing from each other.
   virtual std::unique_lock<std::mutex> hold() { return {}; }
 

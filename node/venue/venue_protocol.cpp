@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/host/live/build_version.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
 #include "messages/json_codec.hpp"
-#include "messages/json_for_peers.hpp"
 #include "messages/json_text.hpp"
 #include "messages/stored.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/release_check.hpp"
 
 namespace tally::venue_protocol {
 namespace {
@@ -99,7 +100,7 @@ json::object line_with(const char* op, const Fields& fields) {
   return line;
 }
 
-// Unknown fields are ignored, so that a later version can add some.
+// Fields other than those of the struct, such as "op", are ignored.
 template <class Fields>
 Fields fields_in(const json::object& line) {
   json::object known;
@@ -110,9 +111,18 @@ Fields fields_in(const json::object& line) {
   return fields;
 }
 
+constexpr std::string_view venue_process_name = "the broker or venue process";
+
+Failed failed_in(const json::object& line) {
+  const std::string error = text_in(line, "error");
+  // A process that does not check releases expects a protocol number in the login instead.
+  if (error == "protocol is missing") return {release_mismatch(venue_process_name, unstated_release, build_version), true};
+  return {error, flag_in(line, "login_refused", false)};
+}
+
 Login login_in(const json::object& line) {
-  if (number_in(line, "protocol") != version)
-    throw BadLine("this venue supports only protocol version " + std::to_string(version));
+  if (const std::string why = release_mismatch(venue_process_name, build_version, release_in(line)); !why.empty())
+    throw LoginRefused(why);
   Login login;
   login.account = AccountId(text_in(line, "account"));
   if (login.account.empty()) throw BadLine("the request's field 'account' must not be empty");
@@ -121,9 +131,7 @@ Login login_in(const json::object& line) {
   if (line.if_contains("after")) login.after = number_in(line, "after");
   login.cancel_on_disconnect = flag_in(line, "cancel_on_disconnect");
   if (line.if_contains("created")) login.created.ns = static_cast<std::int64_t>(number_in(line, "created"));
-  login.bar_progress = flag_in(line, "bar_progress", false);
   login.lock_step = flag_in(line, "lock_step", false);
-  if (line.if_contains("format")) login.format = number_in(line, "format");
   return login;
 }
 
@@ -168,13 +176,11 @@ struct ObjectOf {
     return line;
   }
   json::object operator()(const Login& login) const {
-    json::object out{{"op", "login"}, {"protocol", version}, {"account", login.account.text()}, {"node", login.node},
+    json::object out{{"op", "login"}, {release_key, build_version}, {"account", login.account.text()}, {"node", login.node},
                      {"term", login.term}, {"cancel_on_disconnect", login.cancel_on_disconnect}};
     if (login.after) out["after"] = *login.after;
     if (login.created.ns > 0) out["created"] = login.created.ns;
-    if (login.bar_progress) out["bar_progress"] = true;
     if (login.lock_step) out["lock_step"] = true;
-    if (login.format != 0) out["format"] = login.format;
     return out;
   }
   json::object operator()(const Send& send) const {
@@ -201,7 +207,6 @@ struct ObjectOf {
                       {"simulated", welcome.simulated}};
     if (!welcome.allows_short) line["allows_short"] = false;
     if (!welcome.allows_credit) line["allows_credit"] = false;
-    if (welcome.reads_stops) line["reads_stops"] = true;
     if (welcome.terms) line["terms"] = to_json(Message(*welcome.terms));
     return line;
   }
@@ -211,7 +216,7 @@ struct ObjectOf {
     return line;
   }
   json::object operator()(const Report& report) const {
-    return {{"op", "report"}, {"number", report.number}, {"message", to_peer_json(report.message)}};
+    return {{"op", "report"}, {"number", report.number}, {"message", to_json(report.message)}};
   }
   json::object operator()(const Bars& bars) const {
     return {{"op", "bars"}, {"number", bars.number}, {"bars", bars_out(bars.bars)}};
@@ -260,10 +265,10 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "welcome")
     return Welcome{number_in(line, "session"), text_in(line, "venue"), number_in(line, "end"),
                    flag_in(line, "simulated", false), flag_in(line, "allows_short", true), flag_in(line, "allows_credit", true),
-                   terms_in(line), flag_in(line, "reads_stops", false)};
+                   terms_in(line)};
   if (op == "taken") {
-    const std::string refusal = text_in(line, "refusal");
-    return Taken{number_in(line, "number"), flag_in(line, "accepted"), refusal, refusal_code_in(line, refusal)};
+    const bool accepted = flag_in(line, "accepted");
+    return Taken{number_in(line, "number"), accepted, text_in(line, "refusal"), accepted ? "" : text_in(line, "refusal_code")};
   }
   if (op == "report") return Report{number_in(line, "number"), message_from_json(field(line, "message"))};
   if (op == "bars") return Bars{number_in(line, "number"), bars_in(line)};
@@ -272,7 +277,7 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "step") return Step{number_in(line, "number"), line.contains("bars") ? bars_in(line) : std::vector<BarObserved>()};
   if (op == "kicked") return Kicked{text_in(line, "by")};
   if (op == "pong") return Pong{number_in(line, "number")};
-  if (op == "failed") return Failed{text_in(line, "error"), flag_in(line, "login_refused", false)};
+  if (op == "failed") return failed_in(line);
   if (op == "audited") return Audited{json::serialize(field(line, "audit"))};
   if (op == "history") return fields_in<HistoryReply>(line);
   if (op == "clock") return fields_in<ClockReply>(line);
@@ -297,17 +302,6 @@ auto read_line(Parse parse, Read read) {
 }
 
 }  // namespace
-
-Message report_in_format(Message report, std::uint64_t format) {
-  if (format >= 8) return report;
-  if (auto* instrument = get_if<InstrumentReported>(&report)) {
-    instrument->notional_max = {};
-    instrument->stop_lot = {};
-    instrument->stop_blocks_opposite = false;
-  }
-  if (auto* state = get_if<VenueStateReported>(&report)) state->notes = {};
-  return report;
-}
 
 std::string text_of(const ToVenue& said) { return json::serialize(std::visit(ObjectOf{}, said)); }
 std::string text_of(const FromVenue& said) { return json::serialize(std::visit(ObjectOf{}, said)); }

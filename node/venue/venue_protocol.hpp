@@ -14,7 +14,6 @@
 
 namespace tally::venue_protocol {
 
-inline constexpr std::uint64_t version = 1;
 inline constexpr std::size_t request_bytes_max = std::size_t{1} << 20;   // a line to the venue
 inline constexpr std::size_t in_flight_max = 1'024;                      // of one session: sent and not answered
 inline constexpr int ping_seconds = 1;                                   // a client that has nothing to say says so this often
@@ -33,6 +32,7 @@ struct LoginRefused : BadLine {
 };
 
 // ---- to the venue ----
+// It states the node's release. A venue of another release refuses it before it affects any session or order.
 struct Login {
   AccountId account;
   std::string node;                  // who speaks for the account; for the record
@@ -40,9 +40,7 @@ struct Login {
   std::optional<Offset> after;       // reports from this number on, its own included; none: those that come from now on
   bool cancel_on_disconnect = false;
   Time created{};                    // when the account's first journal entry was recorded; ns 0: not stated
-  bool bar_progress = false;         // the node can read BarProgress lines
   bool lock_step = false;            // the node responds to Step lines
-  std::uint64_t format = 0;          // the newest that the node can read; 0: 7 or older
 };
 // An OrderCommanded, OrderChangeCommanded, OrderCancelCommanded or VenueStateRequested of the session's account.
 struct Send {
@@ -85,7 +83,6 @@ struct Welcome {
   bool allows_short = true;          // these two are sent only if they are false
   bool allows_credit = true;
   std::optional<BrokerTermsReported> terms{};  // only from a process that accepts PlacementDecided and JournalExtracted
-  bool reads_stops = false;          // it can read an order of the kind `stop`, although it may refuse it
 };
 // A line of the session was taken; every report that it led to at once came before.
 struct Taken {
@@ -98,8 +95,6 @@ struct Report {
   Offset number = 0;                 // rises; several reports may have one number; 0 of those that held at the login
   Message message;                   // what a venue may say
 };
-// Removes the optional fields of a report that are newer than `format`.
-Message report_in_format(Message report, std::uint64_t format);
 
 struct Bars {
   Offset number = 0;

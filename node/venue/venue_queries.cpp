@@ -34,8 +34,7 @@ Reply VenueQueries::request(const std::string& line, int seconds) {
     venue_protocol::FromVenue response = venue_protocol::read_from_venue(*text);
     if (auto* reply = std::get_if<Reply>(&response)) return std::move(*reply);
     const auto* failed = std::get_if<venue_protocol::Failed>(&response);
-    if (failed && !failed->error.starts_with("unknown op")) return {QueryStatus::try_again, venue + ": " + failed->error};
-    return {QueryStatus::unsupported, venue + " runs an older version of Tallystick. Upgrade it"};
+    return {QueryStatus::try_again, venue + ": " + (failed ? failed->error : "it sent an unexpected response")};
   } catch (const std::runtime_error& error) {
     return {QueryStatus::try_again, venue + ": " + error.what()};
   }

@@ -72,7 +72,7 @@ void lines_of(const Entry& entry, const protocol::Login& login, const ServedVenu
   for (const Event& event : entry.events) {
     if (const auto* bar = get_if<BarObserved>(&event.body)) bars.bars.push_back(*bar);
     else if (venue.is_report(event) && account_of(event.body) == login.account)
-      out.push_back(protocol::text_of(protocol::Report{entry.offset, protocol::report_in_format(event.body, login.format)}));
+      out.push_back(protocol::text_of(protocol::Report{entry.offset, event.body}));
   }
   if (!bars.bars.empty()) out.push_back(protocol::text_of(bars));
 }
@@ -318,12 +318,11 @@ void VenueServer::write_all(const SessionPtr& session) {
     for (const BarObserved& bar : node_.newest_bars())
       session->socket.write_line(said(protocol::Bars{session->end_at_login, {bar}}));
     for (Message& report : node_.standing_reports())
-      session->socket.write_line(said(protocol::Report{0, protocol::report_in_format(std::move(report), session->login.format)}));
+      session->socket.write_line(said(protocol::Report{0, std::move(report)}));
     const auto welcome = [&](Offset end) {
       const VenueTraits traits = node_.traits();
       session->socket.write_line(said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, traits.simulated,
-                                                        traits.allows_short, traits.allows_credit, node_.terms(),
-                                                        session->login.format >= 8}));
+                                                        traits.allows_short, traits.allows_credit, node_.terms()}));
     };
     welcome(session->end_at_login);
     for (;;) {
@@ -383,7 +382,6 @@ void VenueServer::follow_journal(Session& session) {
 }
 
 void VenueServer::write_progress(Session& session) {
-  if (!session.login.bar_progress) return;
   BarProgress progress = node_.bar_progress();
   if (progress.interval.empty()) {
     std::lock_guard lock(mutex_);

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/host/live/clock_discipline.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {

@@ -31,11 +31,6 @@ class LatestRows {
   Known snapshot() const;
   void restore(Known saved);
 
-  // Names of earlier releases.
-  void take(const tables::Change& change) { apply(change); }
-  Known known() const { return snapshot(); }
-  void know(Known saved) { restore(std::move(saved)); }
-
  private:
   using Key = std::tuple<SignalSourceId, ProductId, ExecutionId>;  // the ExecutionId is set only for lots
   template <class R>

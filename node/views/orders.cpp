@@ -192,7 +192,7 @@ std::vector<OrderView> orders(const Journal& journal, Symbol account, const std:
   std::vector<OrderView> all = views_of(fold);
   if (last - before < kept_fold::worth_keeping) return all;
   const bool behind = before > 0 && read <= 2 * all.size();
-  if (!(behind ? kept.begin_behind() : kept.begin_anew())) return all;
+  if (!(behind ? kept.begin_append() : kept.begin_replace())) return all;
   Rows piece;
   const auto add = [&] {
     if (!piece.empty()) kept.add(store_state(piece));

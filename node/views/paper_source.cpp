@@ -92,9 +92,9 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   if (next_venue_offset_ > 1 || next_account_offset_ > 1)
     advance(opened, tape, cutoff, visit);
   else if (latest_only_)
-    start_from_cache<NoHistory>(opened, tape, cutoff, "paper/6", {}, visit);
+    start_from_cache<NoHistory>(opened, tape, cutoff, "paper/7", {}, visit);
   else
-    start_from_cache(opened, tape, cutoff, "paper_trade_match_history/2", newest_rows<tables::PaperTradeMatchHistory>(), visit);
+    start_from_cache(opened, tape, cutoff, "paper_trade_match_history/3", newest_rows<tables::PaperTradeMatchHistory>(), visit);
 }
 
 Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time cutoff, const Visit& visit) {

@@ -28,7 +28,7 @@ inline bool can_join_plan(ShardReading& reading, const PlanPortfolio& portfolio,
     };
     if (abs(other.holding->stake.position) < product.lot && std::ranges::none_of(part.members, holds_it))
       return false;  // a fraction of a lot does not move to a flat part
-    const auto signal = last_signal_of(product, part.planned->source, reading.core().rules);
+    const auto signal = last_signal_of(product, part.planned->source);
     return signal && signal->direction.value == sign(other.holding->stake.position);
   });
 }

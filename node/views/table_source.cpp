@@ -107,12 +107,12 @@ class AccountSource final : public TableSource {
         *opened.journal, opened.account, "tables" + kept_as_,
         [&](KeptTables kept) {
           tables_.know(std::move(kept.tables));
-          rows.know(std::move(kept.rows));
+          rows.restore(std::move(kept.rows));
         },
         [&](const Entry& entry) {
-          for (const tables::Change& change : tables_.fold(entry)) rows.take(change);
+          for (const tables::Change& change : tables_.fold(entry)) rows.apply(change);
         },
-        [&] { return KeptTables{tables_.known(), rows.known()}; });
+        [&] { return KeptTables{tables_.known(), rows.snapshot()}; });
     rows.for_each([&](const auto& row) { visit({tables::Change::What::upserted, row}); });
     next_ = end + 1;
   }

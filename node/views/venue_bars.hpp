@@ -72,26 +72,4 @@ void read_bar_table(const OpenedJournal& opened, const VenueBars& bars, BarTape&
                });
 }
 
-// kept_of_bars() loads a small cached state, and keep_of_bars() saves it. Both remain for compatibility, and new code uses
-// read_bar_table. `State` has a BarsPlace `bars`.
-template <class State>
-std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, std::string cache_name) {
-  kept_fold::add_layout<State>(cache_name += '/');
-  if (const auto row = kept_fold::find(*opened.journal, opened.account, cache_name)) try {
-      auto state = read_state<State>(row->state);
-      if (is_in(tape, state.bars)) return state;
-    } catch (const StoredError&) {
-    }
-  return std::nullopt;
-}
-template <class State>
-void keep_of_bars(const OpenedJournal& opened, std::string cache_name, const State& state) {
-  kept_fold::add_layout<State>(cache_name += '/');
-  constexpr std::size_t size_max = 2 << 20;  // the whole cache is read on every open, so a larger state is recomputed instead
-  const Offset end = opened.journal->committed(opened.account);
-  if (end == 0 || state.bars.last == 0) return;
-  if (Bytes stored = store_state(state); stored.size() <= size_max)
-    kept_fold::keep(*opened.journal, opened.account, cache_name, {end, std::move(stored)});
-}
-
 }  // namespace tally

@@ -27,7 +27,7 @@ Nanoseconds Core::link_allowance() const {
 }
 
 void Core::request_hold(NodeId follower, Heartbeat& heartbeat) const {
-  heartbeat.hold = links_.holds_understood && role_ == Role::leader ? link_allowance(follower) : 0;
+  heartbeat.hold = role_ == Role::leader ? link_allowance(follower) : 0;
   if (heartbeat.hold != 0) heartbeat.held_until = boottime_ + heartbeat.hold - heartbeat.hold / hold_margin_divisor;
 }
 

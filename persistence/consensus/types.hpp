@@ -34,7 +34,6 @@ struct Clocks {
 // The driver's knowledge of the network. It affects only timing, so a wrong round trip is never unsafe.
 struct Links {
   std::map<NodeId, Nanoseconds> round_trips{};
-  bool holds_understood = false;  // every member can decode a heartbeat that requests a vote hold
 };
 
 // A learner receives everything and counts for nothing. A witness votes and keeps the log, and runs no entities.

@@ -10,9 +10,6 @@
 
 namespace tally::replication {
 
-// Nodes that know only an older journal format decode neither vote holds nor compressed frames.
-inline constexpr std::uint16_t slow_link_frames_since_format = 8;
-
 // From a follower far behind: send me what follows `after`, whose chain is this. An empty log asks after 0.
 struct HistoryRequest {
   consensus::Index after = 0;

@@ -79,7 +79,7 @@ void cut_behind(Offset offset, Standing& standing, const LogDatabase& log, rocks
   LogBatch rows(log, batch);
   EntryChanges entries(log, standing.number);
   read_rows_of(standing.shard, end + 1, [&] { entries.drop(end + 1, standing.end, rows); });
-  entries.put(rows, true);
+  entries.put(rows);
   for (const Marks::Mark& mark : marks.all()) {
     const log_format::Key key = mark_key(standing.number, mark.index);
     if (mark.index > last) batch.Delete(log.handle(Family::side), {key.data(), key.size()});

@@ -122,8 +122,8 @@ TEST_CASE("Commands that cannot be understood or done say why in one line and en
       {"investor deposit ada 5 --key ''" + data, exit_usage, "--key must not be empty"},
       {"flatten --yes --investor ''" + data, exit_usage, "--investor must not be empty"},
       {"stop --subscription= --wait 0" + data, exit_usage, "--subscription must not be empty"},
-      {"risk rearm --reason over --strategy ''" + data, exit_usage, "--strategy must not be empty"},
-      {"risk rearm --reason over --confirm ''" + data, exit_usage, "--confirm must not be empty"},
+      {"risk resume --reason over --strategy ''" + data, exit_usage, "--strategy must not be empty"},
+      {"risk resume --reason over --confirm ''" + data, exit_usage, "--confirm must not be empty"},
       {"statement" + data, exit_not_found, "no journal found in"},
       {"trace sub#1" + data, exit_not_found, "no journal found in"},
       {"journal verify" + data, exit_not_found, "no journal in"},
@@ -154,7 +154,6 @@ TEST_CASE("Every command explains itself") {
                               "subscription list",
                               "investor deposit",
                               "investor withdraw",
-                              "investor statement",
                               "statement",
                               "trace",
                               "tree",
@@ -162,7 +161,7 @@ TEST_CASE("Every command explains itself") {
                               "risk show",
                               "risk set",
                               "risk halt",
-                              "risk rearm",
+                              "risk resume",
                               "reconcile",
                               "drift list",
                               "drift resolve",
@@ -171,14 +170,14 @@ TEST_CASE("Every command explains itself") {
                               "entity quarantine",
                               "entity fail",
                               "journal verify",
-                              "journal stat",
+                              "journal stats",
                               "journal tail",
                               "journal export",
                               "journal import",
                               "replay",
                               "schema",
                               "split",
-                              "run",
+                              "demo",
                               "scenario run",
                               "scenario list"}) {
     CAPTURE(command);
@@ -229,7 +228,7 @@ TEST_CASE("Without a node, commands open the data directory for a moment, and a 
   REQUIRE(statement.at("investors").as_array().size() == 1);
   REQUIRE(statement.at("investors").at(0).at("unallotted").as_string() == "1000");
   REQUIRE(statement.at("conservation").at("holds").as_bool());
-  one_line_of_error(shell.tally("investor statement nobody"), exit_not_found);
+  one_line_of_error(shell.tally("statement nobody"), exit_not_found);
 }
 
 TEST_CASE("Every command does its work through a running node, and the journal tells it all afterwards") {
@@ -288,11 +287,11 @@ TEST_CASE("Every command does its work through a running node, and the journal t
   REQUIRE(shell.tally("risk show --json").parsed().at("limits").at("position_max").as_string() == "7");
   one_line_of_error(shell.tally("risk set positionMaximum=7"), exit_usage);
   REQUIRE(shell.tally("risk halt --reason drill --by grace").code == 0);
-  const Ended asked = shell.tally("risk rearm --reason over --by grace");
+  const Ended asked = shell.tally("risk resume --reason over --by grace");
   REQUIRE(asked.out.find("--confirm 1") != std::string::npos);
   REQUIRE_FALSE(shell.tally("risk show --json").parsed().at("halts").as_object().empty());
-  one_line_of_error(shell.tally("risk rearm --confirm 99 --by grace"), exit_denied);
-  REQUIRE(shell.tally("risk rearm --confirm 1 --by grace").code == 0);
+  one_line_of_error(shell.tally("risk resume --confirm 99 --by grace"), exit_denied);
+  REQUIRE(shell.tally("risk resume --confirm 1 --by grace").code == 0);
   REQUIRE(shell.tally("risk show --json").parsed().at("halts").as_object().empty());
 
   REQUIRE(shell.tally("reconcile --json").parsed().at("clean").as_bool());
@@ -312,7 +311,7 @@ TEST_CASE("Every command does its work through a running node, and the journal t
   REQUIRE(statement.at("investors").at(0).at("withdrawals").as_string() == "49010");
   REQUIRE_FALSE(shell.tally("tree --json").parsed().at("running").as_bool());
   REQUIRE(shell.tally("replay --verify --json").parsed().at(0).at("equal").as_bool());
-  REQUIRE(shell.tally("journal stat --json").parsed().at("types").at("OrderFilled").as_int64() >= 1);
+  REQUIRE(shell.tally("journal stats --json").parsed().at("types").at("OrderFilled").as_int64() >= 1);
   const std::string out = (shell.path() / "export").string();
   REQUIRE(shell.tally("journal export " + out + " --zstd").code == 0);
   one_line_of_error(shell.tally("journal export " + out), exit_failed);
@@ -348,10 +347,10 @@ TEST_CASE("Stop halts, cancels what opens and says what became of it; flatten cl
   one_line_of_error(shell.tally("stop --investor ada --source trend"), exit_usage);
   REQUIRE(shell.tally("stop --investor ada --by grace").code == 0);
   REQUIRE(shell.tally("risk show").out.find("investor ada") != std::string::npos);
-  REQUIRE(shell.tally("risk rearm --investor ada --reason over --by grace").code == 0);
-  REQUIRE(shell.tally("risk rearm --confirm 1 --by grace").code == 0);
-  REQUIRE(shell.tally("risk rearm --reason over --by grace").code == 0);
-  REQUIRE(shell.tally("risk rearm --confirm 2 --by grace").code == 0);
+  REQUIRE(shell.tally("risk resume --investor ada --reason over --by grace").code == 0);
+  REQUIRE(shell.tally("risk resume --confirm 1 --by grace").code == 0);
+  REQUIRE(shell.tally("risk resume --reason over --by grace").code == 0);
+  REQUIRE(shell.tally("risk resume --confirm 2 --by grace").code == 0);
 
   signal("short");
   daemon.show(2, "42100.07");

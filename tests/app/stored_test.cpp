@@ -46,7 +46,7 @@ void flip(const fs::path& file, std::size_t at) {
 
 TEST_CASE("A command fails if its output cannot be written") {
   const Account account;
-  for (const char* command : {"statement", "statement --ledger", "statement --json", "journal stat", "journal tail",
+  for (const char* command : {"statement", "statement --ledger", "statement --json", "journal stats", "journal tail",
                               "journal verify", "risk show", "order list", "investor deposit ada 1"}) {
     CAPTURE(command);
     const Ended ended = account.tally_to("/dev/full", command);

@@ -1,10 +1,6 @@
 // Tests of the stored encoding of nested structs that gained an optional field in a later format, such as a fee's hurdle rate.
-#include <boost/json/serialize.hpp>
-
-#include "messages/formats.hpp"
-#include "messages/json.hpp"
+#include "messages/ledger.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/messages/random_message.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -18,13 +14,4 @@ TEST_CASE("A hurdle is flagged in the fee's kind, and takes no byte if it is abs
   }
   CHECK(std::ranges::equal(store_state(terms), std::as_bytes(std::span(expected))));
   CHECK(read_state<std::vector<FeeTerms>>(store_state(terms)) == terms);
-}
-
-TEST_CASE("Every message that holds a hurdle needs format 9") {
-  CHECK(format_of(SetFeeTerms{{}, {}, {FeeTerms{}}}) == 6);
-  for (const CatalogRow& row : catalog()) {
-    INFO(row.name);
-    const Message full = test::random_message(row, 1, true);
-    if (boost::json::serialize(to_json(full)).find("\"hurdle\"") != std::string::npos) CHECK(format_of(full) >= 9);
-  }
 }

@@ -86,7 +86,8 @@ class AgedAccount : public FactAccount {
   BookFact completed(const AccountFact& reported, const Journal& from) const {
     ShardReading reading(rig.journal(), rig.shard());
     BookFact command{IdempotencyKey("cost"), OperatorId("ada"), reported};
-    complete_fact(command, from, rig.shard(), rig.now, reading, 0, {});
+    AdmissionContext context{.journal = &from, .account = rig.shard(), .now = rig.now, .entities = &reading};
+    complete_fact(command, context);
     return command;
   }
 

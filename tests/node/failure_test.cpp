@@ -1,4 +1,4 @@
-// Tests of how a node's errors are serialized for clients, including the format of older releases.
+// Tests of how a node's errors are serialized for clients.
 #include "node/core/failure.hpp"
 
 #include <boost/json.hpp>
@@ -37,17 +37,6 @@ TEST_CASE("An error keeps its type, message and stable numeric code over the wir
   check_failure_round_trip(NotFound("no such thing"), 5);
   check_failure_round_trip(Damaged("it is damaged"), 6);
   check_failure_round_trip(Unreachable("nobody answers"), 7);
-}
-
-TEST_CASE("For older nodes, the error type is derived from the first word of the message") {
-  const auto error_response = [](int code, const char* error) {
-    return json::object{{"ok", false}, {"code", code}, {"error", error}};
-  };
-  CHECK_THROWS_AS(throw_if_failed(error_response(1, "UNKNOWN: the node went away")), OutcomeUnknown);
-  CHECK_THROWS_AS(throw_if_failed(error_response(4, "UNKNOWN")), OutcomeUnknown);  // an unknown outcome is not a refusal
-  CHECK_THROWS_AS(throw_if_failed(error_response(4, "NO_LEADER: nobody leads")), TryAgain);
-  CHECK_THROWS_AS(throw_if_failed(error_response(4, "INLET_FULL")), Refused);
-  CHECK_NOTHROW(throw_if_failed({{"ok", true}, {"error", "a word"}}));
 }
 
 TEST_CASE("An input with an unknown outcome is not reported as refused") {

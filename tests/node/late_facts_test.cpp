@@ -12,11 +12,8 @@ namespace {
 class AdmittedAccount : public FactAccount {
  public:
   const Time start = rig.now + 3'600 * ns_per_s;  // the start of a posting period. Each day's trades come before this time of day
-  std::uint16_t format = newest_format;
 
-  AdmissionContext context() const {
-    return {.journal = &rig.journal(), .account = rig.shard(), .now = rig.now, .format = format};
-  }
+  AdmissionContext context() const { return {.journal = &rig.journal(), .account = rig.shard(), .now = rig.now}; }
   std::string command(Message message) {
     AdmissionContext admission = context();
     if (const auto refused = admit(message, admission)) return refused->text;
@@ -42,7 +39,6 @@ TEST_CASE("A borrow fee is shared by each day's shorts, on the days on which the
   bool is_booked = false;
   a.trade("cy", "-1000");
   SECTION("after the period") {}
-  SECTION("in an older journal format without periods") { a.format = 6; }
   SECTION("in advance") { is_booked = a.enter(fee).empty(); }
   a.days(3);
   a.hold({{"cy", "1000"}, {"dee", "-10"}});

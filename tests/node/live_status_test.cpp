@@ -157,13 +157,6 @@ TEST_CASE("An exchange rate is a problem only if it would deny an entry at the p
   CHECK(a.codes().empty());
 }
 
-TEST_CASE("Low margin never counts as ended if the broker process is too old to report it") {
-  WatchedAccount a;
-  CHECK(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
-  a.observations.broker.lacks_margin_status = true;
-  CHECK_FALSE(is_cause_absent(assess_health(a.observations), "MARGIN_LOW", "demo"));
-}
-
 TEST_CASE("A subscription to an unbound product is idle, unless its plan already reports that part") {
   const WatchedAccount a;
   const std::pair part(SignalSourceId("trend"), ProductId("QQQ"));

@@ -56,7 +56,8 @@ struct LostFacts : account::RestoredAccount {
   // The broker reports it to the lost node and to the restored one.
   void report(const AccountFact& fact) {
     BookFact command{IdempotencyKey("split"), {}, fact, {}, true};
-    complete_fact(command, rig.journal(), rig.shard(), rig.now);
+    AdmissionContext context{&rig.journal(), rig.shard(), rig.now};
+    complete_fact(command, context);
     REQUIRE(run(command) == "");
   }
   std::string positions() {

@@ -1,8 +1,6 @@
 // Risk limits as the running account applies them.
-#include "node/account/admission/complete_command.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/core/risk_text.hpp"
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 #include "tests/node/story_tables.hpp"
 
@@ -20,13 +18,9 @@ ChangeLimits change_of(const std::string& assignment) {
 
 TEST_CASE("A change of one limit keeps the others, whatever its sender knew of them") {
   AccountStory story;
-  Message position = change_of("positionMax=700");
+  const Message position = change_of("positionMax=700");
   story.say(change_of("dailyLossMax=500"));
   story.say(change_of("tradepickerKey=account_and_source"));
-  if (GENERATE(false, true)) {
-    express_for_older_nodes(position, story.journal(), story.account());
-    CHECK(format_of(position) < 6);
-  }
   story.say(position);
   story.say(position);
   story.say(change_of("orderQuantityMax=none"));

@@ -100,21 +100,6 @@ TEST_CASE("A refusal code survives both protocols, whatever the text says") {
   CHECK(taken_in(venue_protocol::text_of(venue_protocol::Taken{8, true, "", ""})).code.empty());
 }
 
-TEST_CASE("If a peer sends no refusal code, the code is recovered from the text") {
-  const std::pair<std::string, std::string> rows[] = {
-      {"IMPOSSIBLE_PRICE: SPY does not trade at -100", "IMPOSSIBLE_PRICE"},
-      {"the venue refused the bars: IMPOSSIBLE_TIME: the bar closes in 2099", "IMPOSSIBLE_TIME"},
-      {"DISK_RESERVE: the disk is nearly full", ""},
-      {"", ""}};
-  for (const auto& [text, code] : rows) {
-    CAPTURE(text);
-    CHECK(refusal_code_in({}, text) == code);
-    CHECK(received({{"ok", false}, {"code", 4}, {"error", text}}).code == code);
-    const json::object line{{"op", "taken"}, {"number", 1}, {"accepted", false}, {"refusal", text}};
-    CHECK(taken_in(json::serialize(line)).code == code);
-  }
-}
-
 TEST_CASE("A refusal with an empty code is not permanent, even if its text mentions a code") {
   const Refused local = refusal_thrown_by([] { throw_if_not_recorded({false, mentions_a_code, 0, {}}); });
   const auto taken = taken_in(venue_protocol::text_of(venue_protocol::Taken{7, false, mentions_a_code, ""}));

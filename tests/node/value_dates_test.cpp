@@ -14,9 +14,9 @@ class DatedAccount : public FactAccount {
   const OperatorId ada{"ada"};
   std::optional<Ratio> hurdle;  // of the performance fees that are set from now on
 
-  explicit DatedAccount(bool has_rates = true, std::uint16_t rules = newest_rules) {
+  explicit DatedAccount(bool has_rates = true) {
     days(24);
-    submit(ShardStarted{"node", "test", rig.now, 0, rules});
+    submit(ShardStarted{"node", "test", rig.now, 0, newest_rules});
     account.awaits_postings = true;
     if (has_rates) account.interest = {{"", Ratio::parse("0.036"), Ratio::parse("0.072")}};
     configure();
@@ -290,23 +290,8 @@ TEST_CASE("Each of several postings replaces only the accruals of its own days, 
   a.check_books();
 }
 
-TEST_CASE("A month that earlier rules have begun keeps its accruals, and an undo corrects both parts") {
-  DatedAccount upgraded(true, 7), control;
-  const std::string date = upgraded.today();
-  upgraded.deposit("ann", 100'000);
-  for (DatedAccount* a : {&upgraded, &control}) {
-    a->days(2);
-    a->submit(ShardStarted{"node", "test", a->rig.now, 0, newest_rules});
-    a->days(6);
-  }
-  CHECK(upgraded.dated(BookingKind::deposit, "bob", "5", date) == "BOOKING_TOO_OLD");
-  REQUIRE(upgraded.undo(BookingKind::deposit, 2).empty());
-  check_same_outcome(upgraded, control);
-}
-
-TEST_CASE("Interest and fees of a wrong date are reversed, unless their days are no longer kept") {
-  const std::uint16_t rules = GENERATE(std::uint16_t{7}, newest_rules);
-  DatedAccount wrong(true, rules), control;
+TEST_CASE("Interest and fees of a wrong date are reversed") {
+  DatedAccount wrong, control;
   vary_hurdle(wrong, control);
   for (DatedAccount* a : {&wrong, &control}) {
     a->set_fees();
@@ -316,8 +301,7 @@ TEST_CASE("Interest and fees of a wrong date are reversed, unless their days are
   wrong.days(40);
   const std::int64_t error = std::exchange(wrong.rig.now, right) - right;
   wrong.submit(ShardStarted{"node", "test", right, 0, newest_rules, false, error});
-  CHECK(wrong.alerts(rules == 7 ? "ACCRUED_AHEAD" : "ACCRUALS_REVERSED") == 1);
-  if (rules == 7) return;
+  CHECK(wrong.alerts("ACCRUALS_REVERSED") == 1);
   for (DatedAccount* a : {&wrong, &control}) a->pass(6, "110");
   check_same_outcome(wrong, control);
 }
@@ -344,12 +328,8 @@ TEST_CASE("A corrected opening high-water mark gives the fees of an account with
   check_same_outcome(mistyped, control);
 }
 
-TEST_CASE("The treasury bounds its scheduled facts, and reverses no split under rules 6") {
-  DatedAccount a(false, 6);
-  CHECK(a.alerts("VENUE_FACT") == 1);  // Ann's purchase
-  REQUIRE(a.book(a.split(2, 1)).empty());
-  CHECK(a.reverse(1) == "FACT_IRREVERSIBLE");
-
+TEST_CASE("The treasury bounds its scheduled facts") {
+  DatedAccount a(false);
   TreasuryState full = a.treasury();
   for (std::uint64_t number = 0; number < facts_open_max; ++number) full.facts.open.insert(number + 2);
   AccountFact dividend = a.dividend("1");

@@ -187,6 +187,38 @@ TEST_CASE("A real account's first deposit is a task if an earlier release has ke
         (is_task ? 1 : 0));
 }
 
+TEST_CASE("A held part's loan from rules 10 is a task until it is repaid or chosen") {
+  const bool has_pair = GENERATE(false, true);
+  Laptop laptop(has_pair);
+  laptop.change({laptop.holding("US", "1", false)});
+  laptop.add("bob", 1'000);
+  // Rules 10 recorded the same events for this plan, although it had not asked for a loan.
+  const Offset end = laptop.rig.journal().end(laptop.rig.shard());
+  for (const EntryPtr& entry : laptop.rig.journal().read(laptop.rig.shard(), 1, end))
+    if (auto* started = get_if<ShardStarted>(&std::const_pointer_cast<Entry>(entry)->events.back().body)) started->rules = 10;
+  laptop.rig.restore(end);
+  laptop.run(RequestReconciliation{laptop.key(), "upgrade"});
+  const auto copy_converts = [&] {
+    ShardReading reading(laptop.rig.journal(), laptop.rig.shard());
+    return plan_parts_from_portfolio(reading, laptop.rig.shard(), laptop.bob, {}).at(0).auto_convert;
+  };
+  CHECK(copy_converts());
+  CHECK(mentions(laptop.row(Code::CURRENCY_LOAN).remedy, "`tally subscription convert bob-hold-US`"));
+  CHECK(mentions(laptop.row(Code::CURRENCY_LOAN).remedy, "baseCurrency") == !has_pair);
+  SECTION("repaid, also outside the plan") {
+    laptop.run(FollowPlan{laptop.key(), laptop.ada, laptop.bob});
+    laptop.define_dollar_fund(true);
+    CHECK(laptop.has(Code::CURRENCY_LOAN));
+    CHECK(laptop.run(ConvertCash{laptop.key(), laptop.bob, SubscriptionId("bob-hold-US")}) == "");
+    CHECK(laptop.dollars() == Money{});
+  }
+  SECTION("chosen") {
+    laptop.change({laptop.holding("US", "1", false)});
+    CHECK_FALSE(copy_converts());
+  }
+  CHECK_FALSE(laptop.has(Code::CURRENCY_LOAN));
+}
+
 TEST_CASE("A lot that waits a minute for its sale raises no alarm, also if a split is booked meanwhile") {
   tally::account::EntryAccount account;
   auto& rig = account.rig;

@@ -91,8 +91,8 @@ struct Log {
     write.block = block;
     round.push_back({&memory, std::move(write)});
   }
-  bool write(bool packs) {
-    const bool packed = add_rows(round, disk, disk, packs);
+  bool write() {
+    const bool packed = add_rows(round, disk, disk);
     disk.commit_batch();
     round.clear();
     return packed;
@@ -133,8 +133,7 @@ TEST_CASE("After random appends, truncations and packing, a read from any offset
         log.push(drop, *rc::gen::inRange<std::size_t>(0, 50),
                  static_cast<std::uint64_t>(round) * 4 + static_cast<std::uint64_t>(part));
       }
-      // Once packing is enabled, it stays enabled.
-      log.write(round > 2);
+      log.write();
       RC_ASSERT(log.read(1, ~Offset{0}) == log.model);
     }
     const Offset from = *rc::gen::inRange<Offset>(1, log.end() + 2);
@@ -147,12 +146,14 @@ TEST_CASE("After random appends, truncations and packing, a read from any offset
   }));
 }
 
-TEST_CASE("Entries of one write share rows up to the size limit, unless packing is disabled") {
+TEST_CASE("Entries of one write share rows up to the size limit") {
   Log packed, single;
-  for (Log* log : {&packed, &single})
-    for (int part = 0; part < 30; ++part) log->push(0, 20, 1);
-  CHECK(packed.write(true));
-  CHECK_FALSE(single.write(false));
+  for (int part = 0; part < 30; ++part) packed.push(0, 20, 1);
+  CHECK(packed.write());
+  for (int entry = 0; entry < 600; ++entry) {
+    single.push(0, 1, 1);
+    CHECK_FALSE(single.write());
+  }
   CHECK(single.disk.rows.size() == 600);
   CHECK(packed.disk.rows.size() < 80);
   for (const auto& [key, row] : packed.disk.rows) CHECK(row.size() < 80'000);
@@ -162,11 +163,11 @@ TEST_CASE("Entries of one write share rows up to the size limit, unless packing 
 TEST_CASE("A flipped bit, a truncated row or a missing row is reported at the first affected entry") {
   Log log;
   log.push(0, 5, 1);
-  log.write(true);
+  log.write();
   log.push(0, 9, 3);
-  log.write(true);
+  log.write();
   log.push(0, 3, 3);
-  log.write(true);
+  log.write();
   REQUIRE(log.disk.rows.size() == 3);
   const std::string key(log_format::view(log_format::entry_key(0, 14)));
   const std::string whole = log.disk.rows.at(key);

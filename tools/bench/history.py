@@ -78,7 +78,7 @@ class Console:
             return subprocess.run([self.tally, "user", *words, "--data", "data"], cwd=self.folder, capture_output=True, text=True)
         (self.folder / "password").write_text("for this benchmark only\n")
         user("add", name, *role, "--password-file", "password")
-        return next(word for word in user("token", name, "--what", "bench").stdout.split() if word.startswith("tally_"))
+        return next(word for word in user("token", name, "--description", "bench").stdout.split() if word.startswith("tally_"))
 
     def get(self, path: str, token: str) -> tuple[int, float, Any]:
         """The status, the seconds until the last byte, and the body."""

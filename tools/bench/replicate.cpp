@@ -14,7 +14,6 @@
 #include "app/warnings_log.hpp"
 #include "tools/bench/floor_append.hpp"
 #include "tools/bench/sample_events.hpp"
-#include "messages/formats.hpp"
 #include "persistence/leadership_lost.hpp"
 #include "persistence/replication/identity.hpp"
 #include "persistence/rocksdb_journal.hpp"
@@ -132,7 +131,6 @@ class Replicas {
       options.disk_reserve_bytes = 0;
       options.replication.transport = node.transport.get();
       node.journal = std::make_unique<RocksDbJournal>(node.directory, options);
-      node.journal->write_format(newest_format);  // as where all nodes are of one version
       node.transport->on_reachable([](replication::NodeId, bool) {});
       node.transport->start();
     }

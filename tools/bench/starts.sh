@@ -95,7 +95,7 @@ with_profile() { time_tally "${@:1:$#-1}" --profile "$source/cfg/backtests/accou
 for which in first later; do
   row 'tally trace' $which time_tally trace 'ann-btc#3'
   row 'tally signal list --last 20' $which time_tally signal list --last 20
-  row 'tally journal stat' $which time_tally journal stat
+  row 'tally journal stats' $which time_tally journal stats
   row 'price_1m_history --last 60' $which time_tally table price_1m_history --last 60
   row 'tally scoreboard' $which with_profile scoreboard
 done

@@ -2,16 +2,6 @@
 # from the sources. docs/library.md shows both.
 include(CMakePackageConfigHelpers)
 
-# A forwarding header at each old path in moved_headers.txt. The project's own targets do not have this folder on their include path.
-set(forwarding_headers_dir ${PROJECT_BINARY_DIR}/forwarding_headers)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tools/cmake/moved_headers.txt)
-file(STRINGS tools/cmake/moved_headers.txt moves REGEX "^[^#]")
-foreach(move ${moves})
-  separate_arguments(move)
-  list(POP_FRONT move old new)
-  file(CONFIGURE OUTPUT ${forwarding_headers_dir}/${old} CONTENT "// This header has moved.\n#pragma once\n\n#include \"${new}\"\n")
-endforeach()
-
 foreach(part messages calendar market strategy entities actors atomic_file consensus persistence venues files fix fix_engine
              live session cluster node)
   if(NOT TARGET tally_${part})
@@ -25,22 +15,10 @@ foreach(part messages calendar market strategy entities actors atomic_file conse
   if(PROJECT_IS_TOP_LEVEL)
     target_include_directories(tally_${part} INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/tallystick>)
   else()
-    target_include_directories(tally_${part} INTERFACE ${include_roots} ${forwarding_headers_dir})
+    target_include_directories(tally_${part} INTERFACE ${include_roots})
   endif()
   list(APPEND offered tally_${part})
 endforeach()
-
-# In earlier releases, linking PART also provided OTHER. That stays true for other projects.
-function(also_provides part other)
-  if(TARGET tally_${part} AND PROJECT_IS_TOP_LEVEL)
-    target_link_libraries(tally_${part} INTERFACE $<INSTALL_INTERFACE:tallystick::${other}>)
-  elseif(TARGET tally_${part})
-    target_link_libraries(tally_${part} INTERFACE tally_${other})
-  endif()
-endfunction()
-also_provides(files actors)
-also_provides(live actors)
-also_provides(live venues)
 
 if(NOT PROJECT_IS_TOP_LEVEL)  # the other project builds only the parts that it links, and installs nothing of ours
   set_property(DIRECTORY ${PROJECT_SOURCE_DIR} PROPERTY EXCLUDE_FROM_ALL TRUE)
@@ -50,7 +28,7 @@ endif()
 set(described ${CMAKE_INSTALL_LIBDIR}/cmake/tallystick)
 install(TARGETS ${offered} EXPORT tallystick ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT library)
 install(EXPORT tallystick NAMESPACE tallystick:: DESTINATION ${described} FILE tallystick-targets.cmake COMPONENT library)
-install(DIRECTORY messages persistence actors lib/ node ${forwarding_headers_dir}/
+install(DIRECTORY messages persistence actors lib/ node
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/tallystick COMPONENT library FILES_MATCHING PATTERN "*.hpp" PATTERN "*.def")
 configure_package_config_file(tools/cmake/tallystick-config.cmake.in generated/tallystick-config.cmake INSTALL_DESTINATION ${described})
 write_basic_package_version_file(generated/tallystick-config-version.cmake COMPATIBILITY SameMajorVersion)

@@ -28,7 +28,7 @@ struct TransportSettings {
   NodeId self = 0;
   std::string cluster;                           // who belongs together; it stands in the certificates, too
   std::string name;                              // for people
-  std::uint32_t version = 2;                     // of what the frames hold
+  std::uint32_t version = 0;                     // of what the frames hold; a peer with another one is refused
   Address listen{"127.0.0.1", 0};                // port 0: any; port() tells which
   Address advertised{};                          // where others dial us; host empty: as `listen`
   std::filesystem::path certificates;            // empty: none, loopback only

@@ -38,6 +38,5 @@ class PendingHandshakes {
   std::uint64_t last_ = 0;
   std::list<Slot> slots_;  // the oldest first
 };
-using Strangers = PendingHandshakes;  // alias kept for API compatibility
 
 }  // namespace tally::cluster

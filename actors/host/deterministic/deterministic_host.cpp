@@ -198,7 +198,7 @@ void DeterministicHost::take(const EntityRef& entity, Offset offset, bool decide
   routing_->deliveries_of(entry, entity, deliveries_);
   if (!decides) only_fold(deliveries_);
   AnyCell& taking = cell(entity);
-  mark_queued_input(entity, offset, core_.state().rules, next_->events);
+  mark_queued_input(entity, offset, next_->events);
   taking.take(entry, deliveries_, when(), next_->events);
   note_watch(taking);
 }

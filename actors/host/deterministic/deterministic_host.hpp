@@ -106,7 +106,7 @@ class DeterministicHost {
   Replayer replayer();
   Offset run_input(Time now);
   void run_cascade();
-  When when() const { return {current_->at, core_.state().resumed_at, core_.state().rules}; }
+  When when() const { return {current_->at, core_.state().resumed_at}; }
   void run_step();
   void run_step_with_stopped();
   void run_task(const Task& task, const When& moment);

@@ -56,6 +56,8 @@ void ReplaySession::begin() {
   now_ = {};
   inputs_ = folded_ = decisions_ = 0;
   rules_ = 0;
+  has_unchecked_folds_ = false;
+  broken_.clear();
   difference_.reset();
 }
 
@@ -69,7 +71,7 @@ bool ReplaySession::step() {
       throw Differs{{next_, "recorded in the journal but not produced by the replay", event_text(input->events.at(0)), ""}};
     note_rules(*input);
     now_ = input->at;
-    if (rules_ >= oldest_rules_decided && rules_ <= newest_rules) decide_again(*input);
+    if (rules_ == newest_rules) decide_again(*input);
     else fold_cascade(input);
   } catch (const Differs& differs) {
     difference_ = differs.difference;
@@ -81,6 +83,7 @@ bool ReplaySession::step() {
 void ReplaySession::decide_again(const Entry& input) {
   std::vector<Message> messages;
   for (const Event& event : input.events) messages.push_back(event.body);
+  check_invariants();
   ++inputs_;
   // A host that found a future time at its start may have set it back without recording the amount. A report could come first.
   const auto* started = get_if<ShardStarted>(&messages.back());
@@ -97,6 +100,8 @@ void ReplaySession::fold_cascade(EntryPtr input) {
     if (entry->is_input()) break;
     cascade.push_back(std::move(entry));
   }
+  if (cascade.back()->offset == upto_) check_invariants();  // the last cascade may be cut short, and its states incomplete
+  else has_unchecked_folds_ = true;
   ++folded_;
   host_->follow(cascade);
   checked_ = cascade.back()->offset;
@@ -104,6 +109,17 @@ void ReplaySession::fold_cascade(EntryPtr input) {
   if (hear_)
     for (const EntryPtr& entry : cascade)
       if (entry->offset >= heard_from_) hear_(*entry);
+}
+
+// Checks the state that older rules have left. A finding that the journal records is known already.
+void ReplaySession::check_invariants() {
+  if (!std::exchange(has_unchecked_folds_, false)) return;
+  const ShardCore& core = host_->core();
+  host_->for_each_cell([&](const AnyCell& cell) {
+    if (core.stopped(cell.ref()) || core.state().broken.contains(cell.ref())) return;
+    if (std::string invariant = cell.check_invariants(); !invariant.empty())
+      broken_.push_back({checked_, cell.ref(), std::move(invariant)});
+  });
 }
 
 // What stands before the first start was recorded by the same host.

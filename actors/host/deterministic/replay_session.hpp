@@ -4,8 +4,8 @@
 // decide must be what stands in the journal, byte for byte, apart from recorded_at and term. That an entity stopped is a fact of
 // that day and is taken from the record: the entity fails there again, whatever it would do now.
 //
-// What was decided by rules that no entity follows any more (ShardStarted::rules says by which; messages/formats.hpp) is not judged
-// by others: it is folded as it stands, and counted.
+// Inputs that other rules decided (ShardStarted::rules) are applied as recorded, and counted. Where they end, each entity's
+// invariants are checked.
 //
 // Law: the entries that are heard, and the states that the entities have, depend on the place alone; not on the steps, seeks and
 // pauses that led there.
@@ -24,6 +24,12 @@ struct ReplayDifference {
   std::string what;       // what kind of difference
   std::string recorded;   // JSON of the first event that differs, or empty where there is none
   std::string decided;
+};
+
+struct ReplayFinding {
+  Offset offset = 0;
+  EntityRef entity;
+  std::string invariant;  // that the entity's state breaks
 };
 
 class ReplaySession {
@@ -48,12 +54,14 @@ class ReplaySession {
   std::uint64_t folded() const { return folded_; }       // that were decided by other rules, and only folded
   std::uint64_t decisions() const { return decisions_; } // events that were decided again
   const std::optional<ReplayDifference>& difference() const { return difference_; }
+  const std::vector<ReplayFinding>& broken() const { return broken_; }
   DeterministicHost& host() { return *host_; }           // its entities, as of checked()
 
  private:
   void begin();
   void decide_again(const Entry& input);
   void fold_cascade(EntryPtr input);
+  void check_invariants();
   void note_rules(const Entry& input);
   void compare(const Entry& decided);
   std::string recorded_failure(const EntityRef& entity, Offset input);
@@ -70,6 +78,8 @@ class ReplaySession {
   Time now_;
   std::uint64_t inputs_ = 0, folded_ = 0, decisions_ = 0;
   std::uint16_t rules_ = 0;                              // that hold at next_; 0: not known so far
+  bool has_unchecked_folds_ = false;
+  std::vector<ReplayFinding> broken_;
   std::optional<ReplayDifference> difference_;
   std::vector<EntryPtr> piece_;
   std::unique_ptr<DeterministicHost> host_;

@@ -8,7 +8,8 @@ ReplayReport verify_replay(const Program& program, const Journal& journal, Symbo
   ReplaySession session(program, journal, shard, upto);
   for (Offset told = 0; session.step();)
     if (progress && session.checked() - told >= tell_every) progress(told = session.checked());
-  return {upto, session.checked(), session.inputs(), session.folded(), session.decisions(), session.difference()};
+  return {upto, session.checked(), session.inputs(), session.folded(), session.decisions(), session.difference(),
+          session.broken()};
 }
 
 }  // namespace tally

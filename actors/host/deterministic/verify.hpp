@@ -14,6 +14,7 @@ struct ReplayReport {
   std::uint64_t folded = 0;    // that other rules than today's had decided: folded as they stand
   std::uint64_t decisions = 0; // events that were decided again
   std::optional<ReplayDifference> first;   // none: all equal
+  std::vector<ReplayFinding> broken;       // in the states that other rules have left
 
   bool equal() const { return !first; }
 };

@@ -1,9 +1,9 @@
-// The version and the commit of this build, for display only. Compatibility with data and peers depends on format versions.
+// The version and the commit of this build. A node, its broker process and its console must have the same version.
 #pragma once
 
 namespace tally {
 
-inline constexpr const char* build_version = "0.5.0";  // tools/cmake/version.cmake reads this line
+inline constexpr const char* build_version = "0.6.0";  // tools/cmake/version.cmake reads this line
 
 // A generated source sets this before main(). Only tally and tallyd link it, so a commit rebuilds no library.
 inline constinit const char* build_commit = "unknown";

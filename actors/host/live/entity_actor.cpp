@@ -73,7 +73,7 @@ TaskDone EntityActor::run(const RunEntries& run) {
     if (done_ + 1 == run.entries.size()) fail_if_asked(run.fault);
     routing->deliveries_of(*entry, entity_, deliveries);
     if (rebuilt.aside.contains(entry->offset)) only_fold(deliveries);
-    mark_queued_input(entity_, entry->offset, run.step->when.rules, report.outputs);
+    mark_queued_input(entity_, entry->offset, report.outputs);
     cell_->take(*entry, deliveries, run.step->when, report.outputs);
     ++done_;
   }

@@ -19,7 +19,6 @@
 #include "actors/host/live/tree_row.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/host/shard/program.hpp"
-#include "messages/formats.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -45,7 +44,6 @@ struct ShardOptions {
   std::size_t inlet_capacity = 4'096;
   std::shared_ptr<Standby> standby;  // begins there instead of at the journal's beginning; of the same program, shard and journal
   Offset snapshot_every = 4'096;         // entries
-  std::uint16_t rules = newest_rules;    // by which its entities decide (messages/formats.hpp)
   // Facts that stand beside an input in its entry (prices), captured when it is sequenced.
   std::function<void(const Message& input, std::vector<Message>& captured)> capture;
   // Told of each committed entry, once and in order, from an actor's thread; must not block.

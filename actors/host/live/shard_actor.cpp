@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
+#include "messages/formats.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
@@ -145,12 +145,10 @@ void ShardActor::recover() {
   const Offset unsaved = end - saved_;   // a snapshot is due, but not in the first moments: others wait
   snapshot_at_ = end - std::min(unsaved, options_.snapshot_every - std::min(options_.snapshot_every, quiet_after_start));
   relay_->lead_to(caf::actor_cast<caf::actor_addr>(this));
-  const bool unique_ids = options_.external_venue && uses_unique_order_ids(options_.rules);
-  const std::uint64_t generation =
-      unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
-  const bool live_clock = options_.live_clock && records_live_clock(options_.rules);
-  start_ = {services_.node, services_.build, {}, generation, options_.rules, live_clock};
-  start_.from_copy = holds_restored_accounts(options_.rules) && services_.journal->later_generation(core_.shard()) != 0;
+  const std::uint64_t later_generation = services_.journal->later_generation(core_.shard());
+  const std::uint64_t generation = options_.external_venue ? services_.journal->generation(core_.shard()) : later_generation;
+  start_ = {services_.node, services_.build, {}, generation, newest_rules, options_.live_clock};
+  start_.from_copy = later_generation != 0;
   inlet_.offer(own_input(start_, "node"));
   if (open_step) begin_step(open_step);
   pump();
@@ -207,10 +205,8 @@ bool ShardActor::take_due_deadline() {
   return false;
 }
 
-// Whoever waits for a price is told at the first one that it waited for, however many came since. An older program would not know
-// the message: where one has the journal, too, nobody is told.
+// Whoever waits for a price is told at the first one that it waited for, however many came since.
 bool ShardActor::take_reached_prices() {
-  if (!records_reached_prices(options_.rules)) return prices_.clear(), false;
   for (PricesSeen seen;;) {   // whoever settles waits for them until they were looked at
     std::vector<Message> reached;
     if (!holds_prices_) reached = watches_.reached([this](const EntityRef& entity) { return core_.stopped(entity); });
@@ -239,7 +235,7 @@ void ShardActor::sequence(Submit input) {
   }
   if (options_.readmit) options_.readmit(input.message);
   if (options_.capture) options_.capture(input.message, captured);
-  if (records_reached_prices(options_.rules)) watches_.complete(input.message, captured);
+  watches_.complete(input.message, captured);
   for (Message& fact : captured) entry->events.push_back({{}, 0, std::move(fact)});
   entry->events.push_back({{}, 0, std::move(input.message)});
   for (Message& message : input.more) entry->events.push_back({{}, 0, std::move(message)});
@@ -275,7 +271,7 @@ void ShardActor::plan_step(EntryPtr entry) {
   step_ = std::make_shared<Step>();
   step_->entry = std::move(entry);
   step_->folds_aside_from = core_.state().folds_aside_from;
-  step_->when = {step_->entry->at, core_.state().resumed_at, core_.state().rules};
+  step_->when = {step_->entry->at, core_.state().resumed_at};
   resumed_outputs_.clear();
   resuming_.clear();
   const auto resumed = core_.resumed_by(*step_->entry);

@@ -21,7 +21,7 @@ constexpr CheckClock::duration check_pause_min = std::chrono::milliseconds(10), 
 
 // A finding is the next input, so the holds apply to everything that waits in the queue.
 bool ShardActor::take_findings() {
-  std::vector<Message> findings = invariants_.take_findings(core_, options_.rules, std::max(now_, core_.state().now));
+  std::vector<Message> findings = invariants_.take_findings(core_, std::max(now_, core_.state().now));
   if (findings.empty()) return false;
   for (const Message& finding : findings)
     if (const auto* broken = get_if<InvariantBroken>(&finding)) spdlog::error("{}: {}", core_.shard().text(), text_of(*broken));

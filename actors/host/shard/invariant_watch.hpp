@@ -41,9 +41,8 @@ class InvariantWatch {
   bool has_deferred() const { return !deferred_.empty(); }
   EntityRef take_deferred() { return deferred_.extract(deferred_.begin()).value(); }
 
-  // Returns the messages of the input that records the new results, if any. Call it between two cascades. `rules` are those that
-  // all nodes know.
-  std::vector<Message> take_findings(const ShardCore& core, std::uint16_t rules, Time now);
+  // Returns the messages of the input that records the new results, if any. Call it between two cascades.
+  std::vector<Message> take_findings(const ShardCore& core, Time now);
 
  private:
   std::map<EntityRef, std::string> recorded_;

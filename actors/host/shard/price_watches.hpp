@@ -22,7 +22,6 @@
 
 #include "actors/host/shard/by_symbol.hpp"
 #include "actors/rules/price_watch.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/message.hpp"
 
 namespace tally {

@@ -8,14 +8,12 @@
 #include <algorithm>
 
 #include "actors/host/shard/any_cell.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 
 // A host calls this before the entity takes each queued input. `out` has the step's events so far.
-inline void mark_queued_input(const EntityRef& entity, Offset input, std::uint16_t rules, std::vector<Event>& out) {
-  if (marks_queued_inputs(rules) && !out.empty() && out.back().stream == entity)
-    out.push_back({{}, 0, QueuedInputTaken{entity, input}});
+inline void mark_queued_input(const EntityRef& entity, Offset input, std::vector<Event>& out) {
+  if (!out.empty() && out.back().stream == entity) out.push_back({{}, 0, QueuedInputTaken{entity, input}});
 }
 
 // Whether the entry affects how the previous entry is applied. A replay must then read both together.

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "actors/rules/old_journals.hpp"
+#include "messages/formats.hpp"
+
 namespace tally {
 namespace {
 
@@ -28,7 +31,8 @@ void ShardCore::sequence_input(Entry& entry, Time now) {
   entry.offset = state_.end + 1;
   entry.causation = 0;
   entry.correlation = entry.offset;
-  const auto* started = get_if<ShardStarted>(&entry.events.back().body);
+  auto* started = get_if<ShardStarted>(&entry.events.back().body);
+  if (started) started->rules = newest_rules;
   if (started && started->set_back_ns > 0) state_.now = now;
   entry.at = state_.end == 0 ? now : std::max(now, state_.now);  // a backtest may begin before 1970
   fold(entry);

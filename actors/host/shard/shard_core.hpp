@@ -7,6 +7,7 @@
 //  - Inputs are sequenced only while idle(): a cascade runs to its end before the next input.
 //  - A step's outputs become one entry whose causation is the entry taken; no outputs, no entry.
 //  - An input's moment is at least the last one's, unless a ShardStarted sets the time back.
+//  - A new ShardStarted records `newest_rules`, because no other rules decide.
 //  - A stopped entity takes what waited in order; what was set aside meanwhile it folds, and decides nothing of it.
 //  - A cascade longer than `cascade_max` steps throws: the topology then has a cycle without port or deadline.
 #pragma once
@@ -18,7 +19,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/rules/rule_changes.hpp"
 #include "messages/entry.hpp"
 
 namespace tally {
@@ -53,7 +53,7 @@ struct ShardState {
   Offset folds_aside_from = 0;     // the first start by rules that fold what is set aside; 0: none so far
   std::set<SetAside> aside;        // once, since then
   Time resumed_at;                 // when one of them was last resumed; ns 0: never
-  std::uint16_t rules = 1;         // by which entities decide, as the last start says
+  std::uint16_t rules = 1;         // of the last start
   std::map<EntityRef, std::string> broken{};  // the invariant that each entity breaks, as recorded
 };
 BOOST_DESCRIBE_STRUCT(ShardState, (),

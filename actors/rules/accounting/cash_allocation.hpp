@@ -14,7 +14,6 @@ struct AllocationTerms {
   Multiplier multiplier = 1;
   Quantity lot = Quantity::whole(1);  // the lot size of the product that is split or delivered
   bool ties_by_date = false;          // break ties between equal fractions by the fact's date instead of its exact time
-  bool coarse_rounding = false;       // the broker may round a split to fewer decimals than the lot has
 };
 
 struct CashAllocation {

@@ -73,7 +73,7 @@ Money fee_with_rounding(const AccountFact& fact, Money exact, Money unit, Positi
 // The unit to which the broker may have rounded: a lot, or the last decimal of its position, up to a whole share.
 Quantity rounding_unit(const AccountFact& fact, const AllocationTerms& terms) {
   Int128 unit = terms.lot.units();
-  if (terms.coarse_rounding && fact.kind == FactKind::split && fact.broker_position)
+  if (fact.kind == FactKind::split && fact.broker_position)
     while (unit * 10 <= Quantity::whole(1).units() && fact.broker_position->units() % (unit * 10) == 0) unit *= 10;
   return Quantity::from_units(unit);
 }

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/capital.hpp"
-#include "actors/rules/rule_changes.hpp"
 
 namespace tally {
 

@@ -4,7 +4,6 @@
 // is stored inside other messages and cannot gain a field. Once it is collected, both transfers are confirmed.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
@@ -13,8 +12,6 @@ inline constexpr std::string_view paper_payee_prefix = "the paper deposit of ";
 
 inline std::string paper_payee(InvestorId depositor) { return std::string(paper_payee_prefix).append(depositor.text()); }
 
-inline bool is_paper_funding(const WithdrawFunds& withdrawal, std::uint16_t rules) {
-  return funds_paper_deposits(rules) && withdrawal.payee.starts_with(paper_payee_prefix);
-}
+inline bool is_paper_funding(const WithdrawFunds& withdrawal) { return withdrawal.payee.starts_with(paper_payee_prefix); }
 
 }  // namespace tally

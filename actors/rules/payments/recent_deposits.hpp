@@ -18,10 +18,6 @@ inline IdempotencyKey another_payment_key(const IdempotencyKey& key) {
   return IdempotencyKey(std::string(another_payment_key_prefix) + std::to_string(fingerprint_of(key.text())));
 }
 
-inline constexpr const char* credited_by_confirmation_text =
-    "an announced deposit of about this amount has just been confirmed, so this payment seems to be credited already. If it is "
-    "another payment, repeat the command with --another";
-
 // Whether two amounts may be one payment before and after a bank's fee: up to 2 %, or a flat fee of up to 50 and 10 %.
 inline bool may_differ_by_fee(Money one, Money other) {
   const Int128 larger = std::max(one, other).units();
@@ -33,7 +29,7 @@ struct RecentDeposit {
   Time at;
   std::uint64_t transfers = 0;  // the number of the account's newest transfer at that time
 
-  // Older rules versions use this test instead of may_differ_by_fee().
+  // Only for TransfersState::recorded. Decisions use may_differ_by_fee().
   bool resembles(Money other) const { return abs(amount - other).units() <= other.units() / 50; }
   bool is_recent(Time now) const { return now - at < 3 * ns_per_day; }
   bool operator==(const RecentDeposit&) const = default;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "actors/rules/keys/payment_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {

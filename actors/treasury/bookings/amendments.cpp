@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/payments/recent_deposits.hpp"
-#include "actors/rules/keys/transfer_keys.hpp"
 #include "actors/treasury/interest/accrued_days.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/periods/calendar.hpp"
@@ -25,8 +24,7 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t value_day_max = 100'000;           // days since 1970; keeps the date within the range of Time
-constexpr std::int64_t same_payment_ns = 7 * ns_per_day;  // a bank takes up to five working days
+constexpr std::int64_t value_day_max = 100'000;  // days since 1970; keeps the date within the range of Time
 
 std::optional<FactRefusal> check_value_date(const TreasuryState& state, const BooksAmended& event) {
   if (!event.value_at) return invalid_amendment("the value date is missing or invalid. Give a date such as 2026-03-01");
@@ -56,15 +54,11 @@ std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorI
 std::optional<FactRefusal> check_lost_withdrawal(const TreasuryState& state, InvestorIndex investor, Money amount, Money refund) {
   const Money equity = -whole_units(-equity_of(state, investor) - refund, state.minimum_unit).whole;
   if (amount <= equity) return std::nullopt;
-  if (completes_lost_bookings(state.rules)) {
-    const Money absent = std::max(missing_cash(state), state.proof.doubt ? state.proof.doubt->range.absent : Money{});
-    if (!state.balance_reported || amount - equity <= absent) return std::nullopt;
-    return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +
-                                                    ", and the broker's balance does not show a larger payout. Check the amount, "
-                                                    "or record all deposits and reconcile first"};
-  }
+  const Money absent = std::max(missing_cash(state), state.proof.doubt ? state.proof.doubt->range.absent : Money{});
+  if (!state.balance_reported || amount - equity <= absent) return std::nullopt;
   return FactRefusal{Code::INSUFFICIENT_CASH, "the investor's equity is only " + recorded_money_text(equity) +
-                                                  ". Check the amount, or record their deposits and assign their fills first"};
+                                                  ", and the broker's balance does not show a larger payout. Check the amount, "
+                                                  "or record all deposits and reconcile first"};
 }
 
 // The investor must have owned the money on the value date. If a withdrawal is moved to another date, `moved_amount` is its
@@ -93,8 +87,7 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
   const Money explained =
       !event.rebooked && state.cash_check.missing + unverified_cash >= -event.amount ? std::min(held, -event.amount) : Money{};
   const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later_flows, Money{}));
-  const bool may_overdraw =
-      corrects_invested_payments(state.rules) && event.rebooked && state.plans.followers.contains(event.investor);
+  const bool may_overdraw = event.rebooked && state.plans.followers.contains(event.investor);
   const Money available_cash =
       (may_overdraw ? equity : std::min(unallotted_cash(state, state.accounts[index->second]), equity)) + refund;
   const Money covered = -whole_units(-available_cash, state.minimum_unit).whole;  // the fees' fractions are not booked
@@ -114,37 +107,13 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
 
 bool completes_waiting_payout(const TreasuryState& state, const BooksAmended& event) {
   const auto payout = state.payouts.find(event.investor);
-  return lists_pending_transfers(state.rules) && !event.rebooked && payout != state.payouts.end() && payout->second.due &&
-         payout->second.request.amount == -event.amount;
-}
-
-// Under rules version 9, rejects a payment that seems to be booked already, as a confirmed announcement or as a payout. If the
-// earlier payout is confirmed and cash is still missing, this is a genuine second payout.
-std::optional<FactRefusal> check_is_new_payment(const TreasuryState& state, const BooksAmended& event) {
-  if (!denies_duplicate_deposits(state.rules) || declares_payments(state.rules) || is_another_payment(event.key) ||
-      completes_waiting_payout(state, event))
-    return std::nullopt;
-  for (const auto& [serial, booking] : state.bookings.kept) {
-    if (booking.id.kind != event.kind || booking.reversed_by || !booking.rows.contains({event.investor, {}})) continue;
-    const Money earlier = booking.rows.begin()->second.amount;
-    if (!may_differ_by_fee(abs(earlier), abs(event.amount))) continue;
-    const bool is_near = std::abs(*event.value_at - booking.value_at.value_or(booking.at)) < same_payment_ns;
-    if (event.kind == BookingKind::deposit && transfer_of_deposit_key(booking.key) != 0 && is_near)
-      return FactRefusal{Code::DEPOSIT_DUPLICATE, credited_by_confirmation_text};
-    if (event.kind == BookingKind::withdrawal && state.balance_reported && booking.transfer != 0 &&
-        (booking.pending || (is_near && missing_cash(state) < -event.amount)))
-      return FactRefusal{Code::WITHDRAWAL_DUPLICATE,
-                         "this payment seems to be in the books already, as transfer " + std::to_string(booking.transfer) +
-                             " (see `tally transfer list --all`). If it is another payment, repeat the command with --another"};
-  }
-  return std::nullopt;
+  return !event.rebooked && payout != state.payouts.end() && payout->second.due && payout->second.request.amount == -event.amount;
 }
 
 std::optional<FactRefusal> check_backdated_transfer(const TreasuryState& state, const BooksAmended& event,
                                                     Money moved_amount = {}) {
   if (event.investor.empty()) return invalid_amendment("the command names no investor");
   if (auto refused = check_value_date(state, event)) return refused;
-  if (auto refused = event.rebooked ? std::nullopt : check_is_new_payment(state, event)) return refused;
   if (state.payouts.contains(event.investor) && !completes_waiting_payout(state, event))
     return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS,
                        std::string(event.investor.text()) +
@@ -277,11 +246,9 @@ std::optional<FactRefusal> amend_books(const AmendBooks& command, TreasuryDraft&
 void Treasury::decide(const State& state, const AmendBooks& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, amendment_digest(command));
-  if (denies_duplicate_deposits(moment.rules) &&
-      standing == IdempotencyStatus::fresh)  // it may have been accepted as another payment
+  if (standing == IdempotencyStatus::fresh)  // it may have been accepted as another payment
     standing = standing_in(state.bookings.keys, another_payment_key(command.key), amendment_digest(command));
-  if (declares_payments(moment.rules) &&
-      state.bookings.keys.find(fingerprint_of(unescaped_key(command.key).text())) == amendment_digest(command))
+  if (state.bookings.keys.find(fingerprint_of(unescaped_key(command.key).text())) == amendment_digest(command))
     return;  // a retry, which may have been booked before its key was escaped
   if (!passes_command_checks(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   AmendmentPlan plan;

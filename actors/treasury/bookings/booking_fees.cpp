@@ -2,6 +2,7 @@
 // them.
 #include <algorithm>
 
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/booking_edits.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/fees/fee_history.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/protection/instructions.hpp"

@@ -98,9 +98,7 @@ void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& d
 
 bool hold_large_charge(const TreasuryState& state, const BookFact& command, TreasuryDraft& draft) {
   const AccountFact& fact = *command.fact;
-  if (!reverses_any_booking(draft.moment().rules) || !state.bookings.approval_above || command.from_broker ||
-      !is_charge(fact.kind))
-    return false;
+  if (!state.bookings.approval_above || command.from_broker || !is_charge(fact.kind)) return false;
   if (fact.kind == FactKind::interest && fact.broker_amount > Money{} && !fact.investor) return false;
   const IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, charge_digest(fact));
   if (!passes_command_checks(TreasuryCommand::fact, standing, command.key, command.by, draft, "for another booking")) return true;

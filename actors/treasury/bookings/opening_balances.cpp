@@ -5,7 +5,6 @@
 #include <set>
 
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/rules/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
@@ -49,7 +48,7 @@ class OpeningPlanner {
     if (reasons_.size() > listed_max || !reasons_.insert(problem.reason).second) return;
     if (!refusal_)
       refusal_ = std::move(problem);
-    else if (lists_opening_problems(state_.rules))
+    else
       refusal_->reason += '\n' + (reasons_.size() > listed_max ? "Further problems are not listed" : problem.reason);
   }
 

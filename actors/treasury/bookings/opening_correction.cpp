@@ -1,7 +1,6 @@
 // The correction of an imported high-water mark, or of the cost of an imported lot. Both are possible after later trades.
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/periods/calendar.hpp"
@@ -61,7 +60,7 @@ void book_opening_cost(const ImportedLot& imported, Money cost, const BooksAmend
   event.effective_at = event.at = draft.now();
   event.rows = {{amended.investor, imported.subscription, position, position}};
   for (const auto& [name, holder] : market.holders)  // the lot may have moved to one of these
-    if (moves_lots(draft.base().rules) && name != imported.subscription && holder.position != Quantity{} &&
+    if (name != imported.subscription && holder.position != Quantity{} &&
         draft.base().accounts[holder.investor].investor == amended.investor)
       event.rows.push_back({amended.investor, name, holder.position, holder.position});
   event.lots = {{-lot.quantity, -lot.cost, lot.opened_at}, {lot.quantity, cost, lot.opened_at}};

@@ -198,17 +198,11 @@ void Treasury::decide(const State& state, const ReverseFact& command, const Mome
   std::optional<FactRefusal> refused = check_fact_record(state, command.fact);
   const bool moved_positions = !refused && has_moved_positions(state.facts.records.at(command.fact));
   const BookingId id{BookingKind::fact, command.fact};
-  if (reverses_any_booking(moment.rules) &&
-      (moved_positions || state.bookings.approval_above || !check_booking_reversal(state, id)))
+  if (moved_positions || state.bookings.approval_above || !check_booking_reversal(state, id))
     return decide(state, reversal, moment, out);
 
   TreasuryDraft draft(state, moment, out);
   if (!accepts_reversal(state, reversal, draft)) return;
-  if (moved_positions)
-    refused = FactRefusal{Code::FACT_IRREVERSIBLE,
-                          "fact " + std::to_string(command.fact) +
-                              " changed positions, and cannot be reversed. Correct a split with the inverse split, and a "
-                              "settlement price by booking it again with the right one"};
   if (!refused) refused = reverse_fact(reversal, draft);
   if (refused) return out(CommandDenied{command.key, refused->rule, refused->reason});
   draft.review();

@@ -3,7 +3,6 @@
 // A reversal is all-or-nothing. It undoes the booking's changes, and the fees and interest that have accrued on them since.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/valuation.hpp"
 

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/facts/fact_validation.hpp"
 #include "actors/treasury/fees/fee_restatement.hpp"
@@ -73,8 +72,7 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
     const InvestorId investor = later->rows.begin()->second.investor;
     const InvestorAccount& account = account_of_investor(state, investor);
     const bool lacks_equity = equities[investor] > std::max(equity_of(state, state.account_index.at(investor)), Money{});
-    const bool may_overdraw = corrects_invested_payments(state.rules) && booking.id.kind == BookingKind::deposit &&
-                              state.plans.followers.contains(investor);
+    const bool may_overdraw = booking.id.kind == BookingKind::deposit && state.plans.followers.contains(investor);
     const bool lacks_cash =
         !may_overdraw && account.cash >= Money{} && cash[investor] > account.cash + std::max(account.unpaid, Money{});
     if (lacks_equity || lacks_cash)
@@ -135,8 +133,7 @@ std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, con
   if (state.plans.followers.contains(row.investor))
     return std::nullopt;  // the investment plan returns uninvested cash, and the operator is told what to sell
   const InvestorAccount& account = account_of_investor(state, row.investor);
-  Money free_cash = unallotted_cash(state, account) + account.payable;
-  if (lists_pending_transfers(state.rules)) free_cash += deposit.overdraft;
+  Money free_cash = unallotted_cash(state, account) + account.payable + deposit.overdraft;
   for (const Booking* later : bookings_after(state, deposit)) {
     if (const auto cost = later->rows.find(holder_key); cost != later->rows.end() && later->id.kind == BookingKind::fact)
       free_cash -= std::min(cost->second.amount, Money{});
@@ -197,16 +194,16 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
     return unknown_booking(state, id);
   if (!rebooked_to.empty() && booking->rows.contains({rebooked_to, {}})) return std::nullopt;  // only its date changes
   if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && was_paid_out(state, *booking))
-    return FactRefusal{
-        Code::PAID_OUT,
-        booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +
-            (rebooks_sent_withdrawals(state.rules) ? ". If it went to another investor, add --to with their name" : "")};
+    return FactRefusal{Code::PAID_OUT,
+                       booking_name(id) +
+                           " has been sent. If the money comes back, book it as a deposit. If it went to another investor, "
+                           "add --to with their name"};
   if (id.kind == BookingKind::opening) {
     if (auto refused = check_opening_reversal(state, *booking)) return refused;
     return check_payouts(state, *booking);
   }
   if (const auto& drift = booking->drift;
-      drift && drift->kind == DriftKind::cash && is_unknown_pnl_drift(drift->origin, drift->currency, state.rules))
+      drift && drift->kind == DriftKind::cash && is_unknown_pnl_drift(drift->origin, drift->currency))
     return FactRefusal{Code::AMENDMENT_INVALID,
                        booking_name(id) +
                            " ended the hold on an unknown P&L, which cannot be restored. Correct the amounts with `tally fact "

@@ -1,6 +1,6 @@
 // The treasury's state updates for its own events: facts (corporate actions and non-trade payments) and fees.
 #include "actors/rules/epoch.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"

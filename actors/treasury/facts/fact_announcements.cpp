@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "actors/rules/announced_dividend.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "market/lots/lots.hpp"
 #include "messages/codes.hpp"
 
@@ -40,8 +39,8 @@ std::optional<Money> posted_rate(const TreasuryState& state, const FactRecord& r
 
 }  // namespace
 
-bool is_announced_dividend(const AccountFact& fact, std::uint16_t rules) {
-  return awaits_announced_dividends(rules) && fact.kind == FactKind::dividend && !fact.broker_amount && fact.pay_at &&
+bool is_announced_dividend(const AccountFact& fact) {
+  return fact.kind == FactKind::dividend && !fact.broker_amount && fact.pay_at &&
          fact.reference.starts_with(announced_dividend_prefix);
 }
 
@@ -65,7 +64,7 @@ std::uint64_t announcement_of_posting(const TreasuryState& state, const AccountF
   for (const std::uint64_t number : listed->second.numbers) {
     const FactRecord& record = state.facts.records.at(number);
     const AccountFact& recorded = record.fact;
-    if (!is_booked(record) || !is_announced_dividend(recorded, state.rules) || recorded.currency != posting.currency) continue;
+    if (!is_booked(record) || !is_announced_dividend(recorded) || recorded.currency != posting.currency) continue;
     // A posting without a pay date is dated by its payment.
     const std::int64_t ex_date_distance = posting.pay_at ? std::abs(recorded.effective_at - posting.effective_at) : 0;
     const bool may_pay = posting.pay_at ? ex_date_distance <= ex_dates_apart_max_ns
@@ -83,7 +82,7 @@ std::optional<FactRefusal> revise_announcement(const TreasuryState& state, FactC
                                                TreasuryDraft& draft) {
   FactRecord& record = change.after;
   AccountFact& fact = record.fact;
-  if (!is_announced_dividend(fact, state.rules)) return std::nullopt;
+  if (!is_announced_dividend(fact)) return std::nullopt;
   if (report.broker_amount) {
     fact.per_unit = posted_rate(state, record, report);
     fact.pay_at = report.pay_at.value_or(report.effective_at);

@@ -8,7 +8,7 @@
 
 namespace tally {
 
-bool is_announced_dividend(const AccountFact& fact, std::uint16_t rules);
+bool is_announced_dividend(const AccountFact& fact);
 
 // Returns the number of the recorded dividend that this announcement revises or repeats, or 0.
 std::uint64_t dividend_of_announcement(const TreasuryState& state, const AccountFact& announcement);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
 #include "actors/treasury/facts/fact_transfer_fees.hpp"
@@ -126,8 +125,8 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
   draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount,
                        cash_currency(draft.base(), fact), fact_title(fact), fact.effective_at});
   // The restore's hold lasts until the lost fills explain the difference.
-  if (fact.kind == FactKind::split && draft.base().restore.active && completes_lost_bookings(draft.moment().rules)) return;
-  if (has_mismatch(after) && is_transfer_fee(fact, draft.moment().rules))
+  if (fact.kind == FactKind::split && draft.base().restore.active) return;
+  if (has_mismatch(after) && is_transfer_fee(fact))
     draft.alert(Code::FACT_MISMATCH, Severity::warning, "transfer fee",
                 "The broker's transfer fee of " + (-amount).text() + " on " + local_date_text(draft.base(), fact.effective_at) +
                     " matches no single investor's deposit or withdrawal. Assign it to that investor as a drift (see `tally "
@@ -141,18 +140,6 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
 bool has_withdrawn_everything(const TreasuryState& state, InvestorIndex investor) {
   const Money equity = equity_of(state, investor);
   return state.accounts[investor].positions.empty() && equity >= Money{} && equity < state.minimum_unit;
-}
-
-// The dividends of the split's ex-date that are per new share were allocated to the old positions.
-void reallocate_after_split(const TreasuryState& state, const FactRecord& split, TreasuryDraft& draft) {
-  const std::uint64_t number = find_fact(state.facts, split.fact.product, [&](const FactRecord& record) {
-    const bool is_payout = record.fact.kind == FactKind::dividend || record.fact.kind == FactKind::return_of_capital;
-    return is_payout && is_booked(record) && !record.fact.per_old_share && record.fact.effective_at == split.fact.effective_at;
-  });
-  if (number == 0) return;
-  FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
-  change.after.holders = holders_after_split(state, split);
-  book_change(state, change, draft);
 }
 
 }  // namespace
@@ -183,7 +170,7 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
     if (amount < Money{} && (!fact.currency.empty() || equity_of(state, index->second) < -amount))
       draft.may_cause_shortfall = true;
     // Only informational for a closed investor: a credit is paid out automatically, and a debt has its own alert.
-    const bool is_routine = pays_leavers(state.rules) && state.leavers.contains(investor);
+    const bool is_routine = state.leavers.contains(investor);
     if (number != 0 && amount != Money{} && has_withdrawn_everything(state, index->second))
       draft.alert(Code::FORMER_INVESTOR, is_routine ? Severity::info : Severity::warning, investor.text(),
                   std::string(investor.text()) + " has withdrawn everything, and now " +
@@ -210,7 +197,6 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
               draft);
   } else if (is_first && fact.kind != FactKind::ticker_change) {
     emit_positions(state, number, fact, after.positions, draft);
-    if (fact.kind == FactKind::split && !restates_facts(draft.moment().rules)) reallocate_after_split(state, change.after, draft);
   } else if (is_booked(change.after)) {
     emit_position_correction(state, number, fact, before.positions, after.positions, draft);
   }
@@ -225,8 +211,7 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
 std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange change, TreasuryDraft& draft) {
   FactRecord& record = change.after;
   if (const auto span = span_of_posting(state, record.fact)) return book_posting(std::move(change), *span, draft);
-  if (restates_facts(draft.moment().rules))
-    if (auto refused = check_no_later_conversion(state, record)) return refused;
+  if (auto refused = check_no_later_conversion(state, record)) return refused;
   try {
     if (auto refused = complete_fact(state, record)) return refused;
   } catch (const DecimalError&) {
@@ -235,23 +220,8 @@ std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange 
   if (!is_period_cost(record.fact)) record.period.reset();  // the period only served to supply a past mark price
   record.status = FactStatus::booked;
   record.paid = !is_cash_fact(record.fact.kind) || !record.fact.pay_at ||
-                (*record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact, state.rules));
+                (*record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact));
   return book_change(state, change, draft);
-}
-
-void reallocate_after_fill(ProductId product, Time filled_at, const std::vector<FactHolder>& changes, TreasuryDraft& draft) {
-  const TreasuryState& state = draft.state();
-  for (const std::uint64_t number : state.facts.by_product.at(product).numbers) {
-    const FactRecord& record = state.facts.records.at(number);
-    if (!follows_positions(record) || holding_time(record.fact) <= filled_at) continue;
-    FactChange change{number, record, record};
-    change.after.holders->insert(change.after.holders->end(), changes.begin(), changes.end());
-    auto refused = validate_holders(state, record.fact, *change.after.holders);
-    if (!refused) refused = book_change(state, change, draft);
-    if (refused)
-      draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, product.text(),
-                  "Fact " + std::to_string(number) + " could not be allocated again after a late fill: " + refused->reason + ".");
-  }
 }
 
 void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, TreasuryDraft& draft) {

@@ -30,10 +30,6 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
 // Completes a valid record whose effective time has come, and books it.
 std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange change, TreasuryDraft& draft);
 
-// Rules version 6 only: reallocates the cash facts that a late or busted fill affects. `changes` are the position changes at
-// `filled_at`.
-void reallocate_after_fill(ProductId product, Time filled_at, const std::vector<FactHolder>& changes, TreasuryDraft& draft);
-
 // Charges a fee that the broker took in a third asset to the rows of its fill.
 void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, TreasuryDraft& draft);
 

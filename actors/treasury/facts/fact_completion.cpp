@@ -5,7 +5,6 @@
 #include <tuple>
 
 #include "actors/rules/accounting/exchange_terms.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
 #include "actors/treasury/facts/fact_transfer_fees.hpp"
@@ -44,7 +43,7 @@ void move_to_currency(const TreasuryState& state, const std::string& currency, s
 
 std::vector<FactHolder> account_holders(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
-  if (!fact.investor && is_transfer_fee(fact, state.rules)) return {};
+  if (!fact.investor && is_transfer_fee(fact)) return {};
   const auto bearer = fact.investor || record.period || fact.kind != FactKind::account_charge ? fact.investor : state.charges_to;
   std::vector<FactHolder> holders;
   if (bearer && (fact.currency.empty() || state.account_index.contains(*bearer))) {
@@ -60,6 +59,14 @@ std::vector<FactHolder> account_holders(const TreasuryState& state, const FactRe
       if (const Money equity = equity_of(state, index); equity > Money{}) holders.push_back({investor, {}, {}, equity});
   }
   if (!fact.currency.empty()) move_to_currency(state, fact.currency, holders);
+  return holders;
+}
+
+// The holders of a split, with their positions after it.
+std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split) {
+  std::vector<FactHolder> holders;
+  for (const ConvertedRow& row : accounting::allocate_ratio(split.fact, *split.holders, allocation_terms(state, split.fact)).rows)
+    holders.push_back({row.investor, row.subscription, row.after});
   return holders;
 }
 
@@ -81,9 +88,7 @@ std::vector<FactHolder> product_holders(const TreasuryState& state, FactRecord& 
       return fact.per_old_share ? *split.holders : holders_after_split(state, split);
     }
   }
-  const bool is_exercise = fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
-  const bool closes_positions = ends_product(fact) || (is_exercise && !restates_facts(state.rules));
-  return record.holders && !closes_positions ? *record.holders : present_holders(state, fact.product);
+  return record.holders && !ends_product(fact) ? *record.holders : present_holders(state, fact.product);
 }
 
 // The price at the effective time of a late fact. Empty unless the command supplied one and the treasury has only a later price.
@@ -131,8 +136,7 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
   AccountFact& fact = record.fact;
   const HeldMarket& market = state.markets.at(fact.product);
   if (fact.kind == FactKind::split)
-    if (auto refused = complete_split(market, books_at_last_close(state.rules) ? past_mark(state, record) : std::nullopt, fact))
-      return refused;
+    if (auto refused = complete_split(market, past_mark(state, record), fact)) return refused;
   if (!fact.price) fact.price = past_mark(state, record);
   if (fact.price) return std::nullopt;
   const std::optional<Price> delivered = known_price(state, fact.into);
@@ -219,7 +223,7 @@ std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax)
       continue;
     // The next dividend may go ex before this tax's dividend is paid.
     const bool is_untaxed =
-        is_announced_dividend(record.fact, state.rules) && (record.paid || *record.fact.pay_at > tax.effective_at + ns_per_day);
+        is_announced_dividend(record.fact) && (record.paid || *record.fact.pay_at > tax.effective_at + ns_per_day);
     if (is_untaxed && !tax.period_from) continue;
     const bool fits = tax.period_from ? std::abs(ex_date - *tax.period_from) < ns_per_day : ex_date <= tax.effective_at;
     if (fits && (newest == 0 || ex_date >= newest_at)) std::tie(newest, newest_at) = std::pair(number, ex_date);
@@ -238,15 +242,7 @@ accounting::AllocationTerms allocation_terms(const TreasuryState& state, const A
   const HeldMarket& market = state.markets.at(has_share_ratio(fact.kind) && !fact.into.empty() ? fact.into : fact.product);
   const auto listed = state.facts.by_product.find(fact.product);  // a fact from before the upgrade keeps its allocation
   const bool is_older = listed != state.facts.by_product.end() && fact.effective_at <= listed->second.newest_under_rules_6;
-  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, breaks_ties_by_date(state.rules) && !is_older,
-          takes_coarse_rounding(state.rules)};
-}
-
-std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split) {
-  std::vector<FactHolder> holders;
-  for (const ConvertedRow& row : accounting::allocate_ratio(split.fact, *split.holders, allocation_terms(state, split.fact)).rows)
-    holders.push_back({row.investor, row.subscription, row.after});
-  return holders;
+  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, /*ties_by_date=*/!is_older};
 }
 
 void decide_exercise(const TreasuryState& state, AccountFact& fact) {

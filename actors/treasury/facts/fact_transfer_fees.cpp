@@ -2,12 +2,10 @@
 // Broker adapters report such a fee as an account charge whose `symbol` holds the transferred amount.
 #include "actors/treasury/facts/fact_transfer_fees.hpp"
 
-#include "actors/rules/rule_changes.hpp"
-
 namespace tally {
 
-bool is_transfer_fee(const AccountFact& fact, std::uint16_t rules) {
-  return assigns_transfer_fees(rules) && fact.kind == FactKind::account_charge && fact.symbol.starts_with(transfer_fee_prefix);
+bool is_transfer_fee(const AccountFact& fact) {
+  return fact.kind == FactKind::account_charge && fact.symbol.starts_with(transfer_fee_prefix);
 }
 
 TransferFeeOwner reported_fee_owner(const TreasuryState& state, const AccountFact& fact) {

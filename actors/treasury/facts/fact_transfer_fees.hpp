@@ -7,7 +7,7 @@
 
 namespace tally {
 
-bool is_transfer_fee(const AccountFact& fact, std::uint16_t rules);
+bool is_transfer_fee(const AccountFact& fact);
 
 // Throws DecimalError if the fact's `symbol` does not contain the transferred amount.
 TransferFeeOwner reported_fee_owner(const TreasuryState& state, const AccountFact& fact);

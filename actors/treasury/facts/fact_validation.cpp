@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "actors/rules/accounting/exchange_terms.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 
@@ -59,7 +58,7 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
   if (fact.kind != FactKind::broker_fee || !fact.broker_amount || *fact.broker_amount >= Money{}) return false;
   for (const auto& [product, market] : state.markets) {
     if (market.terms.product.empty() || !product.text().starts_with(fact.currency)) continue;
-    if (books_other_currencies(state.rules) && !market.terms.base_currency.empty()) continue;  // a currency is cash
+    if (!market.terms.base_currency.empty()) continue;  // a currency is cash
     const std::string_view rest = product.text().substr(fact.currency.size());
     if (!rest.empty() && rest != quote && rest != '-' + quote && rest != '/' + quote) continue;
     fact.into = product;
@@ -71,10 +70,9 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
 }
 
 // A payment in another currency needs the broker's amount, which is the only evidence that it was not converted.
-bool may_have_other_currency(const TreasuryState& state, const AccountFact& fact) {
-  return books_other_currencies(state.rules) && fact.broker_amount &&
-         (fact.kind == FactKind::dividend || fact.kind == FactKind::withholding_tax || fact.kind == FactKind::broker_fee ||
-          is_holding_income(fact.kind));
+bool may_have_other_currency(const AccountFact& fact) {
+  return fact.broker_amount && (fact.kind == FactKind::dividend || fact.kind == FactKind::withholding_tax ||
+                                fact.kind == FactKind::broker_fee || is_holding_income(fact.kind));
 }
 
 Refused check_currency(const TreasuryState& state, AccountFact& fact) {
@@ -85,7 +83,7 @@ Refused check_currency(const TreasuryState& state, AccountFact& fact) {
       fact.currency = market->terms.currency;
       return std::nullopt;
     }
-    if (!may_have_other_currency(state, fact))
+    if (!has_other_currency(state, fact) || !may_have_other_currency(fact))
       return FactRefusal{Code::CURRENCY_MISMATCH, "the " + fact_title(fact) + " is in " + fact.currency +
                                                       ", but the product is in " + product_currency + ". Give the amounts in " +
                                                       product_currency};
@@ -153,15 +151,15 @@ Refused check_partial_offer(const HeldMarket& market, const AccountFact& fact) {
   return invalid_fact(fact, "needs a quantity above zero that is a multiple of " + step.text());
 }
 
-Refused check_ratio_fact(const AccountFact& fact, std::uint16_t rules) {
+Refused check_ratio_fact(const AccountFact& fact) {
   const auto in_range = [](std::int64_t count) { return count > 0 && count <= accounting::share_count_max; };
   if (!in_range(fact.new_shares) || !in_range(fact.old_shares))
     return invalid_fact(fact, "needs a ratio of two whole numbers above zero, such as 7:1 or 1:10");
-  if (fact.per_unit && (fact.kind != FactKind::share_exchange || !books_mixed_actions(rules)))
+  if (fact.per_unit && fact.kind != FactKind::share_exchange)
     return invalid_fact(fact, "cannot pay cash per share. Book that cash as a return of capital first");
   if (fact.per_unit && *fact.per_unit < Money{} && !fact.quantity)
     return invalid_fact(fact, "has a subscription price, so it needs the quantity of rights that were used");
-  const bool may_be_worthless = fact.kind == FactKind::spin_off && books_mixed_actions(rules);  // rights often have no price yet
+  const bool may_be_worthless = fact.kind == FactKind::spin_off;  // rights often have no price yet
   if (fact.price && *fact.price <= Price{} && !may_be_worthless) return invalid_fact(fact, "needs a price above zero");
   if (fact.kind == FactKind::split)
     return fact.new_shares == fact.old_shares ? Refused(invalid_fact(fact, "has the ratio 1:1, which changes nothing"))
@@ -218,13 +216,13 @@ std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact
                        "reverse`, or assign the broker's refund with `tally drift resolve`"};
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment || fact.kind == FactKind::expiry)
     return check_contract_fact(state.markets.at(fact.product), fact);
-  if (accounting::is_partial_offer(fact) && books_mixed_actions(state.rules)) {
+  if (accounting::is_partial_offer(fact)) {
     if (auto refused = check_partial_offer(state.markets.at(fact.product), fact)) return refused;
   } else if (fact.kind != FactKind::broker_fee || fact.into.empty()) {
     fact.quantity.reset();
   }
   if (is_cash_fact(fact.kind)) return check_cash_fact(fact);
-  if (has_share_ratio(fact.kind)) return check_ratio_fact(fact, state.rules);
+  if (has_share_ratio(fact.kind)) return check_ratio_fact(fact);
   if (fact.kind == FactKind::ticker_change && fact.symbol.empty()) return invalid_fact(fact, "needs the new symbol");
   if (fact.kind == FactKind::cash_offer && !fact.price) return invalid_fact(fact, "needs the price per share");
   return std::nullopt;

@@ -29,7 +29,4 @@ std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax)
 
 accounting::AllocationTerms allocation_terms(const TreasuryState& state, const AccountFact& fact);
 
-// The holders of a split, with their positions after it.
-std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split);
-
 }  // namespace tally

@@ -7,7 +7,6 @@
 #include "actors/rules/denial.hpp"
 #include "actors/rules/drift_facts.hpp"
 #include "actors/rules/epoch.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
@@ -30,12 +29,9 @@ struct FactAmendment {
   AccountFact report;
 };
 
-FactRefusal fact_conflict(std::uint64_t number, const AccountFact& recorded, const std::string& difference, std::uint16_t rules) {
-  const std::string remedy = is_cash_fact(recorded.kind) || reverses_any_booking(rules)
-                                 ? "Reverse it first with `tally fact reverse " + std::to_string(number) + "`"
-                                 : "Positions cannot be converted back. Resolve any difference as a drift";
+FactRefusal fact_conflict(std::uint64_t number, const AccountFact& recorded, const std::string& difference) {
   return {Code::FACT_CONFLICT, "the " + fact_title(recorded) + " is already booked as fact " + std::to_string(number) + " with " +
-                                   difference + ". " + remedy};
+                                   difference + ". Reverse it first with `tally fact reverse " + std::to_string(number) + "`"};
 }
 
 // A statement lists the tax of a dividend on a line of its own. If the dividend was booked with a tax rate, that line is the
@@ -133,8 +129,7 @@ std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange cha
   const AccountFact& recorded = change.before->fact;
   if (change.before->status == FactStatus::scheduled) return amend_scheduled(state, change, report, draft);
   if (const std::string difference = contradiction(state, recorded, report); !difference.empty()) {
-    if (change.denies_mismatch || !is_cash_fact(recorded.kind))
-      return fact_conflict(change.number, recorded, difference, draft.moment().rules);
+    if (change.denies_mismatch || !is_cash_fact(recorded.kind)) return fact_conflict(change.number, recorded, difference);
     report.rate.reset();  // the broker's amount will not match the booked terms, and becomes a drift
   }
   FactRecord& record = change.after;
@@ -144,8 +139,7 @@ std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange cha
   if (record.fact.reference.empty()) record.fact.reference = report.reference;
   record.status = FactStatus::confirmed;
   const bool has_arrived = report.broker_amount && (!change.denies_mismatch || !record.fact.pay_at);
-  const bool is_due =
-      record.fact.pay_at && *record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact, state.rules);
+  const bool is_due = record.fact.pay_at && *record.fact.pay_at <= draft.now() && !is_announced_dividend(record.fact);
   record.paid = record.paid || has_arrived || is_due;
   return book_change(state, change, draft);
 }
@@ -210,8 +204,7 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (newest_of(fact.pay_at.value_or(Time{}), fact.effective_at) > draft.now() && state.facts.open.size() >= facts_open_max)
     return FactRefusal{Code::TOO_MANY_FACTS, std::to_string(facts_open_max) +
                                                  " facts are already scheduled or unpaid. Book this one nearer to its date"};
-  if (restates_facts(draft.moment().rules))
-    if (auto refused = check_fees_can_be_restated(state, command, fact)) return refused;
+  if (auto refused = check_fees_can_be_restated(state, command, fact)) return refused;
   record.period = command.period;
   if (fact.effective_at > draft.now()) return book_change(state, change, draft);
   record.holders = command.holders;
@@ -231,16 +224,15 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
 std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFact& command, std::uint64_t digest,
                                        TreasuryDraft& draft) {
   AccountFact fact = *command.fact;
-  const bool announces = command.from_broker && is_announced_dividend(fact, state.rules);
+  const bool announces = command.from_broker && is_announced_dividend(fact);
   const bool cancels = announces && fact.per_unit == Money{};
   if (auto refused = cancels ? std::nullopt : validate_fact(state, fact)) return refused;
-  if (command.from_broker && is_transfer_fee(fact, state.rules)) {
+  if (command.from_broker && is_transfer_fee(fact)) {
     const TransferFeeOwner owner = reported_fee_owner(state, fact);
     if (owner.has_paid) return std::nullopt;
     fact.investor = owner.investor;
   }
-  if (command.from_broker && books_selftest(state.rules) && fact.kind == FactKind::account_charge &&
-      fact.symbol == selftest_cause)
+  if (command.from_broker && fact.kind == FactKind::account_charge && fact.symbol == selftest_cause)
     fact.investor = first_investor_with(state, state.minimum_unit);
   if (belongs_to_fill(fact) && command.period) tie_to_lost_fill(fact, command.period->to);
   FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
@@ -302,10 +294,7 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
 void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   const std::uint64_t digest = command_digest(command);
-  // Under rules version 7, only hold_large_charge() checks the key of an approval request.
-  const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
-  const IdempotencyStatus key_status =
-      !gates_treasury_commands(moment.rules) && is_unrecorded ? IdempotencyStatus::fresh : standing_of(state, command);
+  const IdempotencyStatus key_status = standing_of(state, command);
   const OperatorId by = command.from_broker ? venue_as_operator : command.by;
   if (!passes_command_checks(TreasuryCommand::fact, key_status, command.key, by, draft, "for another fact")) return;
   if (hold_large_charge(state, command, draft)) return;

@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "actors/rules/accounting/cash_allocation.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/facts/fact_validation.hpp"
 #include "messages/codes.hpp"
 
@@ -47,9 +47,7 @@ std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, co
     return other.status != FactStatus::scheduled && other.fact.kind == fact.kind && other.fact.currency != fact.currency &&
            have_a_common_date(other.fact, fact);
   };
-  if (const std::uint64_t duplicate = fact.kind == FactKind::dividend && books_other_currencies(state.rules)
-                                          ? find_fact(state.facts, fact.product, is_duplicate)
-                                          : 0;
+  if (const std::uint64_t duplicate = fact.kind == FactKind::dividend ? find_fact(state.facts, fact.product, is_duplicate) : 0;
       duplicate != 0)
     return FactRefusal{Code::FACT_CONFLICT,
                        "the " + fact_title(fact) +

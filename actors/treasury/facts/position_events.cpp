@@ -4,7 +4,6 @@
 #include <tuple>
 
 #include "actors/rules/accounting/exchange_terms.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "market/lots/lots.hpp"
 
@@ -88,7 +87,7 @@ PositionsConverted blank_conversion_event(std::uint64_t number, const AccountFac
   event.price = has_share_ratio(fact.kind) ? accounting::fraction_price(fact) : fact.price.value_or(Price{});
   event.effective_at = fact.effective_at;
   event.at = draft.now();
-  event.ends_dust = fact.kind == FactKind::split && settles_fractions(draft.base().rules);
+  event.ends_dust = fact.kind == FactKind::split;
   return event;
 }
 

@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
-#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/facts/fact_validation.hpp"
 #include "messages/codes.hpp"
 
@@ -54,9 +52,6 @@ std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state,
                                                  " since " + booking_name(booking.id) +
                                                  ", so its position cannot be restored. Assign any "
                                                  "difference to the broker as a drift (see `tally drift list`)"};
-    // Later rules versions check this in passes_command_checks().
-    if (!gates_treasury_commands(state.rules) && must_wait(state, TreasuryCommand::payout))
-      return FactRefusal{Code::ENTITY_STOPPED, "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
   }
   return std::nullopt;
 }
@@ -91,7 +86,7 @@ void emit_position_reversal(const TreasuryState& state, std::uint64_t number, Tr
     event.mark = (has_newer_price ? market.price : mark.price).value_or(Price{});
     event.price = is_settlement(fact.kind) ? fact.price.value_or(Price{}) : event.mark;
     event.reversal = true;
-    event.ends_dust = fact.kind == FactKind::split && settles_fractions(state.rules);
+    event.ends_dust = fact.kind == FactKind::split;
     for (const auto& [holder_key, row] : booking.rows) {
       if (row.product != product || (state.book_of(holder_key.second).product != product && row.amount == Money{})) continue;
       const Quantity position = market.holders.at(holder_key.second).position;

@@ -220,7 +220,7 @@ bool moves_lost_fill(const TreasuryDraft& draft) {
     const Booking* booking = find_booking(draft.base().bookings, id);
     return booking && assigns_lost_fill(*booking);
   };
-  return completes_lost_bookings(draft.moment().rules) && std::ranges::any_of(draft.late_events, is_listed);
+  return std::ranges::any_of(draft.late_events, is_listed);
 }
 
 void restate_facts(DatedChanges& late_changes, std::vector<PositionsConverted>& conversions, bool includes_splits,
@@ -282,7 +282,6 @@ bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) 
 
 // Queues the event for restatement if it takes effect before something that is already booked.
 void TreasuryDraft::note(Message event) {
-  if (!restates_facts(moment_.rules)) return;
   bool is_late = false;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
     is_late = is_late || change.effective_at == base_.fees.history.newest ||

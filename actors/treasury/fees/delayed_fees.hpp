@@ -4,16 +4,12 @@
 #pragma once
 
 #include "actors/rules/accounting/dated_changes.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {
 
 inline constexpr std::size_t delayed_periods_max = 24;  // per investor; beyond this, the oldest period merges into the next
-
-// Like the account-wide check_valuation(), but checks only one investor's holdings. Defined in valuation.cpp.
-std::optional<FactRefusal> check_valuation(const TreasuryState& state, InvestorIndex investor, Time now);
 
 std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, InvestorId investor);
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "actors/rules/accounting/shares.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/fees/fee_formula.hpp"
 #include "actors/treasury/fees/fee_history.hpp"
@@ -457,6 +457,7 @@ void FeeAssessment::emit_bases(TreasuryDraft& draft) const {
 
 void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool always) const {
   for (const auto& [investor, periods] : delayed_) draft(FeesDelayed{investor, periods, draft.now()});
+  // An upgrade may finish a step on a state whose fold still derives the bases (derive_fee_basis). They must not be kept twice.
   if (records_fee_bases(state_.rules) && !bases_.empty()) emit_bases(draft);
   if (balances_.empty() && !always) return;
   assessed.sequence = draft.next_sequence();

@@ -2,7 +2,6 @@
 // attached to the command.
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
@@ -162,7 +161,6 @@ void add_lost_payout_assessment(InvestorId investor, Time value_at, TreasuryDraf
 }
 
 void add_assessment_before_later_deposits(InvestorId investor, Time value_at, TreasuryDraft& draft) {
-  if (!values_missed_days(draft.base().rules)) return;
   const TreasuryState& state = draft.state();
   const std::vector<const FeeBasisRecorded*> history = assessments_in_order(state.fees.history);
   std::optional<Money> earlier_mark;

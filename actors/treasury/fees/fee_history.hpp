@@ -1,7 +1,6 @@
 // The stored inputs of recent fee assessments, from which fee_replay.hpp recomputes them.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/fees/fee_formula.hpp"
 #include "actors/treasury/fees/fee_history.hpp"
 #include "actors/treasury/valuation.hpp"

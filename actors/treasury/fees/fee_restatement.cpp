@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/periods/calendar.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
@@ -78,8 +77,7 @@ RestatedFees fees_without_opening_balance(const TreasuryState& state, InvestorId
 
 void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeReplayInputs& late_info) {
   late_info.dated = booking.value_at.has_value();
-  if (booking.id.kind == BookingKind::fee && dates_flows_for_fees(state.rules))
-    late_info.revision = reversed_fee_revision(state, booking);
+  if (booking.id.kind == BookingKind::fee) late_info.revision = reversed_fee_revision(state, booking);
   if (booking.id.kind != BookingKind::withdrawal || !booking.value_at) return;
   const BookedRow& row = booking.rows.begin()->second;
   late_info.revision = dated_withdrawal_revision(state, row.investor, *booking.value_at, row.amount);

@@ -23,7 +23,6 @@ FactRefusal unknown_fee_payer(InvestorId investor) {
 
 // Returns a refusal if the payer's equity cannot be valued reliably now. An empty `payer` checks all investors.
 std::optional<FactRefusal> check_payer_valuation(const TreasuryState& state, InvestorId payer, Time now) {
-  if (!delays_fees_by_investor(state.rules)) return check_valuation(state, now);
   if (!payer.empty()) return check_valuation(state, state.account_index.at(payer), now);
   for (const auto& [investor, index] : state.account_index)
     if (auto problem = check_valuation(state, index, now)) return problem;
@@ -185,7 +184,7 @@ void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
 // is unreliable. `close` holds the day's closing prices, and may be null.
 void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   // On a bar-driven clock, the terms may have been set before the first bar, while the clock read zero.
-  const bool is_first_day = state.fees.charged_until.ns < ns_per_day && (day_end > Time{} || !trades_before_1970(state.rules));
+  const bool is_first_day = state.fees.charged_until.ns < ns_per_day && day_end > Time{};
   const std::int64_t month = month_number(state, day_end);
   const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
   const bool ends_month = month > charged_month, lacks_marks = !close && state.waiting.ends.contains(day_end);
@@ -193,24 +192,22 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   if (close || (lacks_marks && ends_month && !state.waiting.overflowed()))
     at_close = books_at_close(state, close ? *close : ClosingMarksRecorded{day_end, {}});
   const TreasuryState& valued_state = at_close ? *at_close : state;
-  const bool by_investor = delays_fees_by_investor(draft.moment().rules);
-  std::optional<FactRefusal> problem = ends_month && !by_investor ? check_valuation(valued_state, day_end) : std::nullopt;
   const auto period_ends = [&](const FeeBalance& balance) {
     const FeeTerms* terms = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source});
     const std::int64_t months = terms ? terms->period_months : 0;
-    return !problem && months > 0 && month / months > charged_month / months;
+    return months > 0 && month / months > charged_month / months;
   };
   FeeRequest request{FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr};
-  const auto problems = unreliable_valuations(valued_state, day_end, ends_month && by_investor, lacks_marks);
+  const auto problems = unreliable_valuations(valued_state, day_end, ends_month, lacks_marks);
   for (const auto& [investor, reason] : problems) request.doubted.insert(investor);
   FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
-  if (!problems.empty() && (!ends_month || assessment.delays())) problem = problems.begin()->second;
   FeesAssessed assessed;
-  assessed.deferred = problem.has_value();
+  assessed.deferred = !problems.empty() && (!ends_month || assessment.delays());
   assessment.emit(draft, assessed, ends_month || is_first_day);
-  if (problem)
-    draft.alert(Code::FEES_DEFERRED, Severity::warning, "fees", "Fees are not charged yet, because " + problem->reason + ".");
+  if (assessed.deferred)
+    draft.alert(Code::FEES_DEFERRED, Severity::warning, "fees",
+                "Fees are not charged yet, because " + problems.begin()->second.reason + ".");
 }
 
 // Updates an investor's fees after a deposit, a withdrawal or a move of capital.

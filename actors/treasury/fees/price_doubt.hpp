@@ -1,7 +1,6 @@
 // Checks for a price jump that may be an unbooked stock split. Fees are not charged until the jump is explained.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {

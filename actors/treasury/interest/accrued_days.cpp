@@ -113,9 +113,8 @@ AccruedDay build_accrued_day(const TreasuryState& books, Time end) {
 // it.
 bool uses_accrual_ledger(const TreasuryState& books) {
   const auto has_rate = [](const auto& market) { return market.second.terms.borrow_rate.has_value(); };
-  return keeps_accrued_days(books.rules) &&
-         (books.facts.accrued.began ||
-          (books.facts.accruals.empty() && (!books.interest.empty() || std::ranges::any_of(books.markets, has_rate))));
+  return books.facts.accrued.began ||
+         (books.facts.accruals.empty() && (!books.interest.empty() || std::ranges::any_of(books.markets, has_rate)));
 }
 
 void drop_old_month(TreasuryState& state) {

@@ -201,9 +201,9 @@ DailyBooks days_of(const TreasuryState& state, const CostPeriod& period) {
   return [&](const VisitDay& visit) { for_each_period_day(state, period, &PeriodChange::day, visit); };
 }
 
-int side_of_posting(const AccountFact& fact, std::uint16_t rules) {
+int side_of_posting(const AccountFact& fact) {
   if (fact.kind != FactKind::interest) return fact.kind == FactKind::borrow_fee ? -1 : 1;
-  if (keeps_accrued_days(rules) && (fact.symbol == "credit" || fact.symbol == "debit")) return fact.symbol == "credit" ? 1 : -1;
+  if (fact.symbol == "credit" || fact.symbol == "debit") return fact.symbol == "credit" ? 1 : -1;
   return fact.broker_amount < Money{} ? -1 : 1;
 }
 
@@ -275,7 +275,7 @@ std::vector<PeriodChange> PeriodChangeSums::changes() const {
 
 std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
   const Time start = period_start(state, fact, period);
-  return holders_of_days(fact, side_of_posting(fact, state.rules), [&](const VisitDay& visit) {
+  return holders_of_days(fact, side_of_posting(fact), [&](const VisitDay& visit) {
     days_of(state, period)([&](const TreasuryState& books, Time end) {
       if (end > start || end == period.to) visit(books, end);
     });

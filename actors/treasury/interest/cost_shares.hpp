@@ -8,7 +8,6 @@
 #include <tuple>
 
 #include "actors/rules/accounting/dated_changes.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {
@@ -28,7 +27,7 @@ using DailyBooks = std::function<void(const VisitDay&)>;
 DailyBooks days_of(const TreasuryState& state, const CostPeriod& period);  // both arguments must outlive the result
 
 // 1 if the amount belongs to credit balances or longs, and -1 if it belongs to debit balances or shorts.
-int side_of_posting(const AccountFact& fact, std::uint16_t rules);
+int side_of_posting(const AccountFact& fact);
 
 bool is_period_cost(const AccountFact& fact);
 

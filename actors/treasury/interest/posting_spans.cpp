@@ -63,7 +63,7 @@ class BillingPeriodInference {
   bool supplements_previous_posting() const {
     if (is_same_date(previous_->dated, fact_.effective_at) || previous_->to >= day_start_) return true;
     if (is_about_a_month(previous_->to, fact_.effective_at)) return false;
-    if (is_about_a_month(previous_->from, previous_->to) && previous_->side != side_of_posting(fact_, state_.rules)) return true;
+    if (is_about_a_month(previous_->from, previous_->to) && previous_->side != side_of_posting(fact_)) return true;
     Money posted;
     for (const AccrualSpan& span : spans_of(state_, {fact_.kind, fact_.product, fact_.currency}))
       if (const auto record = state_.facts.records.find(span.fact);
@@ -120,7 +120,7 @@ std::optional<AccrualSpan> span_of_posting(const TreasuryState& state, const Acc
   if (!ledger.began || fact.investor || (fact.kind != FactKind::interest && fact.kind != FactKind::borrow_fee))
     return std::nullopt;
   const auto [from, to] = BillingPeriodInference(state, fact).bounds();
-  const int side = fact.broker_amount.value_or(Money{}) == Money{} ? 0 : side_of_posting(fact, state.rules);
+  const int side = fact.broker_amount.value_or(Money{}) == Money{} ? 0 : side_of_posting(fact);
   for (auto day = ledger.days.upper_bound(from); day != ledger.days.end() && day->first <= to; ++day)
     if (had_accrual_rate(state, day->second, fact))
       return AccrualSpan{0,  fact.kind, fact.product, fact.currency,    std::max(from, ledger.from.value_or(from)),

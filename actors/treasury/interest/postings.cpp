@@ -55,7 +55,7 @@ class AccrualMatcher {
     if (record.accrued) return;
     if (!record.fact.rate) record.holders = weighted_holders(in_period);
     if (!record.holders->empty()) return;
-    const int side = side_of_posting(record.fact, state_.rules);
+    const int side = side_of_posting(record.fact);
     const bool awaits_days = !state_.facts.accrued.has_day_after(span.from);
     record.holders = awaits_days ? holders_of_days(record.fact, side, [&](const VisitDay& visit) { visit(state_, span.to); })
                                  : holders_of_days(record.fact, side, recorded_daily_books(state_, span.from, span.to));

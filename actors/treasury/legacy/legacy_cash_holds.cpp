@@ -1,11 +1,12 @@
-// Withdrawal holds under rules version 8 and earlier, kept so that old journals replay. These rules compare the broker's balance
-// with the books to infer which deposits and withdrawals are still in transit.
+// Withdrawal holds for books whose last reconciliation lists no pending transfers (rules version 8 and earlier). They compare the
+// broker's balance with the books to infer which deposits and withdrawals are still in transit.
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 
 #include <algorithm>
 #include <ranges>
 
 #include "actors/rules/payments/legacy_transfer_noise.hpp"
+#include "actors/rules/old_journals.hpp"
 
 namespace tally {
 namespace {

@@ -1,8 +1,8 @@
-// Withdrawal holds under rules version 8 and earlier, which infer transfers from the broker's balance. They are kept so that old
-// journals can be replayed.
+// Withdrawal holds that infer transfers from the broker's balance. They apply to the states of journals of rules version 8 and
+// earlier, until the first reconciliation after the upgrade lists the pending transfers.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/payouts/solvency.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/payments/paper_funding.hpp"
 #include "actors/rules/payments/transfer_match.hpp"
 #include "actors/rules/payments/unattended_withdrawals.hpp"
@@ -223,8 +223,8 @@ void update_pending_transfer(TreasuryState& state, const TransferUpdated& update
   const Transfer& transfer = updated.transfer;
   if (!state.proof.doubt || transfer.kind > TransferKind::withdrawal) return;
   const auto& withdrawal = transfer.command.withdrawal;
-  if (transfer.status == TransferStatus::approved && withdrawal && is_paper_funding(*withdrawal, state.rules) &&
-      !is_left_unattended(*withdrawal))
+  if (transfer.status == TransferStatus::approved && withdrawal && funds_paper_deposits(state.rules) &&
+      is_paper_funding(*withdrawal) && !is_left_unattended(*withdrawal))
     state.proof.doubt->fundings.emplace(transfer.investor, transfer.key);
   else
     state.proof.doubt->fundings.erase({transfer.investor, transfer.key});

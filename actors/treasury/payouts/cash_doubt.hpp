@@ -15,7 +15,7 @@ namespace tally {
 
 Money suspense_of(const TreasuryState& state);
 
-// Before rules version 9, any missing amount stops payouts.
+// Until a reconciliation has listed the pending transfers, any missing amount stops payouts.
 bool missing_cash_stops_payouts(const TreasuryState& state);
 
 // Whether the payouts need cash that is in the books but not at the broker. A payout that exceeds even the booked cash is a

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "actors/rules/capital.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
 #include "actors/rules/venue_operator.hpp"
@@ -61,7 +60,7 @@ Money missing_cash(const TreasuryState& state) {
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
   const CashProof& proof = state.proof;
   const std::uint64_t last_outdated_request = std::max(requested_after, proof.before_booking);
-  if (!proves_cash(state.rules) || !state.balance_reported || proof.compared > last_outdated_request) return std::nullopt;
+  if (!state.balance_reported || proof.compared > last_outdated_request) return std::nullopt;
   return BrokerDoubt{{}, proof.requested > std::max(last_outdated_request, proof.answered) ? proof.requested : 0};
 }
 

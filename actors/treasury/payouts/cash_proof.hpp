@@ -4,7 +4,6 @@
 // invalidate it. Transfers in transit can mask a mistyped amount, so income stays unconfirmed until the balance confirms it.
 #pragma once
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {

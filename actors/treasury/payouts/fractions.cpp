@@ -5,15 +5,23 @@
 #include <tuple>
 
 #include "actors/rules/payments/unattended_withdrawals.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/payouts/leavers.hpp"
 #include "actors/treasury/plans/plans.hpp"
+#include "actors/treasury/valuation.hpp"
 
 namespace tally {
 namespace {
 
+struct FractionChange {
+  FactHolder holder;
+  Quantity quantity;
+};
 using FractionChanges = std::vector<FractionChange>;
+
+bool is_lot_fraction(const HeldMarket& market, Quantity position) {
+  return position != Quantity{} && abs(position) < market.terms.lot;
+}
 
 Quantity beyond_whole_lots(const HeldMarket& market, Quantity position) {
   return Quantity::from_units(abs(position).units() % market.terms.lot.units());
@@ -125,33 +133,12 @@ class FractionSale {
   std::vector<FactHolder> opposite_;
 };
 
-// Returns the market value that has become cash or a whole lot.
-Money settle_fraction(InvestorId investor, SubscriptionId subscription, bool may_sell_others, TreasuryDraft& draft) {
-  const TreasuryState& state = draft.state();
-  const SubscriptionBook& book = state.book_of(subscription);
-  const FactHolder seller{investor, subscription, stake_of(state, book).position};
-  if (seller.position == Quantity{} || can_be_sold(state, book)) return {};
-  const HeldMarket& market = state.markets.at(book.product);
-  if (!has_crossing_price(state, market, draft.now()) || *market.price <= Price{}) return {};
-  const FractionChanges changes = FractionSale(state, seller).changes(may_sell_others);
-  if (changes.empty()) return {};
-  const Money value = converted(stake_of(state, book), abs(market_value(market, seller.position)));
-  transfer_fractions(market, seller, changes, draft);
-  return std::max(value, Money::from_units(1));
-}
-
-// Checked first, because the draft copies the state.
-bool holds_unsellable_position(const TreasuryState& state, const SubscriptionBook& book) {
-  return stake_of(state, book).position != Quantity{} && !can_be_sold(state, book);
-}
-
-}  // namespace
-
 bool has_crossing_price(const TreasuryState& state, const HeldMarket& market, Time now) {
   return market.price && !market.ended && !is_mark_stale(state, market.terms.product, now);
 }
 
-void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty, const std::vector<FractionChange>& changes,
+// Books the changes at the mark, with `counterparty` on their other side.
+void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty, const FractionChanges& changes,
                         TreasuryDraft& draft) {
   PositionsConverted moved;
   const auto add_row = [&](const FactHolder& holder, Quantity quantity, Money cash) {
@@ -178,6 +165,28 @@ void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty
   draft(std::move(moved));
 }
 
+// Returns the market value that has become cash or a whole lot.
+Money settle_fraction(InvestorId investor, SubscriptionId subscription, bool may_sell_others, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const SubscriptionBook& book = state.book_of(subscription);
+  const FactHolder seller{investor, subscription, stake_of(state, book).position};
+  if (seller.position == Quantity{} || can_be_sold(state, book)) return {};
+  const HeldMarket& market = state.markets.at(book.product);
+  if (!has_crossing_price(state, market, draft.now()) || *market.price <= Price{}) return {};
+  const FractionChanges changes = FractionSale(state, seller).changes(may_sell_others);
+  if (changes.empty()) return {};
+  const Money value = converted(stake_of(state, book), abs(market_value(market, seller.position)));
+  transfer_fractions(market, seller, changes, draft);
+  return std::max(value, Money::from_units(1));
+}
+
+// Checked first, because the draft copies the state.
+bool holds_unsellable_position(const TreasuryState& state, const SubscriptionBook& book) {
+  return stake_of(state, book).position != Quantity{} && !can_be_sold(state, book);
+}
+
+}  // namespace
+
 // `state` may be the draft's own, which each settlement updates in place.
 void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& payout, TreasuryDraft& draft) {
   const PayoutRequested& request = payout.request;
@@ -202,7 +211,7 @@ void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& p
 bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft) {
   const TreasuryState& state = draft.base();
   Money settled;
-  for (const InvestorId investor : settles_fractions(state.rules) ? investors : std::vector<InvestorId>()) {
+  for (const InvestorId investor : investors) {
     const InvestorIndex index = state.account_index.at(investor);
     for (const SubscriptionId subscription : state.accounts[index].subscriptions)
       if (const SubscriptionBook& book = state.book_of(subscription);

@@ -13,7 +13,6 @@
 #pragma once
 
 #include "actors/treasury/draft.hpp"
-#include "actors/treasury/valuation.hpp"
 
 namespace tally {
 
@@ -22,20 +21,5 @@ void settle_fractions_for_payout(const TreasuryState& state, const OpenPayout& p
 
 // For the parts that a rebalance has closed. Returns whether any position has moved, so that the sales must be repeated.
 bool settle_dropped_fractions(const std::vector<InvestorId>& investors, TreasuryDraft& draft);
-
-inline bool is_lot_fraction(const HeldMarket& market, Quantity position) {
-  return position != Quantity{} && abs(position) < market.terms.lot;
-}
-
-bool has_crossing_price(const TreasuryState& state, const HeldMarket& market, Time now);
-
-struct FractionChange {
-  FactHolder holder;
-  Quantity quantity;
-};
-
-// Books the changes at the mark, with `counterparty` on their other side.
-void transfer_fractions(const HeldMarket& market, const FactHolder& counterparty, const std::vector<FractionChange>& changes,
-                        TreasuryDraft& draft);
 
 }  // namespace tally

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/payments/small_balance.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
@@ -88,7 +88,7 @@ bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money sho
 // Pays closed investors who have received income, or whose held-back money was released. The held-back amount changes a little
 // every day, so the conditions below avoid a stream of small payouts.
 void start_supplementary_payouts(const TreasuryState& state, TreasuryDraft& draft) {
-  if (!pays_leavers(draft.moment().rules) || draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
+  if (draft.moment().since < draft.now() || awaited_cash_check(state, 0)) return;
   const Money payout_min = small_balance_limit(state.minimum_unit);
   std::uint64_t count = state.supplements.count;
   Solvencies solvency;
@@ -109,31 +109,23 @@ void start_supplementary_payouts(const TreasuryState& state, TreasuryDraft& draf
   }
 }
 
-// Alerts if a withdrawal still awaits the broker's confirmation, or if the reserve for a leaver's unbilled costs has expired.
+// Alerts if a withdrawal still awaits the broker's confirmation, and marks it as unattended.
 void handle_payout_deadline(std::string_view name, TreasuryDraft& draft) {
   if (!name.starts_with(payout_deadline_prefix) && !name.starts_with(reserve_deadline_prefix)) return;
   const TreasuryState& state = draft.state();
   const std::string subject(name.substr(name.find(':') + 1));
   const InvestorId investor(subject);
-  if (const auto payout = state.payouts.find(investor); payout != state.payouts.end()) {
-    if (payout->second.hold == payout_rule::reconciliation_pending)
-      draft.alert(Code::WITHDRAWAL_WAITING, Severity::warning, subject,
-                  "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
-                      " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
-                      "`tally reconcile`. It is then booked automatically, and you must send the money.");
-    const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
-    const WithdrawFunds withdrawal =
-        as_unattended_withdrawal({request.key, investor, request.amount, request.immediate, request.minimum_unit});
-    draft(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, draft.now()});
-    return;
-  }
-  if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor) || pays_leavers(draft.moment().rules))
-    return;
-  const InvestorIndex index = state.account_index.at(investor);
-  if (const Money amount = payable_to_leaver(state, index, solvency_of(state, draft.now())[index].held_back()); amount > Money{})
-    draft.alert(Code::RESERVE_RELEASED, Severity::info, subject,
-                "The reserve of " + subject + " is released. To pay out " + recorded_money_text(amount) +
-                    ", run `tally investor close " + subject + "`.");
+  const auto payout = state.payouts.find(investor);
+  if (payout == state.payouts.end()) return;
+  if (payout->second.hold == payout_rule::reconciliation_pending)
+    draft.alert(Code::WITHDRAWAL_WAITING, Severity::warning, subject,
+                "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
+                    " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
+                    "`tally reconcile`. It is then booked automatically, and you must send the money.");
+  const PayoutRequested& request = payout->second.request;  // the requesting client may have disconnected
+  const WithdrawFunds withdrawal =
+      as_unattended_withdrawal({request.key, investor, request.amount, request.immediate, request.minimum_unit});
+  draft(ApprovalRequested{withdrawal.key, withdrawal.by, {.withdrawal = withdrawal}, draft.now()});
 }
 
 void Treasury::evolve(State& state, const InvestorClosingStarted& started) {

@@ -5,8 +5,6 @@
 
 namespace tally {
 
-// Before rules version 11, pools the leavers' fractional lots of one product, and returns true if it did (fractions.hpp).
-bool pool_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft);
 void pool_cash_fractions(const TreasuryState& state, InvestorId departing, TreasuryDraft& draft);
 
 bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor);
@@ -14,7 +12,7 @@ bool is_leaver_without_orders(const TreasuryState& state, InvestorId investor);
 // Whether the investor is a leaver, or is flat and has only money that cannot be paid out yet.
 bool is_leaving(const TreasuryState& state, InvestorId investor, Time now);
 
-// Alerts about a payout that still awaits the broker's cash confirmation, or about an expired reserve. Ignores other deadlines.
+// Alerts about a payout that still awaits the broker's cash confirmation. Ignores other deadlines.
 void handle_payout_deadline(std::string_view name, TreasuryDraft& draft);
 inline constexpr std::string_view payout_deadline_prefix = "payout:";
 inline constexpr std::string_view reserve_deadline_prefix = "reserve:";

@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
 #include "actors/treasury/payouts/leavers.hpp"

@@ -7,7 +7,7 @@
 
 #include "actors/rules/capital.hpp"
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/payouts/cash_doubt.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"

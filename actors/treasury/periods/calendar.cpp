@@ -9,7 +9,7 @@
 #include <cstdlib>
 
 #include "actors/rules/epoch.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/facts/fact_announcements.hpp"
 #include "actors/treasury/facts/fact_booking.hpp"
@@ -82,7 +82,7 @@ void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft
   if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
     const bool accrues = state.facts.accrued.began || !state.facts.accruals.empty();
     const bool ends_month = month_number(state, at) != month_number(state, at + -1);
-    if (close || (waited && keeps_accrued_days(state.rules) && !state.waiting.overflowed()))
+    if (close || (waited && !state.waiting.overflowed()))
       accrue_holding_costs(books_at_close(state, close ? *close : ClosingMarksRecorded{at, {}}), at, draft);
     else
       accrue_holding_costs(state, at, draft);
@@ -114,7 +114,7 @@ void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
 bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
   FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
   // If the fact is booked on time, use the current holders: a trade with the same timestamp was made at the preceding close.
-  if (books_at_last_close(state.rules) && change.after.fact.effective_at == draft.now()) change.after.holders.reset();
+  if (change.after.fact.effective_at == draft.now()) change.after.holders.reset();
   const std::optional<FactRefusal> refused = book_due_fact(state, change, draft);
   if (!refused) return true;
   change.after.status = FactStatus::reversed;
@@ -133,7 +133,7 @@ void handle_fact_deadline(const TreasuryState& state, const DeadlineReached& rea
   if (!due) return;
   if (*due > draft.now()) return draft.set_deadline(reached.name, *due);
   if (is_scheduled) return void(book_scheduled(state, number, draft));
-  if (is_announced_dividend(record.fact, state.rules)) return await_dividend_posting(state, number, reached, draft);
+  if (is_announced_dividend(record.fact)) return await_dividend_posting(state, number, reached, draft);
   FactChange payment{number, record, record};
   payment.after.paid = true;
   book_change(state, payment, draft);

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/periods/seal_check.hpp"
@@ -34,9 +33,9 @@ std::uint32_t display_name_digest(InvestorId investor, const std::string& name) 
 }
 
 // The manager can be named before having a balance, because statements print the name before any fee is earned.
-bool is_manager(const TreasuryState& state, InvestorId name, const Moment& moment) {
+bool is_manager(const TreasuryState& state, InvestorId name) {
   const auto receives = [name](const auto& terms) { return terms.second.recipient == name; };
-  return knows_unpaid_managers(moment.rules) && (name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives));
+  return name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives);
 }
 
 }  // namespace
@@ -63,11 +62,6 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
                 "the period's last interest and fees wait for their closing marks. Retry when the node has caught up with the "
                 "broker (see `tally status`)",
                 out);
-  const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
-  if (const auto drift = std::ranges::find_if(state.drifts, is_position);
-      drift != state.drifts.end() && !checks_period_seals(moment.rules))
-    return deny(command.key, Code::DRIFT_OPEN,
-                "position drift " + std::to_string(drift->first) + " is open, so equity is uncertain. Resolve it first", out);
   if (const auto refused = check_seal(state, check)) return out(CommandDenied{command.key, refused->rule, refused->reason});
   if (!seal.note.ends_with(remark))
     return deny(command.key, Code::RECONCILIATION_PENDING,
@@ -92,7 +86,7 @@ void Treasury::decide(const State& state, const NameInvestor& command, const Mom
   const IdempotencyStatus standing =
       standing_in(state.periods.keys, command.key, display_name_digest(command.investor, command.name));
   if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
-  if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
+  if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor))
     return deny(command.key, Code::UNKNOWN_INVESTOR,
                 "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);
   if (!is_display_text(command.name, display_name_bytes_max))

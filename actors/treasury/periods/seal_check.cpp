@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/legacy/legacy_cash_holds.hpp"
@@ -17,8 +16,8 @@ namespace {
 
 constexpr std::size_t sealed_breaks_max = 8;
 
-// Describes the open reconciliation breaks, or returns an empty string. Transfers in transit do not count as breaks. Since rules
-// version 9, surplus cash at the broker does not count either.
+// Describes the open reconciliation breaks, or returns an empty string. Transfers in transit and surplus cash at the broker do
+// not count as breaks.
 std::string open_breaks_text(const TreasuryState& state) {
   std::vector<std::string> breaks;
   const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {
@@ -27,14 +26,12 @@ std::string open_breaks_text(const TreasuryState& state) {
   add_cash_break(missing_cash(state), state.currency, " is missing at the broker");
   add_cash_break(hidden_deficit(state), state.currency,
                  " may be missing, because the transfers in transit do not match the balance");
-  const bool lists_surplus = !lists_pending_transfers(state.rules);
-  if (lists_surplus) add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position)
       breaks.push_back("the broker's position in " + std::string(drift.product.text()) + " differs by " + drift.quantity.text());
     else if (drift.quantity != Quantity{})
       breaks.push_back("the P&L of the broker's trades in " + std::string(drift.product.text()) + " is unknown");
-    else if (!lists_surplus && drift.amount > (drift.currency.empty() ? drift.origin.unexplained : Money{}))
+    else if (drift.amount > (drift.currency.empty() ? drift.origin.unexplained : Money{}))
       continue;
     else if (drift.currency.empty())
       add_cash_break(drift.amount - drift.origin.unexplained, state.currency, " is not assigned to an investor");
@@ -58,7 +55,6 @@ Money deposits_pending_before(const TreasuryState& state, Time end) {
 }  // namespace
 
 std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check) {
-  if (!checks_period_seals(state.rules)) return std::nullopt;
   if (state.restore.active) return restore_refusal();
   if (!is_display_text(check.reason, period_note_bytes_max))
     return FactRefusal{Code::TEXT_INVALID, display_text_rule("the reason", period_note_bytes_max)};
@@ -74,7 +70,6 @@ std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealChec
 }
 
 std::string seal_remark(const TreasuryState& state, const SealCheck& check, Time period_end) {
-  if (!checks_period_seals(state.rules)) return "";
   std::string remark;
   if (check.unreachable)
     remark += " The broker was unreachable when this period was closed, so the account's cash was not verified.";

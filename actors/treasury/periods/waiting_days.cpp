@@ -2,7 +2,7 @@
 // arrive. Trading has continued since, so the later changes are undone on a copy of the books.
 #include "actors/treasury/periods/waiting_days.hpp"
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/interest/cost_shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -59,7 +59,7 @@ TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecor
   for (const LaterChange& change : state.waiting.changes)
     if (change.at >= close.day_end) undo_later_change(books, change);
   for (const LaterChange& change : state.waiting.changes)
-    if (change.at >= close.day_end && values_missed_days(state.rules)) undo_later_roll(books, change);
+    if (change.at >= close.day_end) undo_later_roll(books, change);
   for (const ClosingMark& mark : close.marks) set_closing_price(books, mark, close.day_end);
   for (auto& [product, market] : books.markets)
     if (market.priced_at > close.day_end) market.priced_at = {};  // no closing price: mark it stale, so no fee is charged

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/container/flat_set.hpp>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/order_conditions.hpp"
 #include "actors/treasury/payouts/cash_proof.hpp"
@@ -38,14 +37,13 @@ std::vector<const WaitingInvestment*> investments_of_round(const TreasuryState& 
   std::vector<const WaitingInvestment*> round;
   std::set<InvestorId> investors;
   for (const WaitingInvestment& waiting : state.plans.waiting)
-    if (can_invest(state, waiting) && (!allocates_lots(state.rules) || investors.insert(waiting.investor).second))
-      round.push_back(&waiting);
+    if (can_invest(state, waiting) && investors.insert(waiting.investor).second) round.push_back(&waiting);
   return round;
 }
 
 InvestmentStep next_step_of(const TreasuryState& state, const WaitingInvestment& waiting) {
   if (waiting.step == InvestmentStep::reinvest && !waiting.gathered) return InvestmentStep::income;
-  const bool gathers = allocates_lots(state.rules) && waiting.step == InvestmentStep::deposit && !waiting.gathered &&
+  const bool gathers = waiting.step == InvestmentStep::deposit && !waiting.gathered &&
                        state.accounts[state.account_index.at(waiting.investor)].subscriptions.size() > 1;
   return gathers ? InvestmentStep::gather : waiting.step;
 }
@@ -108,7 +106,7 @@ InvestmentDue next_investment(const TreasuryState& state, InvestmentStep step, c
   for (const ProductId product : traded) add_fixed_costs(state, product, due.costs);
   if (step == InvestmentStep::gather || step == InvestmentStep::deposit || is_income_step(step))
     for (FixedCosts& costs : due.costs) costs.purchase_min = smallest_purchase(state, costs.product);
-  if (!plan || !allocates_lots(state.rules)) return due;
+  if (!plan) return due;
   const bool may_sell_outside_plan = step == InvestmentStep::restore || step == InvestmentStep::fee_sale;
   if (!may_sell_outside_plan) traded.assign(planned.begin(), planned.end());
   for (const ProductId product : traded) due.lots.push_back(current_lot_terms(state, product));
@@ -123,7 +121,7 @@ std::vector<SourceDirection> open_sources(const TreasuryState& state, const Inve
   for (const PlanPart& part : plan.parts)
     for (const ProductId product : part.products) {
       const auto found = state.plans.sources.find({part.source, product});
-      if (found == state.plans.sources.end() && part.is_held() && holds_products(state.rules))
+      if (found == state.plans.sources.end() && part.is_held())
         sources.push_back({part.source, product, Direction{1}, Ratio::whole(1), Ratio::whole(1)});
       if (found == state.plans.sources.end() || found->second.direction.value == 0) continue;
       const auto& contract = state.markets.at(product).terms.contract;
@@ -148,7 +146,7 @@ void make_due_investments(TreasuryDraft& draft) {
     if ((waiting->step == InvestmentStep::deposit || waiting->step == InvestmentStep::reinvest) && !waiting->gathered)
       depositors.push_back(waiting->investor);
   std::ranges::sort(depositors);
-  if (allocates_lots(state.rules)) collect_unpaid_fees(depositors, false, draft);
+  collect_unpaid_fees(depositors, false, draft);
 
   std::uint64_t number = state.plans.steps;
   for (const WaitingInvestment* waiting : round) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/rules/proportion.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/plans/plans.hpp"
 
 namespace tally {
@@ -147,7 +146,6 @@ class LostHistory {
 
   // Whether the resizes without a payment are purchases with the cash of the open parts. A rebalance would use the free cash too.
   bool is_paid_by_income() const {
-    if (!reinvests_income(state_.rules)) return false;
     Money cash;
     for (const SubscriptionId name : state_.accounts[index_].subscriptions)
       if (const Stake stake = stake_of(state_, state_.book_of(name)); stake.position != Quantity{})

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/valuation.hpp"
 

@@ -5,7 +5,7 @@
 #include "actors/rules/epoch.hpp"
 #include "actors/rules/keys/plan_keys.hpp"
 #include "actors/rules/keys/transfer_keys.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/booking_folds.hpp"
 #include "actors/treasury/plans/moved_deposits.hpp"
 #include "actors/treasury/plans/plans.hpp"

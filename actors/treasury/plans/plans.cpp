@@ -7,7 +7,7 @@
 
 #include "actors/rules/keys/first_deposit_key.hpp"
 #include "actors/rules/payments/recent_deposits.hpp"
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/rules/term_checks.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -44,7 +44,6 @@ InvestmentPlan with_holding_source(InvestmentPlan plan) {
 
 // Empty if the part is valid.
 std::string part_error(const TreasuryState& state, const PlanPart& part) {
-  const Moment moment{.now = {}, .self = {}, .rules = state.rules};
   if ((part.source.empty() && !holds_products(state.rules)) || part.source == delivery_source() || part.products.empty())
     return "specify a signal source and at least one product";
   const bool is_users = !part.source.empty() && state.plans.sources.contains({part.source, part.products.front()});
@@ -57,7 +56,7 @@ std::string part_error(const TreasuryState& state, const PlanPart& part) {
   if (part.slots < 0 || std::max(static_cast<std::size_t>(part.slots), part.products.size()) > group_products_max)
     return "a group has from 1 to " + std::to_string(group_products_max) + " slots and products";
   if (!part.terms.active) return "a part cannot be inactive. Remove it instead";
-  for (const auto& denial : {investor_checks::judge_terms(part.terms, moment), investor_checks::judge_entry(part.entry, moment),
+  for (const auto& denial : {investor_checks::judge_terms(part.terms), investor_checks::judge_entry(part.entry),
                              investor_checks::judge_timing(part.timing)})
     if (denial) return denial.reason;
   for (const ProductId product : part.products) {
@@ -86,14 +85,9 @@ std::uint32_t content_digest(Command command) {
 
 // Returns false if the command is a retry or was denied.
 template <class Command>
-bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft,
-                        bool (*is_offered)(std::uint16_t) = offers_plans) {
+bool admit_plan_command(TreasuryCommand kind, const Command& command, TreasuryDraft& draft) {
   const IdempotencyStatus key_status = standing_in(draft.base().bookings.keys, command.key, content_digest(command));
-  if (!passes_command_checks(kind, key_status, command.key, command.by, draft)) return false;
-  if (is_offered(draft.moment().rules)) return true;
-  draft(CommandDenied{command.key, Code::UPGRADE_PENDING,
-                      "the account still follows an older release's rules. Upgrade every node first"});
-  return false;
+  return passes_command_checks(kind, key_status, command.key, command.by, draft);
 }
 
 FactRefusal unknown_plan_investor(InvestorId investor) {
@@ -159,8 +153,7 @@ std::optional<FactRefusal> check_plan_command(const TreasuryState& state, const 
     AmendmentPlan unused;
     return plan_amendment(state, *dated, now, unused);
   }
-  const auto denial =
-      investor_checks::judge_amount(*command.deposit, state.minimum_unit, {.now = {}, .self = {}, .rules = state.rules});
+  const auto denial = investor_checks::judge_amount(*command.deposit, state.minimum_unit);
   return denial ? std::optional(FactRefusal{*denial.rule, denial.reason}) : std::nullopt;
 }
 
@@ -304,7 +297,7 @@ std::optional<FactRefusal> apply_approved_plan(const BookingHeld& held, Treasury
 
 void Treasury::decide(const State& state, const SetPlan& written, const Moment& moment, Out<Events>& out) {
   SetPlan command = written;
-  if (completes_plan_trades(moment.rules)) command.plan = without_needless_conversions(state, written.plan);
+  command.plan = without_needless_conversions(state, written.plan);
   TreasuryDraft draft(state, moment, out);
   if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
   if (const auto refused = check_plan_command(state, command, moment.now))
@@ -362,7 +355,7 @@ void Treasury::decide(const State& state, const RebalanceInvestors& command, con
 // A plan that waits for its approval can have the setting already.
 void Treasury::decide(const State& state, const ReinvestIncome& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!admit_plan_command(TreasuryCommand::setting, command, draft, reinvests_income)) return;
+  if (!admit_plan_command(TreasuryCommand::setting, command, draft)) return;
   const auto proposes_plan = [&](const BookingHeld& held) { return held.plan && held.plan->plan.name == command.plan; };
   if (!state.plans.offered.contains(command.plan) && std::ranges::none_of(state.bookings.held, proposes_plan)) {
     const FactRefusal refused = unknown_plan(state, command.plan);
@@ -373,7 +366,7 @@ void Treasury::decide(const State& state, const ReinvestIncome& command, const M
 
 void Treasury::decide(const State& state, const CollectFees& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (!admit_plan_command(TreasuryCommand::other, command, draft, reinvests_income)) return;
+  if (!admit_plan_command(TreasuryCommand::other, command, draft)) return;
   std::map<PlanId, std::vector<InvestorId>> payers;
   if (const auto refused = select_fee_payers(state, command, moment.now, payers))
     return out(CommandDenied{command.key, refused->rule, refused->reason});

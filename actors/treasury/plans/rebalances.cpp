@@ -3,7 +3,7 @@
 //   pause --> move, repeated while a move is proposed --> sale, repeated if it has left fractions of a lot --> purchase
 #include <algorithm>
 
-#include "actors/rules/rule_changes.hpp"
+#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/payouts/fractions.hpp"
 #include "actors/treasury/plans/fee_collection.hpp"
 #include "actors/treasury/plans/plans.hpp"
@@ -93,7 +93,7 @@ InvestmentDue rebalance_step(const TreasuryState& state, InvestmentStep step, co
 
 InvestmentDue first_rebalance_step(const TreasuryState& state, const std::vector<InvestorId>& investors, Time now) {
   const InvestmentPlan* plan = plan_of(state, investors.front());
-  const bool moves = moves_lots(state.rules) && plan && may_move_lots(state, *plan, investors, [](const auto&) { return true; });
+  const bool moves = plan && may_move_lots(state, *plan, investors, [](const auto&) { return true; });
   return rebalance_step(state, moves ? InvestmentStep::pause : InvestmentStep::sale, plan, investors, now);
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/fees/delayed_fees.hpp"
 #include "actors/treasury/fees/fee_assessment.hpp"
 #include "actors/treasury/fees/fee_formula.hpp"
@@ -296,7 +295,6 @@ void Treasury::decide(const State& state, const RestoreEnded&, const Moment& mom
   }
   TreasuryDraft draft(state, moment, out);
   for (InvestmentDue& due : steps) draft(std::move(due));
-  if (!completes_lost_bookings(moment.rules)) return;
   for (const InvestorId investor : investors) refund_fees_after_leaving(investor, draft);
   if (!state.fees.delayed.empty()) charge_delayed_fees(draft);
 }

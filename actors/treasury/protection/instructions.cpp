@@ -2,7 +2,6 @@
 #include "actors/treasury/protection/instructions.hpp"
 
 #include "actors/rules/denial.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/bookings/reversal.hpp"
 
@@ -115,9 +114,6 @@ void Treasury::decide(const State& state, const SetInstructions& command, const 
   TreasuryDraft draft(state, moment, out);
   const IdempotencyStatus standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
   if (!passes_command_checks(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
-  if (!accepts_instructions(moment.rules))
-    return deny(command.key, Code::UPGRADE_PENDING,
-                "the account still follows an older release's rules. Upgrade every node first", out);
 
   const StandingInstructions after = with_change(state.instructions.in_force, command);
   if (!state.second_approval || !weakens_protection(state.instructions.in_force, after) || !instruction_error(after).empty())

@@ -21,7 +21,6 @@ class BatchedBars {
  public:
   using Read = std::function<bool(BarObserved&, std::optional<BarQuoted>&)>;
   using NoteCallback = std::function<void(const std::string&)>;
-  using Say = NoteCallback;  // the former name, which market_feed.cpp uses
 
   // `open` creates the source, which passes its notes to the given function.
   BatchedBars(NoteCallback on_note, const std::function<Read(const NoteCallback&)>& open)

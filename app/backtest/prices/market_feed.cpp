@@ -67,7 +67,7 @@ class StreamedRows {
   std::optional<std::int64_t> usual_length_ns() const { return rows_->usual_length_ns(); }
   bool closes_only() const { return rows_->closes_only(); }
   std::string where() const { return rows_->where(); }
-  void print_note() { rows_->say_taken(); }
+  void print_note() { rows_->report_notes(); }
 
  private:
   std::shared_ptr<BarRows> rows_;
@@ -330,7 +330,7 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
   if (place == 0 ? AlignedBars::suits(config) : sources_.front().read.target<AlignedBars>() != nullptr)
     return AlignedBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_,
                        SplitDetector(config, source, explained));
-  const auto open_file = [&](const BatchedBars::Say& say) -> Read {
+  const auto open_file = [&](const BatchedBars::NoteCallback& say) -> Read {
     BarSource file = source;
     file.words.say = has_plans_at_open(config) ? CloseToCloseBars::with_own_note(say) : say;
     const ProductDefined& product = *config.product(file.product);

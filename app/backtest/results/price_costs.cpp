@@ -18,13 +18,13 @@ std::optional<PriceCosts> price_costs_of(const VenueConfigured& settings, const 
   order.side = quantity > Quantity{} ? Side::buy : Side::sell;
   order.quantity = abs(quantity);
   const Time arrived = settings.fills == FillModel::next_close ? bar.opened_at : at;
-  const auto quote = matching::quote(costless, nullptr, product, order, arrived, bar, order.quantity, matching::Within::here);
+  const auto quote = matching::quote(costless, nullptr, product, order, arrived, bar, order.quantity);
   if (!quote || quote->at != at) return std::nullopt;
   Money half_spread =
       notional(Price::from_units(product.tick.units() * settings.half_spread_ticks), abs(quantity), multiplier_of(product));
   if (quotes) {
     const BarObserved side = matching::side_of_market(order.side, costless, product, bar, quotes).bar;
-    const auto quoted = matching::quote(costless, nullptr, product, order, arrived, side, order.quantity, matching::Within::here);
+    const auto quoted = matching::quote(costless, nullptr, product, order, arrived, side, order.quantity);
     half_spread = notional(quoted.value_or(*quote).price - quote->price, quantity, multiplier_of(product));
   }
   const Money total_cost = std::max(notional(price - quote->price, quantity, multiplier_of(product)), Money{});

@@ -3,7 +3,6 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/rules/rule_changes.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/accounting/report_commands.hpp"
 #include "app/commands/investors/previewed_command.hpp"
@@ -77,8 +76,7 @@ void offer_fee_collection(const CommandLine& line) {
   {
     const OpenedJournal opened = open_journal(line.where);
     ShardReading reading(*opened.journal, opened.account);
-    const TreasuryState& treasury = reading.state<Treasury>(opened.account);
-    if (reinvests_income(treasury.rules)) uncovered = uncovered_fees(treasury);
+    uncovered = uncovered_fees(reading.state<Treasury>(opened.account));
   }
   if (uncovered.empty()) return;
   std::vector<std::string> names;

@@ -63,14 +63,16 @@ void print_period_statement(const CommandLine& line, const StatementOptions& opt
 
 }  // namespace
 
-void add_statement_command(Command parent, const std::string& name, CommandLine& line) {
+void add_statement_command(Command app, CommandLine& line) {
   Command command =
-      add_account_command(parent, "statement",
+      add_account_command(app, "statement",
                           "Show each investor's equity, cash, positions and P&L, or a statement for a period. Without "
                           "--period, the command also checks that the investors' books add up to the account's "
                           "equity, and exits with code 6 if they do not.",
                           line);
-  command.example(name).example(name + " ann --json").example(name + " ann --period 2026-03 --format html > march.html");
+  command.example("tally statement")
+      .example("tally statement ann --json")
+      .example("tally statement ann --period 2026-03 --format html > march.html");
   const auto options = std::make_shared<StatementOptions>();
   command.add_option("INVESTOR", options->investor, "Show only this investor (default: all)");
   command.add_flag("--ledger", options->ledger, "Print a plain-text accounting journal for ledger or hledger");

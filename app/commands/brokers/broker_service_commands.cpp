@@ -72,7 +72,6 @@ std::optional<boost::json::object> served_broker_status(const CommandLine& line)
   return std::nullopt;
 }
 
-// A node of an earlier release does not report it.
 bool reports_shared_keys(const boost::json::object& response) {
   return response.contains("shares_keys") && response.at("shares_keys").as_bool();
 }

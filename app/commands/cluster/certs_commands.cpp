@@ -81,7 +81,7 @@ void days_option(Command command, CertsAsked& asked, std::int64_t usual) {
 Command node_command(Command group, const char* name, const char* what, CommandLine& line,
                      const std::shared_ptr<CertsAsked>& asked) {
   Command command = group.add_subcommand(name, what);
-  command.add_option("--authority,--ca", asked->authority,
+  command.add_option("--authority", asked->authority,
                      "Directory of the certificate authority, created by `tally certs init`").shows_default();
   command.add_option("--out", asked->out,
                      "The node's certificate directory. The command writes ca.pem and node.pem (certificate and private key) "
@@ -106,7 +106,7 @@ void add_certs_commands(Command app, CommandLine& line) {
                                "and the private key ca.key."
                            " Keep ca.key off the nodes.");
   making.example("tally certs init --cluster tallystick");
-  making.add_option("--authority,--ca", init->authority,
+  making.add_option("--authority", init->authority,
                     "Directory for the certificate authority. An existing authority is never overwritten.")
       .shows_default();
   making.add_option("--cluster", init->cluster, "Cluster name, which is written into every certificate").required();

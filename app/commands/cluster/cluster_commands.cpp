@@ -233,31 +233,31 @@ std::string members_text(const json::object& group) {
 
 // What is not as it is in a cluster where all is well.
 void print_remarks(const json::object& said) {
-  if (const json::value* removed = said.if_contains("removed"); removed && removed->as_bool())
+  const bool versions_differ = std::ranges::any_of(said.at("nodes").as_array(), [](const json::value& node) {
+    return node.as_object().contains("other_version") && !node.at("gone").as_bool();
+  });
+  if (said.at("removed").as_bool())
     std::cout << "\nThis node was removed from the cluster. To add it again, join with an empty data directory.\n";
-  else if (const json::value* lost = said.if_contains("majority_lost"); lost && lost->as_bool())
+  else if (said.at("majority_lost").as_bool() && versions_differ)
+    std::cout << "\nToo few nodes run this node's version to elect a leader. The others keep trading if they are a majority.\n"
+                 "  -> Upgrade the remaining nodes.\n";
+  else if (said.at("majority_lost").as_bool())
     std::cout << "\nThe majority is lost: this node reaches too few voters to elect a leader. Unless the others reach each other, "
                  "nothing is traded.\n  -> Start or reconnect them. If their addresses have changed, see `tally cluster set-address "
                  "--help`. If they are gone for good, see `tally cluster recover --help`.\n";
-  if (const json::value* problems = said.if_contains("problems"))
-    for (const json::value& value : problems->as_array()) {
-      const json::object& problem = value.as_object();
-      std::cout << '\n' << text_at(problem, "severity") << ' ' << text_at(problem, "code") << ": " << text_at(problem, "text")
-                << "\n  -> " << text_at(problem, "remedy") << '\n';
-    }
-  if (const json::value* joins = said.if_contains("authority_joins"); joins && !joins->as_bool())
+  for (const json::value& value : said.at("problems").as_array()) {
+    const json::object& problem = value.as_object();
+    std::cout << '\n' << text_at(problem, "severity") << ' ' << text_at(problem, "code") << ": " << text_at(problem, "text")
+              << "\n  -> " << text_at(problem, "remedy") << '\n';
+  }
+  if (!said.at("authority_joins").as_bool())
     std::cout << "\nA new node needs an invitation. A certificate from the authority is not enough.\n";
-  if (const json::value* open = said.if_contains("invitations"); open && open->to_number<int>() > 0)
-    std::cout << "\nOpen invitations: " << *open << '\n';
-  if (const auto written = said.at("format").to_number<int>(), known = said.at("knows").to_number<int>(); written < known)
-    std::cout << "\nJournal format " << written << " is in use. The cluster switches to format " << known
-              << " when every node is reachable and supports it.\n";
-  if (const json::value* certified = said.if_contains("certified"); certified && !certified->as_bool())
-    std::cout << '\n' << without_certificates;
-  if (const json::value* certificates = said.if_contains("certificates"))
-    for (const json::value& certificate : certificates->as_array())
-      if (const std::string warning = text_at(certificate.as_object(), "warning"); !warning.empty())
-        std::cout << "\nWarning: " << warning << ".\n";
+  if (const int open = said.at("invitations").to_number<int>(); open > 0)
+    std::cout << "\nOpen invitations: " << open << '\n';
+  if (!said.at("certified").as_bool()) std::cout << '\n' << without_certificates;
+  for (const json::value& certificate : said.at("certificates").as_array())
+    if (const std::string warning = text_at(certificate.as_object(), "warning"); !warning.empty())
+      std::cout << "\nWarning: " << warning << ".\n";
   std::string stays;
   for (const json::value& value : said.at("nodes").as_array())
     if (const json::object& row = value.as_object(); !row.at("spreads").as_bool() && !row.at("gone").as_bool())
@@ -286,30 +286,28 @@ bool is_member(const json::object& said, const std::string& id) {
   return false;
 }
 
-// Empty if that node did not respond, or if this one is too old to query it.
+// Empty if that node did not respond.
 std::string version_cell(const json::object& node, const char* key) {
-  const json::value* value = node.if_contains(key);
-  if (!value || value->is_null()) return "";
-  return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+  return node.at(key).is_null() ? "" : text_at(node, key);
 }
 
 void status(const CommandLine& line) {
   json::object said = running_cluster_node(line).ask({{"op", "cluster_status"}, {"versions", true}});
   said.erase("ok");
   if (line.json) return print_json(said);
-  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}, {"VERSION"}, {"COMMIT"},
-               {"FORMAT", true}});
+  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}, {"VERSION"}, {"COMMIT"}});
   for (const json::value& value : said.at("nodes").as_array()) {
     const json::object& row = value.as_object();
     const bool leaves = row.at("gone").as_bool();
     if (leaves && !is_member(said, text_at(row, "id"))) continue;
-    const bool joins = row.contains("joining") && row.at("joining").as_bool();
+    const bool joins = row.at("joining").as_bool();
     const json::value* trip = row.at("reachable").as_bool() ? row.if_contains("round_trip_us") : nullptr;
     nodes.row({text_at(row, "name") + (row.at("self").as_bool() ? " (this node)" : ""), text_at(row, "id"),
                text_at(row, "address"), leaves ? "leaving" : joins ? "joining" : text_at(row, "duty"),
                row.at("reachable").as_bool() ? "yes" : "no",
-               trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : "", version_cell(row, "version"),
-               version_cell(row, "commit"), version_cell(row, "knows")});
+               trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : "",
+               version_cell(row, row.contains("other_version") ? "other_version" : "version"),
+               version_cell(row, "commit")});
   }
   nodes.print(std::cout, on_terminal());
   std::cout << '\n';
@@ -443,7 +441,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "HOST:PORT on which this node listens (default: port 7471 of every interface)");
   add_node(join_command);
   join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster, to join without a token");
-  join_command.add_option("--authority,--ca", arguments->authority,
+  join_command.add_option("--authority", arguments->authority,
                           "Directory of the certificate authority that issues this node's certificate (default: the authority "
                           "found in a sibling data directory)");
   join_command.add_flag("--witness", arguments->witness,
@@ -458,7 +456,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   Command certify_command = add_command(
       group, "certify", "Issue a certificate to a node of a cluster that has none yet. Stop all nodes first.", line);
   certify_command.example("tally cluster certify --data a");
-  certify_command.add_option("--authority,--ca", arguments->authority,
+  certify_command.add_option("--authority", arguments->authority,
                              "Directory of the certificate authority (default: the one found in a sibling data directory, or "
                              "else a new one)");
   certify_command.callback([&line, arguments] { certify(line, *arguments); });
@@ -492,7 +490,6 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                                        "Turn automatic rebalancing of accounts on or off. With rebalancing on, the leadership "
                                            "of accounts moves to nodes that lead fewer accounts.", line);
   spread_command.example("tally cluster rebalance off --node b --data a");
-  spread_command.alias("spread");
   spread_command.add_option("SWITCH", arguments->spread, "New setting").required().one_of({"on", "off"});
   spread_command.add_option("--node", arguments->node, "Apply the setting only to this node, by name or id (default: all nodes)");
   spread_command.callback([&line, arguments] {
@@ -517,7 +514,6 @@ void add_cluster_commands(Command& app, CommandLine& line) {
       "Remove a node from the cluster permanently and revoke its access. A majority of the remaining voters must be reachable.",
       line);
   leave_command.example("tally cluster remove c --data a");
-  leave_command.alias("leave");
   leave_command.add_option("NODE", arguments->node, "Node name or id").required();
   leave_command.callback([&line, arguments] {
     ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves",

@@ -33,7 +33,7 @@ void list_drills(const CommandLine& line) {
   json::array out;
   std::map<std::string, std::string> not_here;   // by what is missing
   for (const drill::Fault& fault : drill::faults()) {
-    const std::string missing = fault.missing({});
+    const std::string missing = fault.missing();
     table.row({fault.name, std::to_string(fault.nodes), missing.empty() ? "yes" : "no", fault.what});
     if (!missing.empty()) not_here[missing] += (not_here[missing].empty() ? "" : ", ") + fault.name;
     out.push_back(json::object{{"name", fault.name}, {"nodes", fault.nodes}, {"missing", missing}, {"what", fault.what}});
@@ -133,7 +133,6 @@ void add_drill_commands(Command app, CommandLine& line) {
                   "Inject this many faults in a row into one cluster. If the drill's name is 'all', each fault is picked at "
                       "random.")
       .within(1, 10'000);
-  held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
   held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();
   held.add_flag("--tree", asked->settings.records_tree, "Record the supervision tree in tree.json, as the console does");
   held.example("tally drill run laptop-lost --broker all --seeds 10 --jobs 4");

@@ -7,7 +7,7 @@ namespace tally {
 void add_job_commands(Command app, CommandLine& line, int (*run_year)(const RunOptions&)) {
   Command run = add_command(
       app, "demo", "Run the demo: six investors share one simulated account", line);
-  run.alias("run").example("tally demo").example("tally demo --verbose --bars-count 480 --data /tmp/demo");
+  run.example("tally demo").example("tally demo --verbose --bars-count 480 --data /tmp/demo");
   const auto options = std::make_shared<RunOptions>();
   if (run_year)
     run.example("tally demo --year").add_flag("--year", options->year,
@@ -15,7 +15,7 @@ void add_job_commands(Command app, CommandLine& line, int (*run_year)(const RunO
   run.add_option("--bars", options->bars,
                  "Use recorded one-minute bars instead of synthetic ones: PRODUCT=FILE (CSV, plain or gzip). Repeatable.");
   run.add_option("--seed", options->seed, "Random seed for the synthetic bars").shows_default();
-  run.add_option("--bars-count,--minutes", options->minutes, "Number of one-minute bars per product").shows_default();
+  run.add_option("--bars-count", options->minutes, "Number of one-minute bars per product").shows_default();
   run.add_flag("--keep", options->keep, "Continue the demo in the data directory instead of starting again");
   run.add_flag("--verbose", options->verbose, "Also print each event, the full statement, denials and restarts");
   add_table_options(run, options->words);

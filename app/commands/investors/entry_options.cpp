@@ -61,8 +61,7 @@ void add_entry_options(Command command, EntryOptions& entry) {
                      "price (higher for a buy), and a negative offset gives a better price.");
   command.add_option("--enter-limit-ticks", entry.limit_ticks,
                      "For stop-limit orders, the offset of the limit price from the stop price, in ticks");
-  command.add_option("--timeout,--patience", entry.patience,
-                     "Seconds that a limit or stop entry order may stay open, at most 86400");
+  command.add_option("--timeout", entry.patience, "Seconds that a limit or stop entry order may stay open, at most 86400");
   command
       .add_option("--give-up", entry.gives_up,
                   "Action after the timeout: true cancels the unfilled quantity, false sends it as a market order")

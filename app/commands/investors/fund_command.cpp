@@ -20,7 +20,6 @@ struct FundOptions {
   std::string payer, key;
 };
 
-// Older rules would book an ordinary withdrawal, so the entity's own check is not enough.
 void require_paper_funding(const TransfersState& transfers) {
   if (const std::string obstacle = paper_funding_obstacle(transfers); !obstacle.empty())
     throw Denied("denied TRANSFER_STATE: " + obstacle);

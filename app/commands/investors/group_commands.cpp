@@ -135,7 +135,7 @@ void add_group_commands(Command app, CommandLine& line) {
   Command parent = add_group(app, "group",
                              "Manage rotations. In a group, one investor follows one signal source over many products, with one "
                              "pool of capital and a number of slots.");
-  parent.alias("rotation").example("tally group list");
+  parent.example("tally group list");
   add_group_creation(parent, line);
 
   Command change =

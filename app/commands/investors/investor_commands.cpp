@@ -9,6 +9,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
 #include "node/client/reconciliation_result.hpp"
+#include "node/operations/money_for_people.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {
@@ -113,8 +114,7 @@ void add_ceiling(Command group, CommandLine& line) {
 
 void add_investor_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "investor", "Add investors, record deposits and withdrawals, and rebalance");
-  group.example("tally investor deposit ann 10000")
-      .example("tally investor statement ann");
+  group.example("tally investor deposit ann 10000").example("tally investor list");
   add_investor_list_command(group, line);
   add_investing_commands(group, line);
   Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
@@ -162,8 +162,7 @@ void add_investor_commands(Command app, CommandLine& line) {
   add_ceiling(group, line);
   add_investor_name_command(group, line);
   add_investor_payer_command(group, line);
-  add_statement_command(group, "tally investor statement", line);
-  add_statement_command(app, "tally statement", line);
+  add_statement_command(app, line);
 }
 
 }  // namespace tally

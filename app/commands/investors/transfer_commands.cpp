@@ -173,7 +173,6 @@ void add_transfer_steps(Command group, CommandLine& line) {
                       "Record that you have ordered a collected withdrawal at the broker. Tallystick sends no money. For a later "
                       "payout to a closed investor, this also writes a supplement to the final statement.",
                       "tally transfer sent 3 --note 'wire 8841'");
-  sent.alias("send");
   sent.add_option("--out", options->out, "The folder for the supplement (default: statements)");
   Command confirm = step(
       "confirm", TransferAction::confirm,
@@ -187,7 +186,6 @@ void add_transfer_steps(Command group, CommandLine& line) {
        "withdrawal that the bank has refused becomes unsent.",
        "tally transfer reverse 2 --reason 'returned by the bank'");
   add_transfer_step(group, "cancel", "Cancel an announced deposit, or reject a request that waits for approval", options, line)
-      .alias("reject")
       .example("tally transfer cancel 3 --reason 'wrong payee'")
       .callback([options, &line] {
         submit_and_print(

@@ -1,3 +1,5 @@
+#include "app/commands/journal/journal_commands.hpp"
+
 #include <boost/json.hpp>
 #include <fstream>
 #include <iostream>
@@ -13,7 +15,6 @@
 #include "persistence/export.hpp"
 #include "persistence/new_journal.hpp"
 #include "persistence/private_directory.hpp"
-#include "persistence/verify.hpp"
 
 namespace tally {
 namespace {
@@ -53,13 +54,7 @@ void verify_journal(const CommandLine& line) {
     shards.push_back(std::move(row));
   }
   print(line, json::object{{"sound", report.sound()}, {"trouble", report.trouble}, {"shards", std::move(shards)}}, table);
-  if (report.sound()) return;
-  for (const ShardReport& shard : report.shards)
-    if (shard.first_bad)
-      throw CommandFailed(exit_differs, std::string(shard.name.text()) + " is damaged at offset " +
-                                            std::to_string(*shard.first_bad) + ": " + shard.why +
-                                                ". See docs/operations.md#recovery.");
-  throw CommandFailed(exit_differs, report.trouble);
+  require_sound(report);
 }
 
 void stat(const CommandLine& line) {
@@ -161,6 +156,16 @@ void tail(const CommandLine& line, const TailAsked& asked) {
 
 }  // namespace
 
+void require_sound(const VerifyReport& report) {
+  if (report.sound()) return;
+  for (const ShardReport& shard : report.shards)
+    if (shard.first_bad)
+      throw CommandFailed(exit_differs, std::string(shard.name.text()) + " is damaged at offset " +
+                                            std::to_string(*shard.first_bad) + ": " + shard.why +
+                                                ". See docs/operations.md#recovery.");
+  throw CommandFailed(exit_differs, report.trouble);
+}
+
 void add_journal_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "journal", "Verify, inspect, export and import the event journal");
   group.example("tally journal verify")
@@ -173,7 +178,6 @@ void add_journal_commands(Command app, CommandLine& line) {
   Command stat_command = add_command(group, "stats", "Count the journal's entries and events, by account or venue and by event "
       "type", line);
   stat_command.example("tally journal stats");
-  stat_command.alias("stat");
   stat_command.callback([current = add_current(stat_command), &line] {
     await_current(*current, line.where, true);
     stat(line);

@@ -15,8 +15,8 @@
 #include "app/noun_count.hpp"
 #include "node/core/account_choice.hpp"
 #include "app/commands/journal/entry_out.hpp"
+#include "app/commands/journal/journal_commands.hpp"
 #include "app/commands/parser/parsed.hpp"
-#include "node/core/account_choice.hpp"
 #include "node/account/access/node_access.hpp"
 #include "app/replay/replay_player.hpp"
 #include "node/core/shard_names.hpp"
@@ -43,8 +43,14 @@ std::string difference_text(Symbol shard, const ReplayDifference& first) {
          first.recorded + "], replayed [" + first.decided + "]";
 }
 
+std::string finding_text(Symbol shard, const ReplayFinding& finding) {
+  return "in " + std::string(shard.text()) + ", " + text_of(finding.entity) + " breaks an invariant after offset " +
+         std::to_string(finding.offset) + ": " + finding.invariant + ". See docs/operations.md#an-invariant-is-broken.";
+}
+
 std::string verdict_of(const ReplayReport& report) {
   if (!report.equal()) return "DIFFERS at " + std::to_string(report.first->offset);
+  if (!report.broken.empty()) return "INVARIANT BROKEN at " + std::to_string(report.broken.front().offset);
   if (report.folded == 0) return "equal";
   const std::string folded =
       noun_count(report.folded, "input") + " recorded under older rules " + (report.folded == 1 ? "was" : "were") +
@@ -58,6 +64,7 @@ void verify_all(const CommandLine& line, Offset upto) {
   Table table({{"SHARD"}, {"CHECKED", true}, {"INPUTS", true}, {"DECISIONS", true}, {"RESULT"}});
   json::array out;
   std::string difference;
+  bool has_older_inputs = false;
   for (const Symbol shard : opened.journal->shards()) {
     if (!is_decided_shard(shard)) continue;  // strategies speak over bars: a restart reads those again
     if (line.where.account && shard.text() != *line.where.account) continue;
@@ -76,11 +83,18 @@ void verify_all(const CommandLine& line, Offset upto) {
       row["decided"] = report.first->decided;
       if (difference.empty()) difference = difference_text(shard, *report.first);
     }
+    if (!report.broken.empty()) {
+      const std::string broken = finding_text(shard, report.broken.front());
+      row["broken"] = broken;
+      if (difference.empty()) difference = broken;
+    }
+    has_older_inputs |= report.folded > 0;
     table.row({std::string(shard.text()), std::to_string(report.checked), std::to_string(report.inputs),
                std::to_string(report.decisions),
                verdict_of(report)});
     out.push_back(std::move(row));
   }
+  if (has_older_inputs) require_sound(verify(data_directory(line.where).journal()));  // nothing else shows that they are unchanged
   print(line, out, table);
   if (!difference.empty()) throw CommandFailed(exit_differs, difference);
 }
@@ -175,7 +189,8 @@ void add_replay_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "replay",
       "Replay the journal and verify that every decision is reproduced exactly. If a decision differs, the command prints the "
-      "first difference and exits with code 6.", line);
+      "first difference and exits with code 6. Inputs from older rules are applied as recorded, and checked by their hashes and "
+      "invariants.", line);
   command.example("tally replay --verify")
       .example("tally replay --play --speed 60 --from 2024-01-02T00:00:00Z");
   const auto asked = std::make_shared<ReplayAsked>();

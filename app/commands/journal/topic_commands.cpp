@@ -246,14 +246,12 @@ void add_topic_commands(Command app, CommandLine& line) {
   Command move_command = add_account_command(group, "seek", "Move a cursor (a saved read position) forward or back. The "
                                              "consumer continues from the new position.", line);
   move_command.example("tally topic seek books --to start");
-  move_command.alias("move");
   move_command.add_option("NAME", asked->name, "Cursor name").required();
   move_command.add_option("--to", asked->to, "New position: start, end, the next offset to read, or a time").required();
   move_command.add_option("--shard", asked->wanted.shard, "Move the cursor only in the journal of this account or venue");
   move_command.callback([&line, asked] { move(line, *asked); });
   Command drop_command = add_account_command(group, "delete", "Delete a cursor", line);
   drop_command.example("tally topic delete books");
-  drop_command.alias("drop");
   drop_command.add_option("NAME", asked->name, "Cursor name").required();
   drop_command.add_option("--shard", asked->wanted.shard, "Delete the cursor only in the journal of this account or venue");
   drop_command.callback([&line, asked] { drop(line, *asked); });

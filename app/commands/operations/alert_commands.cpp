@@ -51,14 +51,10 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   return alerts;
 }
 
-// Returns an empty report if no node is running, or if the node is too old to report its health.
+// Returns an empty report if no node is running.
 NodeHealth health_if_running(const Where& where) {
   auto node = ControlClient::connect(data_directory(where).socket());
-  try {
-    return node ? health_in(node->ask({{"op", "health"}})) : NodeHealth{};
-  } catch (const BadRequest&) {  // an older tallyd
-    return {};
-  }
+  return node ? health_in(node->ask({{"op", "health"}})) : NodeHealth{};
 }
 
 // This alert is built here, because nothing can be written to the journal while there is no leader.
@@ -264,7 +260,6 @@ void add_alert_commands(Command app, CommandLine& line) {
       group, "ack", "Acknowledge critical alerts, which ends their reminders. It does not fix their cause or resume trading.",
       line);
   ack.example("tally alert ack NEGATIVE_EQUITY ann").example("tally alert ack --all");
-  ack.alias("acknowledge");
   ack.add_option("RULE", arguments->rule, "Rule code of the alerts");
   ack.add_option("SUBJECT", arguments->subject, "Only the alerts about this subject, such as an investor or a product");
   ack.add_flag("--all", arguments->all, "Acknowledge every open alert");

@@ -5,10 +5,14 @@
 #include <csignal>
 #include <iostream>
 
+#include "actors/host/live/build_version.hpp"
 #include "app/stop_signal.hpp"
 #include "app/gateway/console/console.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/public_origin.hpp"
+#include "node/core/control/control_client.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/release_check.hpp"
 
 namespace tally {
 namespace {
@@ -17,6 +21,15 @@ struct ConsoleOptions {
   ConsoleSettings settings;
   std::string certificate, key;
 };
+
+// Empty if no node responds. The console then starts, and its status reports the cause.
+std::string mismatch_with_node(const DataDirectory& data) try {
+  constexpr int timeout_seconds = 3;
+  const auto node = ControlClient::connect(data.socket(), timeout_seconds);
+  return node ? release_mismatch("this console", build_version, node->release()) : "";
+} catch (const Failure&) {
+  return "";
+}
 
 void run(const CommandLine& line, ConsoleOptions options) {
   if (options.certificate.empty() != options.key.empty())
@@ -36,6 +49,7 @@ void run(const CommandLine& line, ConsoleOptions options) {
   options.settings.key = options.key;
   const DataDirectory data = data_directory(line.where);
   std::signal(SIGPIPE, SIG_IGN);
+  if (const std::string mismatch = mismatch_with_node(data); !mismatch.empty()) throw CommandFailed(exit_failed, mismatch);
   [[maybe_unused]] const int niceness = ::nice(5);  // leaves CPU priority to the trading processes
   const StopSignal stop;
   const Console console(data, options.settings);

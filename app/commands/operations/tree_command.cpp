@@ -22,17 +22,6 @@ struct AccountTree {
   std::exception_ptr failure{};  // why the actors are missing
 };
 
-// An older tallyd reports no health. It is shown as a standalone node.
-NodeHealth health_or_standalone(ControlClient& node, const std::string& account) {
-  try {
-    return health_in(node.ask({{"op", "health"}}));
-  } catch (const BadRequest&) {
-    AccountHealth status{account, "tallyd"};
-    status.replicas = {{"tallyd", "leader"}};
-    return {"tallyd", "", {{"tallyd", true, true}}, {status}};
-  }
-}
-
 // Whether the account has had no leader for too long. The command waits for an election, but not for a lost quorum.
 bool is_long_outage(const AccountHealth* account) {
   return account && account->leader_lost_at != 0 && (wall_time().ns - account->leader_lost_at) / ns_per_ms > current_age_ms_max;
@@ -58,14 +47,14 @@ AccountTree running_tree(const Where& where, const OpenedJournal& opened) {
   ControlClient node = running_node(data_directory(where), "it has just stopped");
   node.about(account);
   AccountTree out;
-  NodeHealth health = health_or_standalone(node, account);
+  NodeHealth health = health_in(node.ask({{"op", "health"}}));
   try {
     const bool waits = !is_long_outage(health.find(account));
     out.actors = tree_rows_in(node.ask({{"op", "tree"}, {"shard", account}, {"wait_for_leader", waits}}));
   } catch (const Failure&) {
     out.failure = std::current_exception();
   }
-  health = health_or_standalone(node, account);
+  health = health_in(node.ask({{"op", "health"}}));
   out.tree = supervision_tree(health, account, with_recorded_restarts(out.actors, opened));
   if (const AccountHealth* status = health.find(account); status && status->leader.empty()) out.note = no_leader_text(*status);
   // Only a standalone node can have an embedded venue.

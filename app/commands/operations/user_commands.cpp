@@ -395,8 +395,7 @@ void add_user_commands(Command app, CommandLine& line) {
   token.example("tally user token charts --description 'charting site alerts' --expires 90")
       .example("tally user token charts --revoke a9ad086b4a67");
   name_option(token, *options);
-  token.add_option("--description,--what", options->what,
-                   "Create a token with this description. The token is printed only once.");
+  token.add_option("--description", options->what, "Create a token with this description. The token is printed only once.");
   token.add_option("--expires", options->days, "Lifetime of the new token in days").within(1, Users::days_max).shows_default();
   scope_options(token, line, *options, "Restrict an operator's token to this role",
                 "With --role, the investor or signal source whose data the token may access");

@@ -20,9 +20,8 @@ json::object ask(const CommandLine& line, const json::object& request) {
 
 std::string side_text(std::int64_t direction) { return direction == 0 ? "flat" : direction > 0 ? "long" : "short"; }
 
-// "running", "paused", "stalled", or the progress of a catch-up or warm-up. An older node reports no state.
+// "running", "paused", "stalled", or the progress of a catch-up or warm-up.
 std::string strategy_state_text(const json::object& row) {
-  if (!row.contains("state")) return "-";
   const json::string& state = row.at("state").as_string();
   return std::string(state == "warming_up" || state == "catching_up" ? row.at("detail").as_string() : state);
 }
@@ -43,10 +42,7 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
   for (const json::value& value : said.at("strategies").as_array()) {
     const json::object& row = value.as_object();
     const json::value* moment = row.if_contains("moment");
-    const auto count = [&](const char* name) {  // an older node does not tell all of them
-      const json::value* told = row.if_contains(name);
-      return told ? told->to_number<std::uint64_t>() : 0;
-    };
+    const auto count = [&](const char* name) { return row.at(name).to_number<std::uint64_t>(); };
     const std::string state = strategy_state_text(row);
     if (state == "paused" || state == "stalled")
       notes.push_back("strategy " + std::string(row.at("strategy").as_string()) + " is " + state + ": " +

@@ -247,7 +247,6 @@ void add_risk_commands(Command app, CommandLine& line) {
   rearm_command.example("tally risk resume --reason 'market data is back'")
       .example("tally risk resume --confirm 1")
       .example("tally risk resume --yes --reset-peak --reason 'drawdown reviewed'");
-  rearm_command.alias("rearm");
   const auto resume = std::make_shared<ResumeOptions>();
   rearm_command.add_option("--reason", resume->reason, "Reason to record in the journal");
   rearm_command.add_option("--confirm", resume->confirm, "Number of the resume request to confirm");

@@ -11,7 +11,7 @@ export class World extends Fixture {
   async begin(length = '400') {
     await this.open();
     this.data = join(this.folder, 'data');
-    this.tally('demo', ...(length === '--year' ? [length] : ['--minutes', length, '--profile', process.env.TALLY_PROFILE]));
+    this.tally('demo', ...(length === '--year' ? [length] : ['--bars-count', length, '--profile', process.env.TALLY_PROFILE]));
     await this.start('tallyd', ['--data', this.data], /node\.sock/); // logged once the node accepts commands
     this.add_user(this.data, 'ada', 'operator');
     for (const name of ['ann', 'bob']) this.add_user(this.data, name, 'investor', name);

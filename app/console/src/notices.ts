@@ -8,6 +8,6 @@ export type Outcome = { notice: Notice };
 export const notice_of = (summary: string, warnings: string[] = []): Notice => ({ summary, warnings, details: [], actions: [] });
 export const outcome_of = (summary = '', warnings: string[] = []): Outcome => ({ notice: notice_of(summary, warnings) });
 
-/** Leaves out the actions of a newer node that this page does not know. */
+/** Leaves out the actions that this page does not know. A page can stay open while its console is upgraded. */
 export const known_actions = (actions: SuggestedAction[] = []): { kind: ActionKind; arguments: string[] }[] =>
   actions.flatMap((action) => (action.kind in action_rows ? [{ ...action, kind: action.kind as ActionKind }] : []));

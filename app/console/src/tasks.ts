@@ -52,8 +52,6 @@ export const obstacle_of = ({ code, severity }: Pick<StatusProblem, 'code' | 'se
 
 /** Returns the first reason why trading is blocked. If there is one, the overview must not state that trading is enabled. */
 export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems' | 'tasks'>): string | undefined {
-  // The broker process of an earlier release reports low margin only by an alert.
-  const is_relevant = ({ code, severity, is_alert }: StatusProblem): boolean =>
-    code === 'MARGIN_LOW' ? severity === 'warning' : !is_alert && code in problem_rows;
+  const is_relevant = ({ code, is_alert }: StatusProblem): boolean => !is_alert && code in problem_rows;
   return [...problems, ...tasks.filter(is_relevant)].map(obstacle_of).find((text) => text);
 }

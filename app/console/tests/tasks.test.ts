@@ -53,10 +53,10 @@ test('The alert of a payout stays ended while another payout waits', () => {
   assert.deepEqual([{ subject: '2' }, { subject: '1' }, { subject: '2', more: 3 }].map(ended), [true, false, false]);
 });
 
-test('A task that prevents every entry is an obstacle, but a margin alert that has ended is not', () => {
+test('A task that prevents every entry is an obstacle, but an unacknowledged alert is not', () => {
   const obstacle = (code: string) => trading_obstacle({ problems: [], tasks: [row(code, { severity: 'info' })] });
   for (const code of ['NO_ENTRY_POSSIBLE', 'STRATEGIES_OFF', 'PRICES_NOT_PLAYED']) assert.ok(obstacle(code), code);
-  assert.equal(obstacle('MARGIN_LOW'), undefined);
+  assert.equal(trading_obstacle({ problems: [], tasks: [row('MARGIN_LOW', { is_alert: true })] }), undefined);
 });
 
 test('An action of a later release is left out', () => {

@@ -295,19 +295,7 @@ HttpAnswer announce_deposit(RequestContext& context) {
                           {"amount", announced.amount},
                           {"reference", announced.reference.value_or("")}};
   const std::string& by = tracks_transfers(context.mirrors, account) ? context.who.name : context.who.of;
-  try {
-    return submit(context, account, parse_api_command(body, by, context.request.idempotency_key));
-  } catch (const Denied& denial) {  // fall back to an alert, until every node is upgraded
-    if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
-  }
-  context.mirrors.journal().ask({{"op", "note"},
-                                 {"rule", text_of(Code::DEPOSIT_ANNOUNCED)},
-                                 {"severity", "info"},
-                                 {"subject", context.who.of},
-                                 {"text", "Investor " + context.who.of + " announced a deposit of " + announced.amount +
-                                              ". When the funds arrive, record it with tally investor deposit."}},
-                                std::string(account.text()));
-  return json_answer(json::object{});
+  return submit(context, account, parse_api_command(body, by, context.request.idempotency_key));
 }
 
 }  // namespace

@@ -36,10 +36,10 @@ void record_proxy_settings(Users& users, const ProxySettings& settings, const st
 // The proxy trusts this one certificate, which can sign no other.
 void renew_proxy_credentials(ProxySettings& settings) {
   const drafting::Key key = drafting::new_key();
-  const drafting::Certificate certificate =
-      drafting::drafted(key.get(), "Tallystick console", proxied_console_name, valid_for(generated_certificate_days));
+  const drafting::Certificate certificate = drafting::unsigned_certificate(key.get(), "Tallystick console", proxied_console_name,
+                                                                           valid_for(generated_certificate_days));
   X509* self = certificate.get();
-  drafting::need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
+  drafting::require_openssl(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
   drafting::add_extension(self, self, NID_basic_constraints, "critical,CA:FALSE");
   drafting::add_extension(self, self, NID_ext_key_usage, "serverAuth");
   drafting::add_extension(self, self, NID_subject_alt_name, (std::string("DNS:") + proxied_console_name).c_str());

@@ -2,6 +2,7 @@
 #include "app/gateway/reads/target.hpp"
 
 #include <algorithm>
+#include <boost/url/url.hpp>
 
 #include "app/gateway/reads/account_access.hpp"
 #include "app/gateway/reads/paging.hpp"
@@ -13,11 +14,10 @@ namespace {
 constexpr std::string_view target_path_prefix = "/v1/accounts/";
 constexpr std::size_t parameters_max = 16;
 
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
+boost::urls::pct_string_view with_valid_escapes(std::string_view text) {
+  const auto checked = boost::urls::make_pct_string_view(text);
+  if (!checked) throw BadRequest("the URL contains an invalid percent-escape. Write a percent sign as %25");
+  return *checked;
 }
 
 std::vector<std::string_view> parts_of(std::string_view path) {
@@ -62,35 +62,23 @@ void apply_query_string(std::string_view query, Target& target) {
 }  // namespace
 
 std::string unescaped(std::string_view text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '+') {
-      out += ' ';
-    } else if (text[i] != '%') {
-      out += text[i];
-    } else {
-      const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
-      const int low = high < 0 ? -1 : hex_digit(text[i + 2]);
-      if (low < 0) throw BadRequest("the URL contains an invalid percent-escape. Write a percent sign as %25");
-      out += static_cast<char>(high * 16 + low);
-      i += 2;
-    }
-  }
+  boost::urls::encoding_opts options;
+  options.space_as_plus = true;
+  std::string out = with_valid_escapes(text).decode(options);
   if (as_utf8(out) != out || out.find('\0') != std::string::npos)
     throw BadRequest("the URL is not valid UTF-8 text. Encode names as UTF-8 before you percent-escape them");
   return out;
 }
 
 RequestParameters query_parameters(std::string_view query) {
+  boost::urls::url url;
+  url.set_encoded_query(
+      with_valid_escapes(query));  // unlike parse_query(), accepts what clients leave unescaped, such as [ and |
+  if (url.encoded_params().size() > parameters_max)
+    throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
   RequestParameters parameters;
-  for (std::size_t count = 1; !query.empty(); ++count) {
-    if (count > parameters_max)
-      throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
-    const std::string_view one = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(one.size() + 1, query.size()));
-    const std::size_t equals = std::min(one.find('='), one.size());
-    parameters.set(unescaped(one.substr(0, equals)), unescaped(one.substr(std::min(equals + 1, one.size()))));
-  }
+  for (const auto parameter : url.encoded_params())
+    if (!parameter.key.empty() || parameter.has_value) parameters.set(unescaped(parameter.key), unescaped(parameter.value));
   return parameters;
 }
 

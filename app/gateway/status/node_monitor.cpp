@@ -5,6 +5,9 @@
 
 #include <boost/json.hpp>
 
+#include "actors/host/live/build_version.hpp"
+#include "node/core/release_check.hpp"
+
 namespace tally {
 namespace {
 
@@ -45,7 +48,11 @@ void NodeMonitor::poll() {
   std::shared_ptr<NodeHealth> health;
   try {
     if (!client_) client_ = ControlClient::connect(socket_, node_health_timeout_seconds);
-    if (client_) health = std::make_shared<NodeHealth>(health_in(client_->ask({{"op", "health"}, {"console", console()}})));
+    if (client_) {
+      health = std::make_shared<NodeHealth>(
+          health_in(client_->ask({{"op", "health"}, {"console", console()}, {release_key, build_version}})));
+      report_console_mismatch(*health, build_version, client_->release());
+    }
   } catch (const std::exception& error) {
     spdlog::debug("console: no health report from the node: {}", error.what());
     client_.reset();

@@ -91,10 +91,10 @@ std::int64_t certificate_expiry_s(const X509* certificate) {
 
 ConsoleAuthority make_console_authority(const ConsoleTlsPaths& paths, const std::vector<std::string>& names, std::int64_t now_s) {
   ConsoleAuthority made{nullptr, drafting::new_key()};
-  made.certificate = drafting::drafted(made.key.get(), organization, "authority of " + names.front().substr(0, 50),
-                                       {now_s - certificate_skew_s, now_s + authority_days * day_s});
+  made.certificate = drafting::unsigned_certificate(made.key.get(), organization, "authority of " + names.front().substr(0, 50),
+                                                    {now_s - certificate_skew_s, now_s + authority_days * day_s});
   X509* self = made.certificate.get();
-  drafting::need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
+  drafting::require_openssl(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
   std::string name_constraints = std::string("critical,") + private_networks;
   for (const std::string& name : names) name_constraints += ',' + permitted_name_constraint(name);
   drafting::add_extension(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
@@ -118,11 +118,11 @@ IssuedServerCertificate issue_server_certificate(const ConsoleAuthority& authori
                                                  std::int64_t now_s) {
   const std::int64_t not_after_s = std::min(now_s + valid_days * day_s, certificate_expiry_s(authority.certificate.get()));
   IssuedServerCertificate issued{nullptr, drafting::new_key()};
-  issued.certificate =
-      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - certificate_skew_s, not_after_s});
+  issued.certificate = drafting::unsigned_certificate(issued.key.get(), organization, names.front().substr(0, 64),
+                                                      {now_s - certificate_skew_s, not_after_s});
   X509* certificate = issued.certificate.get();
   X509* issuer = authority.certificate.get();
-  drafting::need(X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1, "naming the issuer");
+  drafting::require_openssl(X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1, "naming the issuer");
   std::string subject_alt_names;
   for (const std::string& name : names)
     subject_alt_names +=
@@ -142,9 +142,9 @@ bool is_trusted_for_names(const ConsoleAuthority& authority, X509* certificate, 
                           std::int64_t at_s) {
   const std::unique_ptr<X509_STORE, cluster::Freed<X509_STORE_free>> store(X509_STORE_new());
   const std::unique_ptr<X509_STORE_CTX, cluster::Freed<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
-  drafting::need(store && check && X509_STORE_add_cert(store.get(), authority.certificate.get()) == 1 &&
-                     X509_STORE_CTX_init(check.get(), store.get(), certificate, nullptr) == 1,
-                 "checking a certificate");
+  drafting::require_openssl(store && check && X509_STORE_add_cert(store.get(), authority.certificate.get()) == 1 &&
+                                X509_STORE_CTX_init(check.get(), store.get(), certificate, nullptr) == 1,
+                            "checking a certificate");
   X509_STORE_CTX_set_time(check.get(), 0, at_s);
   X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
   const bool verified = X509_verify_cert(check.get()) == 1;

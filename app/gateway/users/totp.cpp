@@ -5,6 +5,8 @@
 
 #include <array>
 #include <boost/endian/conversion.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <cctype>
 #include <vector>
 
@@ -53,14 +55,8 @@ std::string normalized_code(std::string_view typed) {
 std::string fresh_totp_key() { return random_base32(totp_key_length); }
 
 std::string totp_uri(std::string_view key, std::string_view user) {
-  std::string uri = "otpauth://totp/Tallystick:";
-  for (const unsigned char c : user) {
-    if (std::isalnum(c) != 0)
-      uri += static_cast<char>(c);
-    else
-      uri.append("%").append(to_hex(std::array{std::byte{c}}));
-  }
-  return uri.append("?issuer=Tallystick&secret=").append(key);
+  return "otpauth://totp/Tallystick:" + boost::urls::encode(user, boost::urls::unreserved_chars) +
+         "?issuer=Tallystick&secret=" + std::string(key);
 }
 
 std::string totp_code(std::string_view key, std::int64_t step, int digits) {

@@ -1,5 +1,5 @@
-// The sentences of a text that was written without a plain form: a reason or an alert from the journal, an error, or a report of
-// an older node. Such a text cannot be written again, so its terminal advice is left out.
+// The sentences of a text that was written without a plain form: a reason or an alert from the journal, or an error.
+// Such a text cannot be written again, so its terminal advice is left out.
 #pragma once
 
 #include <cstdint>

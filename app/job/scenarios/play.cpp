@@ -1,7 +1,6 @@
 #include "app/job/scenarios/play.hpp"
 
 #include "messages/assert.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::scenario {
 
@@ -26,7 +25,7 @@ void Play::open_account() {
   limits.drawdown_max = Ratio::parse("0.9");
   limits.open_positions_max = 3;
   send(ChangeLimits{fresh_key(), OperatorId("ada"), limits});
-  stage.submit(ShardStarted{"node", "scenario", stage.now, 0, newest_rules});
+  stage.submit(ShardStarted{"node", "scenario", stage.now});
   answer_state_requests();
   send(DepositFunds{fresh_key(), InvestorId("ivy"), Money::whole(1'000)});
   SubscriptionTerms terms;

@@ -39,7 +39,7 @@ class Stage {
   // the gate had released and the venue had not yet taken is lost. The new host records that it started.
   void restart();
   // The same with a copy of the journal that ends with a cascade of before: what came later is lost, and the venue knows of it.
-  // Without `is_marked`, the account is not put on hold, as before rules version 10.
+  // Without `is_marked`, the account is not put on hold.
   void restore(Offset upto, bool is_marked = false);
   // Moves time on; deadlines that fall due come in at their own time, each with its prices.
   void advance(std::int64_t ns);

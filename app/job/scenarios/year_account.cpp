@@ -4,7 +4,6 @@
 
 #include "actors/treasury/treasury.hpp"
 #include "files/time_text.hpp"
-#include "messages/formats.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally::scenario {
@@ -12,7 +11,7 @@ namespace tally::scenario {
 YearAccount::YearAccount(Play& play) : play_(play), stage_(play.stage) {
   stage_.venue = HandVenue(0);
   stage_.now = time_on("01-02");
-  stage_.submit(ShardStarted{"node", "scenario", stage_.now, 0, newest_rules});
+  stage_.submit(ShardStarted{"node", "scenario", stage_.now});
   AccountConfigured account;
   account.account = AccountId(stage_.shard());
   account.venue = VenueId("hand");

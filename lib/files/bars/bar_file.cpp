@@ -41,7 +41,7 @@ BarFile read_bars(const std::filesystem::path& file, const ProductDefined& produ
       if (const auto why = boundary::refusal(read.series.bars.back(), ground))
         throw BarFileError(rows.where() + ": " + why->text());
     }
-    rows.say_taken();
+    rows.report_notes();
   } catch (const BarFileError&) {
     throw;
   } catch (const TextFileError& error) {

@@ -28,7 +28,6 @@ struct ContractOptions {
   std::string ties, open_interest_min, volume_min;
   std::size_t contracts = 1;
 };
-using ContractWords = ContractOptions;  // alias for compatibility with earlier releases
 
 // Invalid setting. `word` is its command-line name, such as "max-spread".
 struct ContractWordError : std::runtime_error {

@@ -1,5 +1,4 @@
 // Reads a table of account facts: corporate actions and non-trade payments, such as dividends, splits, funding and charges.
-// index_in_name_list() finds a key in a space-separated list, and also_say() adds a note for the user.
 #include "files/facts/fact_file.hpp"
 
 #include <algorithm>
@@ -167,9 +166,9 @@ std::vector<FactRow> read_fact_file(const std::filesystem::path& file, const Tab
   FactRows rows(file, options, zone_of);
   const std::optional<FactKind> vendor_kind = vendor_kind_of(rows, file);
   if (!vendor_kind) require_standard_columns(rows);
-  for (const std::string& name : rows.unknown_columns()) rows.table().also_say("column " + name + " ignored");
+  for (const std::string& name : rows.unknown_columns()) rows.table().add_note("column " + name + " ignored");
   if (rows.written_key("dividend") == "dividends")
-    rows.table().also_say("dividends read as adjusted for later splits, like Yahoo's");
+    rows.table().add_note("dividends read as adjusted for later splits, like Yahoo's");
   std::vector<FactRow> facts = read_fact_rows(rows, vendor_kind);
   if (!options.product.empty()) select_fact_product(facts, file, options);
   const ColumnMapping mapping(options.columns);

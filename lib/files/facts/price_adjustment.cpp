@@ -129,19 +129,4 @@ std::vector<SourcedFact> adjust_to_prices(ProductId product, std::vector<Sourced
   return facts;
 }
 
-PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) const {
-  std::vector<SourcedFact> sourced;
-  for (const AccountFact& fact : facts)
-    if (fact.kind == FactKind::dividend || (fact.new_shares > 0 && fact.old_shares > 0)) sourced.push_back({fact, "", true});
-  const AdjustmentSettings unchecked{.until = Time{INT64_MIN}};
-  ExDates dates(sourced, *this, unchecked);
-  decide_splits(dates, sourced);
-  if (!check_against_adjusted_close(dates)) decide_dividends(dates, sourced);
-  PriceAdjustment most = PriceAdjustment::none;
-  for (const SourcedFact& one : sourced)
-    if (one.already_adjusted)
-      most = std::max(most, one.fact.kind == FactKind::split ? PriceAdjustment::splits : PriceAdjustment::all);
-  return most;
-}
-
 }  // namespace tally

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -55,9 +54,6 @@ class PriceHistory {
   // False if actions of this kind are inferred from the adjusted close.
   bool has_column_of(FactKind kind) const { return kind == FactKind::split ? has_splits_ : has_dividends_; }
   bool from_yfinance() const { return from_yfinance_; }
-
-  // Summarizes the decisions that adjust_to_prices() makes for each action. Kept for compatibility with earlier releases.
-  PriceAdjustment adjustment(std::span<const AccountFact> facts) const;
 
  private:
   void infer_from_adjusted_close(const Row& before, Row& row) const;

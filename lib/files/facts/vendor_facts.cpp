@@ -74,7 +74,7 @@ void add_vendor_facts(FactRows& rows, FactKind kind, std::vector<FactRow>& facts
   if (kind == FactKind::funding) add_vendor_funding(rows, facts);
   if (kind != FactKind::funding) add_vendor_split(rows, facts);
   if (kind == FactKind::dividend) add_vendor_dividend(rows, facts);
-  if (facts.size() == before) rows.table().leave_out("without an amount or a ratio");
+  if (facts.size() == before) rows.table().count_skipped_row("without an amount or a ratio");
 }
 
 void merge_vendor_facts(std::vector<FactRow>& facts, const std::filesystem::path& file, const TableOptions& options) {

@@ -80,7 +80,7 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
   if (rows_.documented() && side_) {
     for (const char* const name : {"fee", "currency"}) mapped_column(rows_, name);
     if (!trade_) fail(InputProblem::missing_column, "the file needs a 'trade_id' or 'fill_id' column");
-    if (!multiplier_) rows_.also_say("multiplier 1 assumed");
+    if (!multiplier_) rows_.add_note("multiplier 1 assumed");
     std::vector<std::size_t> book{symbol_};
     for (const auto& owner : {account_, strategy_})
       if (owner) book.push_back(*owner);
@@ -90,7 +90,7 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
     rows_.sort_by_time();
     statement_.emplace(rows_);
     contracts_.separate();
-    if (!trade_) rows_.also_say("no trade IDs found, so identical rows count as separate trades");
+    if (!trade_) rows_.add_note("no trade IDs found, so identical rows count as separate trades");
   }
   for (const auto& owner : {account_, strategy_}) {
     if (!owner) continue;

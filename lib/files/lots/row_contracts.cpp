@@ -337,7 +337,7 @@ void RowContracts::separate() {
   });
   for (const auto& [symbol, contracts] : symbols)
     if (!symbol.empty() && contracts.is_separable()) separated_.insert(symbol);
-  if (!separated_.empty()) rows_.also_say("contracts that share a symbol booked separately");
+  if (!separated_.empty()) rows_.add_note("contracts that share a symbol booked separately");
 }
 
 std::string RowContracts::symbol() const {

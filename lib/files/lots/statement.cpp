@@ -1,5 +1,5 @@
 // Converts the rows of any broker's table of fills into trades. It detects the file's conventions for sides, fee signs, order
-// statuses and multipliers. also_say() adds a note for the user, and leave_out() counts a skipped row.
+// statuses and multipliers.
 #include "files/lots/statement.hpp"
 
 #include <algorithm>
@@ -88,7 +88,7 @@ Statement::Statement(TableFile& rows)
     if (is_one_of(key, "realizedpl realizedpnl realisedpl realisedpnl realizedprofit realizedgainloss result")) realized_ = i;
     if (key == "currencyresult") realized_currency_ = i;
   }
-  if (!multiplier_ && !proceeds_ && !cash_.column()) rows.also_say("multiplier 1 assumed");
+  if (!multiplier_ && !proceeds_ && !cash_.column()) rows.add_note("multiplier 1 assumed");
   // A file may list the same trade at several levels of detail, such as order and execution. Only the finest level is read.
   constexpr std::string_view details = "execution trade fill order";
   std::size_t finest = std::string_view::npos, negative_fees = 0, positive_fees = 0;
@@ -100,14 +100,14 @@ Statement::Statement(TableFile& rows)
   });
   if (finest != std::string_view::npos) wanted_detail_ = std::array{"execution", "trade", "fill", "order"}[finest];
   if (!fee_) {
-    rows.also_say("no fees found");
+    rows.add_note("no fees found");
     return;
   }
   // Interactive Brokers reports commissions as cash flows, so a cost is negative and a rebate is positive.
   const std::string name = name_key(rows.written()[*fee_]);
   fees_are_negative_ = name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") ||
                        (negative_fees > 0 && positive_fees == 0);
-  if (fees_are_negative_) rows.also_say("negative fees treated as costs");
+  if (fees_are_negative_) rows.add_note("negative fees treated as costs");
 }
 
 // Detects whether the table lists orders rather than trades. The statuses "open" and "expired" are not enough, because a trading
@@ -165,7 +165,7 @@ bool Statement::is_executed() {
   const bool is_zero = has_filled_quantity && rows_.amount(quantity_).text.find_first_of("123456789") == std::string::npos;
   if (!is_zero && (!status_ || status_shows_execution(has_filled_quantity))) return true;
   ++unfilled_;
-  rows_.leave_out("of unfilled orders");
+  rows_.count_skipped_row("of unfilled orders");
   return false;
 }
 
@@ -202,11 +202,11 @@ void Statement::find_side() {
   const auto column = std::ranges::find_if(
       columns, [](const SideEvidence& of) { return of.all && (of.has_unambiguous_word || (of.buys && of.sells)); });
   if (column == columns.end()) {
-    rows_.also_say("no side column or negative quantity found, so all rows are treated as buys");
+    rows_.add_note("no side column or negative quantity found, so all rows are treated as buys");
     return;
   }
   side_ = static_cast<std::size_t>(column - columns.begin());
-  rows_.take_column(*side_, "side");
+  rows_.assign_column_name(*side_, "side");
 }
 
 void Statement::handle_non_trade_row(std::string_view type, const std::string& description) {
@@ -219,7 +219,7 @@ void Statement::handle_non_trade_row(std::string_view type, const std::string& d
     rows_.fail(InputProblem::no_number, error.what());
   }
   const bool lacks_quantity = side_named(type) && rows_.blank(quantity_) && !rows_.blank(price_);
-  if (!lacks_quantity && !changes_position(row)) return rows_.leave_out(description);
+  if (!lacks_quantity && !changes_position(row)) return rows_.count_skipped_row(description);
   if (!keeps_position_rows_)
     rows_.fail(InputProblem::doubt, row.text() + " is not a trade. Replace it with a purchase or a sale");
   position_rows_.push_back(std::move(row));

@@ -74,7 +74,7 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
     if (signals.size() == signal_rows_max)
       rows.fail(InputProblem::out_of_range, "the file has too many rows. Keep only those in which a direction changes");
     if (rows.blank(direction)) {
-      rows.leave_out("without a direction");
+      rows.count_skipped_row("without a direction");
       continue;
     }
     const auto day = rows.dated() ? std::optional(rows.time().ns / ns_per_day) : std::nullopt;

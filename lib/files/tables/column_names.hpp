@@ -43,7 +43,4 @@ inline bool is_in_name_list(std::string_view names, std::string_view key) {
   return index_in_name_list(names, key) != std::string_view::npos;
 }
 
-// Names of earlier releases.
-inline std::size_t place_among(std::string_view names, std::string_view key) { return index_in_name_list(names, key); }
-
 }  // namespace tally

@@ -1,10 +1,7 @@
 // Recognizes file formats and text encodings that the table reader does not support, so that the error can suggest a conversion.
 #include "files/tables/foreign_formats.hpp"
 
-#include <iconv.h>
-
 #include <algorithm>
-#include <cstdint>
 
 #include "files/tables/table_reading.hpp"
 #include "files/tables/utf8_text.hpp"
@@ -41,32 +38,6 @@ constexpr ForeignFormat foreign_formats[] = {
     {{"\0ustar", 6}, "a tar archive", "Extract it with `tar -xf FILE`", 256},
 };
 
-std::string encoding_problem(const std::string& encoding) {
-  return "is encoded in " + encoding + ". Convert it with `iconv -f " + encoding + " -t UTF-8 FILE > new.csv`";
-}
-
-// Null unless the text begins with a byte order mark, or with two Latin letters, in UTF-32.
-const char* utf32_name(std::string_view text) {
-  if (text.starts_with(std::string_view("\xFF\xFE\0\0", 4)) || text.starts_with(std::string_view("\0\0\xFE\xFF", 4)))
-    return "UTF-32";
-  if (text.size() < 8 || std::ranges::count(text.substr(0, 8), '\0') != 6) return nullptr;
-  if (text[0] != '\0' && text[4] != '\0') return "UTF-32LE";
-  return text[3] != '\0' && text[7] != '\0' ? "UTF-32BE" : nullptr;
-}
-
-// Converts to UTF-8, up to the first invalid byte. Returns an empty string if the system lacks the encoding.
-std::string decoded_from(const char* encoding, std::string bytes) {
-  iconv_t converter = iconv_open("UTF-8", encoding);
-  if (reinterpret_cast<std::intptr_t>(converter) == -1) return {};
-  std::string text(bytes.size() * 4, '\0');
-  char *from = bytes.data(), *to = text.data();
-  std::size_t unread = bytes.size(), free_bytes = text.size();
-  iconv(converter, &from, &unread, &to, &free_bytes);
-  iconv_close(converter);
-  text.resize(text.size() - free_bytes);
-  return text;
-}
-
 std::size_t known_non_latin_names(std::string_view text, const TableKind& kind) {
   std::size_t count = 0;
   while (!text.empty()) {
@@ -86,16 +57,17 @@ std::optional<std::string> foreign_format_problem(std::string_view beginning) {
   for (const ForeignFormat& format : foreign_formats)
     if (beginning.size() > format.offset && beginning.substr(format.offset).starts_with(format.magic))
       return "is " + std::string(format.name) + ". " + std::string(format.remedy);
-  if (const char* const encoding = utf32_name(beginning)) return encoding_problem(encoding);
   return std::nullopt;
 }
 
 std::optional<std::string> code_page_problem(const std::string& file, const TableKind& kind) try {
   if (std::error_code error; !std::filesystem::is_regular_file(file, error)) return std::nullopt;  // a pipe cannot be read twice
   const std::string beginning(UnpackedBytes(file).more().substr(0, 4'096));
-  if (encoding_of(beginning) != Utf8Text::Encoding::windows_1252) return std::nullopt;
-  for (const char* const encoding : {"GB18030", "SHIFT_JIS", "BIG5", "EUC-KR", "EUC-JP", "WINDOWS-1251", "KOI8-R"})
-    if (known_non_latin_names(decoded_from(encoding, beginning), kind) > 0) return "the file " + encoding_problem(encoding);
+  if (encoding_of(beginning) != default_code_page) return std::nullopt;
+  // ICU cannot detect a code page from a header alone, but the right one turns it into known column names.
+  for (const std::string encoding : {"GB18030", "SHIFT_JIS", "BIG5", "EUC-KR", "EUC-JP", "WINDOWS-1251", "KOI8-R"})
+    if (known_non_latin_names(TextDecoder(encoding).decode(beginning), kind) > 0)
+      return "the file is encoded in " + encoding + ". Convert it with `iconv -f " + encoding + " -t UTF-8 FILE > new.csv`";
   return std::nullopt;
 } catch (const UnclearTable&) {
   return std::nullopt;  // a workbook with several sheets, which is always in UTF-8

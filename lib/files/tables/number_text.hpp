@@ -22,7 +22,4 @@ std::optional<char> decimal_sign_in(std::string_view cell);
 // True for a missing value: an empty cell, or a placeholder such as null, NaN, N/A or "-".
 bool is_missing_value(std::string_view cell);
 
-// Names of earlier releases.
-inline bool says_nothing(std::string_view cell) { return is_missing_value(cell); }
-
 }  // namespace tally

@@ -37,9 +37,6 @@ class RowTime {
   // Some dates had the day first and others the month.
   bool mixed_date_orders() const { return day_first_ && month_first_; }
 
-  // Names of earlier releases.
-  using Habit = Settings;
-
  private:
   Time parse_any_format(std::string_view cell, std::string_view of_day);
   bool read_iso_date(std::string_view cell);

@@ -144,13 +144,6 @@ class TableFile {
            rows_counted_;
   }
 
-  // Names of earlier releases.
-  void also_say(const std::string& text) { add_note(text); }
-  void leave_out(const std::string& reason) { count_skipped_row(reason); }
-  void say_taken() { report_notes(); }
-  bool is_no_row() { return skip_if_not_data(); }
-  void take_column(std::size_t column, const char* name) { assign_column_name(column, name); }
-
  private:
   bool in_section(const RowCells& cells) const {
     return !layout_.section || (cells[0] == layout_.section->first && cells[1] == layout_.section->second);

@@ -24,6 +24,5 @@ struct TableOptions {
   // its interval.
   std::string product = {};
 };
-using TableWords = TableOptions;  // former name, kept for compatibility
 
 }  // namespace tally

@@ -1,5 +1,8 @@
 // Reads a file chunk by chunk, and decompresses it if it is gzip, zstd or zip. A workbook, which is a zip archive too,
 // is converted to CSV.
+//
+// libarchive does not suit: it ignores gzip's checksum, so a damaged file yields wrong prices. It also reads a zip archive only
+// in order, so a workbook's reading time grows with the square of its parts.
 #include "files/tables/unpacked_bytes.hpp"
 
 #include <zlib.h>

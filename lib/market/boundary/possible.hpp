@@ -58,7 +58,6 @@ struct Context {
 
   const ProductDefined* find(ProductId product) const;
 };
-using Ground = Context;  // former name, kept for compatibility
 
 struct Refusal {
   RuleId rule;          // IMPOSSIBLE_TIME, _PRICE, _BAR, _QUANTITY, _AMOUNT, _REPORT
@@ -92,8 +91,5 @@ struct ValidationResult {
   std::vector<Refusal> refused;
 };
 ValidationResult validate(Message& input, const Context& context, Time now);
-// Names of earlier releases.
-using Judged = ValidationResult;
-inline ValidationResult judge(Message& input, const Context& context, Time now) { return validate(input, context, now); }
 
 }  // namespace tally::boundary

@@ -41,10 +41,4 @@ inline constexpr double auc_worth_finding = 0.53;
 double smallest_detectable_auc(const ShiftTestResult& score, std::uint64_t attempts);
 Verdict verdict_of(const ShiftTestResult& score, std::uint64_t attempts);
 
-// Names of earlier releases.
-using Judged = ShiftTestResult;
-inline double auc_visible(const ShiftTestResult& score, std::uint64_t attempts) {
-  return smallest_detectable_auc(score, attempts);
-}
-
 }  // namespace tally::advice

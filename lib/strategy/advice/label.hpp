@@ -63,9 +63,6 @@ class BarrierWatch {
     for (auto& sample : self.pending_) visit(sample.at, sample.close, sample.above, sample.below);
   }
 
-  // Names of earlier releases.
-  bool ask() { return start_sample(); }
-
  private:
   struct PendingSample {
     std::int64_t at;
@@ -79,8 +76,5 @@ class BarrierWatch {
   std::int64_t closed_at_ = INT64_MIN;
   std::deque<PendingSample> pending_;
 };
-
-// Names of earlier releases.
-using Answer = LabelOutcome;
 
 }  // namespace tally::advice

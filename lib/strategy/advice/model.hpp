@@ -41,7 +41,6 @@ struct FeatureImportance {
   bool operator==(const FeatureImportance&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FeatureImportance, (), (feature, auc_lost))
-using FeatureWorth = FeatureImportance;  // alias kept for compatibility with earlier releases
 
 struct ModelFacts {
   std::string program;    // program that wrote the file: "tally 0.1.0"

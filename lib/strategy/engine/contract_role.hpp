@@ -93,7 +93,4 @@ bool waits(const ContractRole& role);
 // For example, "ES-2013-12-20" is a contract of ES and "TWX-2014-06-21-C-72.5" of TWX. "ES" and "ES-USD" are not contracts.
 bool is_contract_of(ProductId underlying, ProductId product);
 
-// Names of earlier releases.
-using SayDirection = EmitContractSignal;
-
 }  // namespace tally::strategy

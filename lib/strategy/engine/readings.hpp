@@ -38,9 +38,4 @@ void write_readings(std::vector<StrategyReading>& readings, const Routine& routi
   }
 }
 
-// Names of earlier releases.
-inline void make_say(std::string& text, std::string_view prefix, std::string_view suffix = {}) {
-  assign_if_different(text, prefix, suffix);
-}
-
 }  // namespace tally::strategy

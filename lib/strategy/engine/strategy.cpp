@@ -295,15 +295,15 @@ StrategyIntent& Strategy::begin_intent(std::uint32_t role, int direction, std::s
   intent.strategy = name_;
   intent.version = version_;
   intent.params_hash = program_->params_hash;
-  strategy::make_say(intent.role, program_->definition.roles[role]);
+  strategy::assign_if_different(intent.role, program_->definition.roles[role]);
   intent.product = roles_[role].product;
   intent.anchor_closed_at = Time{moment_};
   intent.direction = Direction{roles_[role].direction};
-  strategy::make_say(intent.rule, rule);
+  strategy::assign_if_different(intent.rule, rule);
   intent.stop_loss_ratio.reset();
   intent.size_hint.reset();
   intent.confidence.reset();
-  strategy::make_say(intent.run_id, run_id_);
+  strategy::assign_if_different(intent.run_id, run_id_);
   intent.tape.reset();
   return intent;
 }

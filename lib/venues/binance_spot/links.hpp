@@ -29,11 +29,6 @@ class Links {
 
   unsigned active_link() const { return active_; }  // the active connection, or 0 if there is none
 
-  // Names of earlier releases.
-  void greeted(unsigned link, Time now) { on_handshake_done(link, now); }
-  void heard(unsigned link, Time now) { on_frame(link, now); }
-  unsigned serving() const { return active_link(); }
-
  private:
   enum class Stage : std::uint8_t { opening, handshake, ready, draining };
   struct Link {

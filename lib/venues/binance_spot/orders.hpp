@@ -26,7 +26,7 @@ namespace tally::binance_spot {
 
 // A request to send to the venue.
 struct Step {
-  enum class Kind : std::uint8_t { place, cancel, status, trades, look = status };  // `look` is the name of earlier releases
+  enum class Kind : std::uint8_t { place, cancel, status, trades };
   Kind kind = Kind::status;
   ClientOrderId order{};
   std::string symbol{};
@@ -86,15 +86,6 @@ class Orders {
   bool unsettled(Time now) const;                // whether any order has an unknown status that no alert has reported yet
   // Returns a `status` report for each open order.
   std::vector<ExecutionReported> open(Time now) const;
-
-  // Names of earlier releases.
-  void written(const std::string& client_id, Time now) { on_sent(client_id, now); }
-  void looked(const OrderSeen& update, Time now, OrderEffects& out) { on_status_result(update, now, out); }
-  void seen(const OrderSeen& update, const std::string& reason, Time now, OrderEffects& out) {
-    on_order_update(update, reason, now, out);
-  }
-  void due(Time now, OrderEffects& out) { run_timers(now, out); }
-  void look_at_all(Time now) { query_all_open(now); }
 
  private:
   struct Part {
@@ -156,9 +147,5 @@ class Orders {
   std::map<std::string, ClientOrderId> by_client_id_;
   std::map<std::pair<std::string, std::int64_t>, ClientOrderId> by_venue_id_;
 };
-
-// Names of earlier releases.
-using Told = OrderEffects;
-using Trouble = OrderAlert;
 
 }  // namespace tally::binance_spot

@@ -13,7 +13,6 @@
 namespace tally::binance_spot {
 
 enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
-using Fate = PlacementResult;  // alias kept for compatibility with earlier releases
 
 // Binance error codes.
 constexpr std::int64_t outside_recv_window = -1021, symbol_filter_violated = -1013, no_such_order = -2013, archived_order = -2026,
@@ -46,9 +45,5 @@ inline OrderCause cause_of(const Reply& reply) {
   if (reply.text.starts_with("Market is closed")) return OrderCause::market_closed;
   return OrderCause::other;
 }
-
-// Names of earlier releases.
-constexpr std::int64_t out_of_window = outside_recv_window, against_filters = symbol_filter_violated;
-inline PlacementResult fate_of(const Reply& reply) { return classify_placement_error(reply); }
 
 }  // namespace tally::binance_spot

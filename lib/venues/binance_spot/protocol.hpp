@@ -31,8 +31,7 @@ struct Reply {
   bool good() const { return status == 200; }
 };
 
-// `works` is the name that `open` had in earlier releases.
-enum class SpotOrderStatus : std::uint8_t { open, filled, canceled, expired, rejected, works = open };
+enum class SpotOrderStatus : std::uint8_t { open, filled, canceled, expired, rejected };
 
 struct OrderSeen {
   std::string symbol;
@@ -87,9 +86,5 @@ std::vector<Balance> read_balances(const boost::json::value& from);
 // The taker rate, from a symbol's commissions or from the account. It ignores the BNB discount, which stops when the BNB balance
 // runs out.
 std::optional<Ratio> read_fee_rate(const boost::json::value& from);
-
-// Names of earlier releases.
-using Standing = SpotOrderStatus;
-using Word = ParsedFrame;
 
 }  // namespace tally::binance_spot

@@ -31,9 +31,4 @@ std::optional<VenueFactReported> unlisted_symbol_trade_report(const TradeSeen& t
 std::optional<VenueFactReported> transfer_report(const TransferSeen& transfer, const std::vector<Market>& markets,
                                                  const std::string& currency, AccountId account);
 
-// Names of earlier releases.
-inline std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
-  return unlisted_symbol_trade_report(trade, currency, account);
-}
-
 }  // namespace tally::binance_spot

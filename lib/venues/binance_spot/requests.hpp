@@ -78,11 +78,4 @@ std::string logon_frame(std::uint64_t id, const ApiKey& key, const Stamp& stamp)
 
 HttpRequest http(const Request& request, const ApiKey& key, const Stamp& stamp);
 
-// Names of earlier releases.
-inline Request cancel_numbered(const std::string& symbol, std::int64_t venue_id) { return cancel_by_venue_id(symbol, venue_id); }
-inline Request order_named(const std::string& symbol, const std::string& client_id) {
-  return status_by_client_id(symbol, client_id);
-}
-inline Request order_numbered(const std::string& symbol, std::int64_t venue_id) { return status_by_venue_id(symbol, venue_id); }
-
 }  // namespace tally::binance_spot

@@ -54,6 +54,5 @@ class WeightLimiter {
   Time paused_until_{INT64_MIN};
   Time orders_paused_until_{INT64_MIN};
 };
-using Pace = WeightLimiter;  // alias kept for compatibility with earlier releases
 
 }  // namespace tally::binance_spot

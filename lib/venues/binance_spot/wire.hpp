@@ -52,8 +52,4 @@ class ProtocolHandler {
   virtual std::vector<Action> take_actions() = 0;
 };
 
-// Names of earlier releases.
-using LinkOrder = LinkCommand;
-using Speaker = ProtocolHandler;
-
 }  // namespace tally::binance_spot

@@ -17,10 +17,6 @@ class FixInquiry {
     reported,
     unknown,     // the broker does not know the order
     unanswered,  // the request timed out or was rejected
-    // Names of earlier releases.
-    none = pending,
-    told = reported,
-    silent = unanswered
   };
   // The progress of the query for one order.
   struct OrderQuery {
@@ -42,13 +38,6 @@ class FixInquiry {
   void on_reject(const std::string& type, const std::string& cl_ord_id);  // `type` is the rejected request's MsgType
   bool is_complete() const;                                               // whether every order has a result
   const std::vector<OrderQuery>& orders() const { return orders_; }
-
-  // Names of earlier releases.
-  using Word = Outcome;
-  using Asked = OrderQuery;
-  void heard(const ClientOrderId& order, const FixReport& report, Time now) { on_report(order, report, now); }
-  void refused(const std::string& type, const std::string& cl_ord_id) { on_reject(type, cl_ord_id); }
-  bool over() const { return is_complete(); }
 
  private:
   std::string request_;

@@ -70,13 +70,4 @@ std::vector<Message> to_fill_messages(const FixReport& report, const DeskOrder& 
 // Converts a fill of an external order on this account. If `busted`, the result reverses the fill.
 VenueFactReported to_external_fill(const FixReport& report, const ProductId& product, const AccountId& account, bool busted);
 
-// Names of earlier releases.
-inline ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {
-  return to_execution_report(report, type, order);
-}
-inline std::vector<Message> say_trade(const FixReport& report, const DeskOrder& order) { return to_fill_messages(report, order); }
-inline VenueFactReported say_stranger(const FixReport& report, const ProductId& product, const AccountId& account, bool busted) {
-  return to_external_fill(report, product, account, busted);
-}
-
 }  // namespace tally

@@ -45,12 +45,6 @@ class FixReportHandler {
   void ended(const FixReport& report, const DeskOrder& order);
   void on_external_order(const FixReport& report);
 
-  // Names of earlier releases.
-  void doubt() { request_inquiry(); }
-  bool take_doubt() { return consume_inquiry_request(); }
-  void now_goes_by(const ClientOrderId& order, const std::string& cl_ord_id) { set_current_cl_ord_id(order, cl_ord_id); }
-  void stranger(const FixReport& report) { on_external_order(report); }
-
  private:
   struct Change {
     std::uint32_t number = 0;
@@ -78,6 +72,5 @@ class FixReportHandler {
   std::map<std::string, ExecutionId> corrected_;  // correction ID -> ID of the original trade
   std::set<std::string> external_orders_;
 };
-using FixHearing = FixReportHandler;  // alias kept for compatibility with earlier releases
 
 }  // namespace tally

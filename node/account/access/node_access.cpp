@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "actors/host/live/shifted_clock.hpp"
-#include "messages/json_for_peers.hpp"
+#include "messages/json.hpp"
 #include "node/account/access/stale_reads.hpp"
 #include "node/account/access/standalone_ports.hpp"
 #include "node/config/rehearsal_guard.hpp"
@@ -45,7 +45,7 @@ class RunningNode final : public NodeAccess {
   Symbol venue() const override { return venue_; }
 
   CommandAnswer submit(const Message& message, const std::string& producer) override {
-    const json::object said = client_.ask({{"op", "submit"}, {"message", to_peer_json(message)}, {"producer", producer}});
+    const json::object said = client_.ask({{"op", "submit"}, {"message", to_json(message)}, {"producer", producer}});
     CommandAnswer answer;
     for (const json::value& entry : said.at("cascade").as_array())
       answer.cascade.push_back(std::make_shared<const Entry>(entry_from_json(entry)));
@@ -55,11 +55,9 @@ class RunningNode final : public NodeAccess {
       throw OutcomeUnknown("the command was recorded, but its result could not be read (" + std::string(gone.what()) +
                            "). Retry with the same key: " + std::string(key_of(message).text()));
     }
-    if (const json::value* waits = said.if_contains("waits"))  // older nodes say nothing of it, and of notes
-      for (const json::value& row : waits->as_array())
-        answer.waits.push_back({entity_of(std::string_view(row.at("entity").as_string())), row.at("entry").to_number<Offset>()});
-    if (const json::value* notes = said.if_contains("notes"))
-      for (const json::value& note : notes->as_array()) answer.notes.emplace_back(note.as_string());
+    for (const json::value& row : said.at("waits").as_array())
+      answer.waits.push_back({entity_of(std::string_view(row.at("entity").as_string())), row.at("entry").to_number<Offset>()});
+    for (const json::value& note : said.at("notes").as_array()) answer.notes.emplace_back(note.as_string());
     if (!answer.cascade.empty()) heard_ = std::max(heard_, answer.cascade.back()->offset);
     return answer;
   }
@@ -222,7 +220,7 @@ AccountConfiguration::Ports open_standalone(const Where& where) {
   chosen_account({ports.account}, where.account);
   ports.named_profile = where.profile;
   const bool has_service = profile.service != ServiceSettings{};
-  ports.may_record = [records = has_service && profile.service.notifier_file.empty()] { return records; };
+  ports.may_record = has_service && profile.service.notifier_file.empty();
   ports.starts_with_edits = !has_service;
   return ports;
 }
@@ -231,7 +229,7 @@ AccountConfiguration::Ports open_standalone(const Where& where) {
 
 AccountConfiguration::Ports standalone_ports(const Where& where) {
   auto ports = with_start_failures([&] { return patiently([&] { return open_standalone(where); }); });
-  ports.may_record = nullptr;
+  ports.may_record = true;
   ports.starts_with_edits = true;
   return ports;
 }

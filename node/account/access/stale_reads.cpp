@@ -33,9 +33,7 @@ std::map<Symbol, std::int64_t> current_ago_ms(const DataDirectory& data) {
   for (const boost::json::value& value : status.at("groups").as_array()) {
     const boost::json::object& group = value.as_object();
     const Symbol shard(std::string_view(group.at("shard").as_string()));
-    const boost::json::value* ago = group.if_contains("current_ago_ms");
-    if (ago && !ago->is_null()) ages[shard] = ago->to_number<std::int64_t>();
-    if (!ago && !group.at("leader").as_string().empty()) ages[shard] = 0;  // an older tallyd reports only the leader
+    if (const boost::json::value& ago = group.at("current_ago_ms"); !ago.is_null()) ages[shard] = ago.to_number<std::int64_t>();
   }
   return ages;
 }

@@ -4,11 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/rules/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/rules/price_jump.hpp"
-#include "actors/rules/rule_changes.hpp"
 #include "actors/treasury/facts/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
@@ -27,8 +25,6 @@ namespace tally {
 namespace {
 
 constexpr std::size_t products_listed_bytes = 200;
-constexpr const char* cluster_upgrade_needed_error =
-    "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
 
 std::vector<ProductId> products_named_in(const Message& command) {
   if (const auto* add = get_if<AddSubscription>(&command)) return {add->product};
@@ -40,7 +36,6 @@ std::vector<ProductId> products_named_in(const Message& command) {
 // Returns an error, or an empty string if the command passes. So does the next function.
 std::string check_command_without_journal(const Message& command, const AdmissionContext& context) {
   if (!is_command(command)) return std::string(text_of(Code::NOT_A_COMMAND));
-  if (!context.can_record(command)) return cluster_upgrade_needed_error;
   if (const std::string field = too_long_text_in(command); !field.empty())
     return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
   if (context.products.empty()) return "";
@@ -140,10 +135,9 @@ boundary::Context AdmissionContext::boundary_context() {
 std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context) {
   auto* fact = get_if<BookFact>(&command);
   if (fact) *fact = BookFact{fact->key, fact->by, fact->fact};
-  if (context.can_record(DeclarePayment{})) make_keys_opaque(command);  // older rules would not recognize a retry
+  make_keys_opaque(command);
   if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
   if (context.entry_expiry_ns) write_entry_window(command, context.now, *context.entry_expiry_ns);
-  fit_to_format(command, context);
   if (std::string why = check_command_without_journal(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
   if (context.fetch_prices) context.fetch_prices(command);
   if (std::string why = check_command_against_state(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
@@ -151,14 +145,9 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
     return AdmissionRefusal{why->text(), std::string(why->rule.text())};
 
   if (context.journal) complete_command(command, context);
-  fit_to_format(command, context);
-  // Older rules versions ignore a partial offer's quantity, and would close every position.
-  if (fact && accounting::is_partial_offer(*fact->fact) && !books_mixed_actions(rules_of_format(context.format)))
-    return AdmissionRefusal{cluster_upgrade_needed_error};
   if (fact) complete_fact(*fact, context);
   if (fact) add_fact_warnings(*fact->fact, context);
   if (const auto* assignment = get_if<ResolveDrift>(&command)) add_price_warning(*assignment, context);
-  if (!context.can_record(command)) return AdmissionRefusal{cluster_upgrade_needed_error};
   return std::nullopt;
 }
 
@@ -174,7 +163,6 @@ bool admit_report(Message& report, AdmissionContext& context) {
     note_uncorrected_part(*correction, context);
     report = *std::move(correction);
     if (context.minimum_unit) write_minimum_unit(report, *context.minimum_unit);
-    fit_to_format(report, context);
   }
   return true;
 }
@@ -188,11 +176,6 @@ void readmit(Message& command, AdmissionContext& context) {
   if (!fact || fact->read_through == 0) return;
   if (has_past_changed(*fact, context)) complete_fact(*fact, context);
   fact->read_through = 0;
-}
-
-void fit_to_format(Message& message, const AdmissionContext& context) {
-  if (!context.can_record(message)) remove_entry_window(message, context.now);
-  if (!context.can_record(message) && context.journal) express_for_older_nodes(message, *context.journal, context.account);
 }
 
 }  // namespace tally

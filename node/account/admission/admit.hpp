@@ -8,7 +8,6 @@
 #include <set>
 
 #include "market/boundary/possible.hpp"
-#include "messages/formats.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -41,7 +40,6 @@ struct AdmissionContext {
   const MarketView* market = nullptr;
   SubscriptionNames* names = nullptr;
   Time machine{};                                      // the wall clock
-  std::uint16_t format = newest_format;                // the newest message format that every node can read
   std::optional<std::int64_t> entry_expiry_ns{};       // for external signals (zero means no expiry)
   std::function<void(const Message&)> fetch_prices{};  // may block
   std::function<VenueCondition()> venue{};
@@ -56,7 +54,6 @@ struct AdmissionContext {
   ShardReading& reading();
   Offset history_end();
 
-  bool can_record(const Message& message) const { return format_of(message) <= format; }
   // The result holds a pointer to this context.
   boundary::Context boundary_context();
 };
@@ -71,8 +68,5 @@ bool admit_report(Message& report, AdmissionContext& context);
 // journals the command. A BookFact is completed again if the history that it depends on has changed in between.
 void note_history_read(Message& command, const AdmissionContext& context);
 void readmit(Message& command, AdmissionContext& context);
-
-// Rewrites a message for a cluster in which a node does not know its format yet, if the older format can express it.
-void fit_to_format(Message& message, const AdmissionContext& context);
 
 }  // namespace tally

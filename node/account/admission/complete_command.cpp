@@ -7,11 +7,9 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "node/core/market_view.hpp"
-#include "actors/risk_authority/partial_limits.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "node/account/admission/cost_period.hpp"
-#include "node/account/admission/full_change.hpp"
 #include "node/account/admission/pro_rata.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -89,29 +87,6 @@ void note_uncorrected_part(const CorrectFill& correction, AdmissionContext& cont
                           ", but the fill was booked as " + trade->booked.text() +
                           " (whole lots). Only the booked fill is corrected. " +
                           "For the difference, see tally drift list and docs/operations.md#position-drift");
-}
-
-void complete_command(Message& command, const Journal& journal, Symbol account, std::span<const ProductDefined> products,
-                      SubscriptionNames& names) {
-  AdmissionContext context{.journal = &journal, .account = account, .products = products, .names = &names};
-  complete_command(command, context);
-}
-
-std::string refusal_of_contract_change(const Message& command, const Journal& journal, Symbol account) {
-  AdmissionContext context{&journal, account};
-  return std::holds_alternative<ChangeSubscription>(command) ? refusal_by_stopped_entity(command, context) : "";
-}
-
-void express_for_older_nodes(Message& command, const Journal& journal, Symbol account) {
-  if (auto* change = get_if<ChangeSubscription>(&command)) complete_for_older_nodes(*change, journal, account);
-  if (auto* add = get_if<AddSubscription>(&command)) add->name_taken = false;  // the subscription entity denies it instead
-  if (auto* correction = get_if<CorrectFill>(&command)) correction->kept = {};
-  if (auto* signal = get_if<SendSignal>(&command)) signal->roll = false;
-  if (auto* state = get_if<VenueStateReported>(&command)) state->unverified = false;
-  if (auto* limits = get_if<ChangeLimits>(&command); limits && !unknown_limit_field(*limits)) {
-    limits->limits = merged_limits(ShardReading(journal, account).state<RiskAuthority>(account).limits, *limits);
-    limits->only.clear();
-  }
 }
 
 }  // namespace tally

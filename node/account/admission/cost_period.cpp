@@ -84,15 +84,7 @@ void write_cost_period(BookFact& command, bool undated, AdmissionContext& contex
     period.days /= 2;
     period = read_cost_period(fact, period, context);
   }
-  if (restates_facts(rules_of_format(context.format))) {
-    command.period = std::move(period);
-    return;
-  }
-  command.holders = period_holders(treasury, fact, period);
-  if (fact.kind == FactKind::account_charge && command.holders->empty()) command.holders.reset();
-  if (fact.kind != FactKind::borrow_fee) return;
-  for (FactHolder& holder : *command.holders)  // older nodes allocate a borrow fee by position
-    holder.position = Quantity::from_units(-std::exchange(holder.weight, {}).units() / Quantity::whole(1).units());
+  command.period = std::move(period);
 }
 
 }  // namespace tally

@@ -152,10 +152,4 @@ std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t dr
   return std::move(collector).parts(context, std::move(current.positions[product]));
 }
 
-std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
-                                     const std::vector<DriftHolder>&) {
-  AdmissionContext context{&journal, account};
-  return drift_history(context, drift, product);
-}
-
 }  // namespace tally

@@ -20,8 +20,4 @@ struct DriftPart {
 // The parts add up to the drift. Consecutive differences with the same cause and holders are merged.
 std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product);
 
-// Former signature, kept for compatibility. `holders` is ignored, because the current holders are also read from the journal.
-std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
-                                     const std::vector<DriftHolder>& holders);
-
 }  // namespace tally

@@ -14,15 +14,4 @@ inline void write_entry_window(Message& command, Time now, std::int64_t expiry_n
   if (expiry_ns > 0 && signal->direction.value != 0) signal->window = EntryWindow{now, now + expiry_ns};
 }
 
-// Removes the window for a cluster in which some nodes do not support it. An expired signal becomes flat, so that it only exits.
-inline void remove_entry_window(Message& message, Time now) {
-  auto* signal = get_if<SendSignal>(&message);
-  if (!signal || !signal->window) return;
-  if (now > signal->window->until) {
-    signal->direction = {};
-    signal->stop_loss_ratio.reset();
-  }
-  signal->window.reset();
-}
-
 }  // namespace tally

@@ -78,8 +78,7 @@ void write_past_holders(BookFact& command, Time at, AdmissionContext& context) {
   const AccountFact& fact = *command.fact;
   const PositionHistory history = position_history(context, fact.product, at);
   command.holders = history.holders_at(at);
-  if (history.mark && needs_historical_price(fact) && restates_facts(rules_of_format(context.format)))
-    command.period = CostPeriod{.from = at, .to = at, .marks = {*history.mark}};
+  if (history.mark && needs_historical_price(fact)) command.period = CostPeriod{.from = at, .to = at, .marks = {*history.mark}};
   if (fact.kind != FactKind::funding) return;
   for (const PositionChange& change : history.changes) {
     const Time changed = change.when.first;
@@ -98,7 +97,7 @@ void complete_fact(BookFact& command, AdmissionContext& context) {
   command.period.reset();
   const bool undated = command.undated || fact.effective_at == Time{};
   if (undated) fact.effective_at = context.now;
-  command.undated = undated && restates_facts(rules_of_format(context.format));
+  command.undated = undated;
   if (is_period_cost(fact) && context.journal) {
     const bool is_for_one_instant = fact.kind == FactKind::account_charge && !fact.period_from;
     if (!is_for_one_instant || (!undated && fact.effective_at <= context.now)) write_cost_period(command, undated, context);
@@ -129,18 +128,6 @@ bool has_past_changed(const BookFact& command, const AdmissionContext& context) 
                      });
                  });
   return changed;
-}
-
-void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now) {
-  AdmissionContext context{&journal, account, now};
-  complete_fact(command, context);
-}
-
-void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now, ShardReading& reading, Offset end,
-                   std::span<const Entry> unrecorded) {
-  AdmissionContext context{
-      .journal = &journal, .account = account, .now = now, .end = end, .unrecorded = unrecorded, .entities = &reading};
-  complete_fact(command, context);
 }
 
 }  // namespace tally

@@ -2,8 +2,6 @@
 // current holders, so admission reads past ones from the journal.
 #pragma once
 
-#include <span>
-
 #include "node/account/admission/admit.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -14,11 +12,5 @@ void complete_fact(BookFact& command, AdmissionContext& context);
 
 // Whether an entry after `command.read_through` may change the fact's holders.
 bool has_past_changed(const BookFact& command, const AdmissionContext& context);
-
-// Former signatures, kept for compatibility. `reading` is the account's state after the entries up to `end` and then
-// `unrecorded`.
-void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now);
-void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now, ShardReading& reading, Offset end,
-                   std::span<const Entry> unrecorded);
 
 }  // namespace tally

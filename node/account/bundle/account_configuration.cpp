@@ -21,8 +21,7 @@ namespace tally {
 namespace {
 
 constexpr const char* products_incomplete =
-    "the profile leaves lots, ticks or multipliers to the broker. Start tallyd once, so that it requests them. In a cluster, "
-    "upgrade all nodes first";
+    "the profile leaves lots, ticks or multipliers to the broker. Start tallyd once, so that it requests them";
 
 void require_shared_venue(const Profile& profile) {
   if (profile.venue_reach.address.empty())
@@ -263,8 +262,8 @@ void AccountConfiguration::start_without_bundle() {
   if (in_cluster() && written < log.configured_at && restore_recorded_settings(profile, written, log, *ports_.journal))
     obstacle = file.string() + " is older than the settings in the journal, which stay in force";
   try {
-    if (obstacle.empty() && may_record() && in_cluster()) obstacle = outdated_strategy(profile, written, log);
-    if (obstacle.empty() && may_record()) {
+    if (obstacle.empty() && in_cluster()) obstacle = outdated_strategy(profile, written, log);
+    if (obstacle.empty() && ports_.may_record) {
       lock.lock();
       LocalEdit edit = local_.edit({}, log, [](const BundleFile&) { return true; });
       lock.unlock();

@@ -47,7 +47,7 @@ class AccountConfiguration {
     // The rest is optional.
     // The --profile file. Never set in a cluster, where it could override a later version.
     std::optional<std::filesystem::path> named_profile{};
-    std::function<bool()> may_record{};   // false: the first bundle must not be recorded yet
+    bool may_record = true;               // false: the first bundle must not be recorded yet
     std::function<bool()> has_entries{};  // false on a witness node, which stores no entries
     const ServiceHooks* service = nullptr;
     bool starts_with_edits = true;
@@ -103,7 +103,6 @@ class AccountConfiguration {
 
   // account_configuration.cpp
   bool in_cluster() const { return !ports_.node.empty(); }
-  bool may_record() const { return !ports_.may_record || ports_.may_record(); }
   std::pair<Bundle, BundleLog> current();
   void follow();
   Profile profile_in(const std::filesystem::path& folder) const;

@@ -128,8 +128,7 @@ const BundleVersion* BundleLog::last_change(const std::string& file) const {
 }
 
 const BundleVersion& BundleLog::numbered(std::uint64_t number) const {
-  if (!in_force())
-    throw NotFound("the account has no configuration version yet. Start tallyd, and in a cluster upgrade all nodes first");
+  if (!in_force()) throw NotFound("the account has no configuration version yet. Start tallyd first");
   if (number == 0) return *in_force();
   const auto found = std::ranges::find(versions, number, [](const BundleVersion& one) { return one.record.version; });
   if (found == versions.end())

@@ -65,31 +65,15 @@ BOOST_DESCRIBE_STRUCT(ConfigResult, (), (outcome, version, changes, reloads, nee
 boost::json::object read_configuration(const Journal& journal, Symbol account, const BundleLog& log,
                                        const boost::json::object& request);
 
-// The key of a member that was added in a later release. Older nodes refuse unknown keys in "result", so it is sent next to
-// "result".
-template <class View>
-inline constexpr std::string_view later_config_key = std::same_as<View, ConfigResult>    ? "effective"
-                                                     : std::same_as<View, ConfigListing> ? "overrides"
-                                                                                         : "";
-
 template <class View>
 boost::json::object config_response(const View& view) {
-  boost::json::object response, result = json_codec::write(view).as_object();
-  if (constexpr std::string_view key = later_config_key<View>; !key.empty()) {
-    response[key] = result.at(key);
-    result.erase(key);
-  }
-  response["result"] = std::move(result);
-  return response;
+  return {{"result", json_codec::write(view)}};
 }
 
 template <class View>
 View config_view(const boost::json::object& response) {
-  boost::json::value result = response.at("result");
-  if (constexpr std::string_view key = later_config_key<View>; !key.empty())
-    result.as_object()[key] = response.contains(key) ? response.at(key) : boost::json::value(boost::json::array_kind);
   View view;
-  json_codec::read(result, JsonPath(), view);
+  json_codec::read(response.at("result"), JsonPath(), view);
   return view;
 }
 

@@ -135,7 +135,6 @@ boost::json::object AccountConfiguration::run_as_leader(const boost::json::objec
 ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
   Lock lock(mutex_);
   if (!serves_) throw account_not_serving();
-  if (!may_record()) throw Refused("NOT_YET: some cluster nodes do not support a shared configuration. Upgrade all nodes first");
   if (unrecorded_ || !ports_.journal->accepts_commands())
     throw Refused("DISK_RESERVE: the leader cannot record a configuration. Free some disk space");
   const auto [base, log] = current();
@@ -215,7 +214,6 @@ BundleRecorded AccountConfiguration::numbered(BundleRecorded record, const Bundl
 
 ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecorded record, bool dry_run) {
   const auto [base, log] = current();
-  require_readable_profile(next.profile, node_->format());
   if (ports_.wake && !in_cluster()) check_needs_no_restart(node_->profile(), next.profile);
   record = numbered(std::move(record), next.bundle);
   const bool reloads = needs_reload(bundle_changes(base, next.bundle));
@@ -258,7 +256,7 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
   std::optional<ShardReading> copy;
   std::optional<Message> needs_approval;
   EffectiveSettings before;
-  for (Message& command : profile_commands(profile, point, node_->format())) {
+  for (Message& command : profile_commands(profile, point)) {
     if (is_configured(point, command)) continue;
     if (const OperatorId named = profile.protection.by; std::holds_alternative<SetInstructions>(command) &&
                                                         record.origin == BundleOrigin::api && !named.empty() &&
@@ -295,8 +293,7 @@ void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRe
     } else if (std::ranges::count(record.changes, bundled_profile, &BundleChange::file) > 0 ||
                record.changes.size() == recorded_changes_max) {
       const StartingPoint point = starting_point(*ports_.journal, ports_.account);
-      configure_shard(node_->node(), *ports_.journal, ports_.account, point,
-                      profile_commands(next.profile, point, node_->format()));
+      configure_shard(node_->node(), *ports_.journal, ports_.account, point, profile_commands(next.profile, point));
     }
     submit({record});
     const Lock lock(mutex_);

@@ -109,8 +109,6 @@ json::object AccountConfiguration::run(const json::object& request) {
 
 json::object AccountConfiguration::ask_leader(const json::object& request) {
   const bool is_own = !in_cluster() && is_for_leader(text_at(request, "op"));
-  if (!may_record() && is_for_leader(text_at(request, "op")))
-    throw Refused("NOT_YET: some cluster nodes do not support a shared configuration. Upgrade all nodes first");
   return is_own ? run_as_leader(request) : ports_.to_leader(request);
 }
 

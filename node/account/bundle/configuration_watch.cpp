@@ -78,8 +78,8 @@ void AccountConfiguration::scan_local_files(bool at_once) {
     if (log.folded > log_.folded) log_ = std::move(log);
   }
   follow();
-  const std::string stamps = fmt::format("{} {} {} {} {}\n{}", log_.version(), log_.requested() != nullptr, log_.configured_at.ns,
-                                         may_record(), leads_, local_.stamps(bundle_));
+  const std::string stamps = fmt::format("{} {} {} {}\n{}", log_.version(), log_.requested() != nullptr, log_.configured_at.ns,
+                                         leads_, local_.stamps(bundle_));
   const auto now = std::chrono::steady_clock::now();
   if (std::exchange(stamps_seen_, stamps) != stamps) settled_at_ = now + file_settling_time;
   if (!at_once && now < settled_at_) return watcher_.wake_after(settled_at_ - now);
@@ -168,7 +168,7 @@ void AccountConfiguration::propose_strategy_edit(const std::string& name) {
 // Proposes this node's files as the first version, in case the leader's own files are outdated or missing.
 void AccountConfiguration::offer_first_version() {
   Lock lock(mutex_);
-  if (!in_cluster() || !may_record() || log_.configured_at == Time{}) return;
+  if (!in_cluster() || log_.configured_at == Time{}) return;
   try {
     const LocalEdit edit = local_.edit({}, log_, [](const BundleFile&) { return true; });
     const Time written = local_.first_profile_time();

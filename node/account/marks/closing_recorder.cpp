@@ -5,6 +5,7 @@
 #include <future>
 #include <utility>
 
+#include "actors/host/live/process_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/storage/closing_marks.hpp"
 #include "node/venue/tape_search.hpp"
@@ -60,7 +61,7 @@ void ClosingRecorder::step(Time last_period_end) {
     const std::lock_guard lock(mutex_);
     pending_days_.erase(pending_days_.upper_bound(now), pending_days_.end());
   }
-  if (!ports_.can_record(ClosingMarksRecorded{})) return worker_.wake_after(std::chrono::seconds(1));
+  if (clock_status().verdict == ClockVerdict::checking) return worker_.wake_after(std::chrono::seconds(1));
   if (!closes_) load(last_period_end);
   record_due_days();
   const std::int64_t until_due = next_day_end() - ports_.now();

@@ -122,7 +122,7 @@ std::shared_ptr<void> LiveMarks::start() {
 
 void LiveMarks::capture_quotes(const Message& input, std::vector<Message>& captured) const {
   const auto capture_quote = [&](ProductId product) {
-    if (trades_at_broker_ && ports_.can_record(QuoteCaptured{})) captured.emplace_back(quotes_.entry_quote(product));
+    if (trades_at_broker_) captured.emplace_back(quotes_.entry_quote(product));
   };
   if (const auto product = product_to_quote(input)) capture_quote(*product);
   if (std::holds_alternative<EnterLate>(input))
@@ -135,10 +135,9 @@ void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
   capture_quotes(input, captured);
   const auto* deadline = get_if<DeadlineReached>(&input);
   if (!deadline || deadline->target.kind != EntityKind::treasury || deadline->name != treasury_deadline::day_end) return;
-  const ClosingMarksAwaited awaited{deadline->at};
   const bool receives_bars = ports_.venue_is_remote() || !ports_.profile.feeds.empty();
-  if (!receives_bars || !ports_.can_record(awaited)) return;
-  captured.emplace_back(awaited);
+  if (!receives_bars) return;
+  captured.emplace_back(ClosingMarksAwaited{deadline->at});
   closing_recorder_.add_pending_day(deadline->at);
 }
 

@@ -15,8 +15,7 @@ struct MarkPorts {
   MarketView& market;
   std::shared_ptr<BarTape> tape;  // the venue's recorded bars
   std::function<Time()> now{};
-  std::function<bool()> connected{};                 // whether the venue is connected
-  std::function<bool(const Message&)> can_record{};  // false until every cluster node supports the message
+  std::function<bool()> connected{};  // whether the venue is connected
   // Submits a message to the journal without blocking. `done` may be null, and receives whether the message was committed.
   std::function<void(Message, std::function<void(bool)> done)> record{};
   // Publishes a price. Entities that watch it, for example for a loss limit, are notified only if `notify_watchers` is set.

@@ -212,7 +212,6 @@ void QuoteFetcher::fetch_hours() {
 
 void QuoteFetcher::record_commissions() {
   CommissionsReported changed{{}, ports_.now()};
-  if (!ports_.can_record(changed)) return;
   for (const auto& [product, defined] : products_) {
     Commission commission = entry_quotes_.commission(product);
     if (const Money minimum = ports_.profile.venue.per_order_min; ports_.profile.service.simulated_broker && minimum > Money{})
@@ -246,13 +245,9 @@ bool QuoteFetcher::update_market_hours(MarketSession session) {
     if (!session.last_close) return false;
   }
   const std::optional<MarketClosure> closure = closure_of(session, ports_.now());
-  if (!closure || (*closure == last_known_closure && !unrecorded_.contains(product))) return true;
+  if (!closure || *closure == last_known_closure) return true;
   const MarketHoursReported hours{product, *closure, ports_.now()};
-  unrecorded_.insert(product);
-  if (ports_.can_record(hours)) {
-    ports_.record(hours, nullptr);
-    unrecorded_.erase(product);
-  }
+  ports_.record(hours, nullptr);
   ports_.market.set(hours);
   return true;
 }

@@ -113,7 +113,6 @@ class QuoteFetcher {
   // Accessed only by the worker thread.
   std::map<ProductId, Time> announced_closes_;
   std::map<ProductId, Commission> recorded_commissions_;
-  std::set<ProductId> unrecorded_;  // products whose closure cannot be journaled until the cluster is upgraded
   // For each unsupported bar interval, the time until which it is not requested again. An empty product id means all products.
   std::map<ProductId, std::map<std::string, Time>> unsupported_intervals_;
   int hours_failures_ = 0;

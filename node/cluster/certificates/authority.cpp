@@ -57,9 +57,9 @@ Authority read_authority(const fs::path& directory) {
 // `issuer` is null for a self-signed certificate.
 Certificate node_certificate(EVP_PKEY* key, const std::string& cluster, cluster::NodeId node, const Validity& validity,
                              X509* issuer, EVP_PKEY* issuer_key) {
-  Certificate certificate = drafted(key, cluster, cluster::node_text(node), validity);
+  Certificate certificate = unsigned_certificate(key, cluster, cluster::node_text(node), validity);
   if (!issuer) issuer = certificate.get();
-  need(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer)) == 1, "setting the issuer name");
+  require_openssl(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer)) == 1, "setting the issuer name");
   add_extension(certificate.get(), issuer, NID_basic_constraints, "critical,CA:FALSE");
   add_extension(certificate.get(), issuer, NID_key_usage, "critical,digitalSignature");
   add_extension(certificate.get(), issuer, NID_ext_key_usage, "serverAuth,clientAuth");
@@ -117,9 +117,9 @@ void create_authority(const fs::path& directory, const std::string& cluster, Val
       throw CertificateError((directory / file).string() + ": a certificate authority already exists and will not be "
                              "overwritten");
   const Key key = new_key();
-  const Certificate certificate = drafted(key.get(), cluster, "authority", validity);
+  const Certificate certificate = unsigned_certificate(key.get(), cluster, "authority", validity);
   X509* self = certificate.get();
-  need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "setting the issuer name");
+  require_openssl(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "setting the issuer name");
   add_extension(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   add_extension(self, self, NID_key_usage, "critical,keyCertSign,cRLSign");
   add_extension(self, self, NID_subject_key_identifier, "hash");

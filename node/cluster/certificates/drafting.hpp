@@ -28,10 +28,4 @@ std::string pem_of(EVP_PKEY* key);
 Certificate certificate_in(const std::string& pem);
 Key key_in(const std::string& pem);
 
-// Names of earlier releases.
-inline void need(bool succeeded, const char* what) { require_openssl(succeeded, what); }
-inline Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& name, const Validity& validity) {
-  return unsigned_certificate(key, organization, name, validity);
-}
-
 }  // namespace tally::drafting

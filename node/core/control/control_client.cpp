@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "node/core/failure.hpp"
+#include "node/core/release_check.hpp"
 
 namespace tally {
 namespace json = boost::json;
@@ -89,7 +90,7 @@ bool ControlClient::open() {
     socket->write_line(R"({"op":"ping"})");
     const auto line = socket->read_line(answer_max);
     if (!line) return false;
-    checked_response(*line);
+    release_ = release_in(checked_response(*line));
   } catch (const SocketError&) {
     return false;
   } catch (const Unreachable&) {

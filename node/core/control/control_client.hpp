@@ -20,6 +20,8 @@ class ControlClient {
   // but for that one, which a node that runs gives at once.
   static std::optional<ControlClient> connect(const std::filesystem::path& socket, int patience_seconds = 0);
 
+  const std::string& release() const { return release_; }  // the node's, as of the newest connection
+
   // What is asked from here on is about that account; none: the node's only one.
   void about(std::optional<std::string> account) { account_ = std::move(account); }
 
@@ -37,6 +39,7 @@ class ControlClient {
   std::filesystem::path path_;
   int timeout_seconds_;
   LineSocket socket_;
+  std::string release_;
   std::optional<std::string> account_;
 };
 

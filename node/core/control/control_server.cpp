@@ -5,8 +5,11 @@
 
 #include <boost/json.hpp>
 
+#include "actors/host/live/build_version.hpp"
 #include "messages/json_text.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/health.hpp"
+#include "node/core/release_check.hpp"
 
 namespace tally {
 namespace {
@@ -20,6 +23,14 @@ bool same_user(int fd) {
   socklen_t size = sizeof peer;
   if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
   return peer.uid == ::geteuid() || peer.uid == 0;
+}
+
+// The node reports a mismatch too, because a console of an earlier release may not check for one.
+json::object health_for_console(json::object response, const std::string& console_release) {
+  if (console_release == build_version) return response;
+  NodeHealth health = health_in(response);
+  report_console_mismatch(health, console_release, build_version);
+  return health_json(health);
 }
 
 LineServer::Options control_options(int idle_seconds) {
@@ -66,6 +77,9 @@ std::string ControlServer::answer(const std::string& line) const {
     const auto operation = operations_.find(std::string_view(request.at("op").as_string()));
     if (operation == operations_.end()) return failure_line(BadRequest("unknown op"));
     json::object answered = operation->second(request.as_object());
+    if (operation->first == "ping") answered[release_key] = build_version;
+    if (operation->first == "health" && request.as_object().contains("console"))
+      answered = health_for_console(std::move(answered), release_in(request.as_object()));
     answered["ok"] = true;
     return json::serialize(answered);
   } catch (const std::exception& error) {

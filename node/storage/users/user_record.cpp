@@ -21,8 +21,7 @@ std::string user_checksum(std::string_view text) {
   return digits.data();
 }
 
-// Earlier releases refuse unknown keys and events. The extension is therefore stored as text, in a field that the event does not
-// use.
+// The stored format has fixed keys and events. The extension is therefore stored as text, in a field that the event does not use.
 std::string& extension_carrier(UserRecord& record) {
   return record.event == AuditEvent::user_added || record.event == AuditEvent::role_changed ? record.target : record.of;
 }

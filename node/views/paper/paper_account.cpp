@@ -80,7 +80,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
 PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& settings, const Market& market, Time now)
     : PaperAccount(strategy, settings, market.venue.venue) {
   state_.minimum_unit = market.account.minimum_unit;
-  const ShardStarted started{paper_producer, paper_producer, now, 0, market.rules};
+  const ShardStarted started{paper_producer, paper_producer, now};
   define(market.venue_started.value_or(started), now);
   define(market.venue, now);
   if (market.venue_models) define(*market.venue_models, now);
@@ -92,7 +92,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   account.awaits_postings = false;
   pair_.submit(account, now, paper_producer);
   for (const auto& [id, product] : market.products) define(product, now);
-  pair_.submit(started, now, paper_producer);  // sets the rules, and compares with the venue, which arms openings
+  pair_.submit(started, now, paper_producer);  // compares with the venue, which arms openings
   pair_.submit(ChangeLimits{next_key(), OperatorId(paper_producer), no_cap()}, now, paper_producer);
 }
 
@@ -126,11 +126,6 @@ void PaperAccount::define(const ProductDefined& product, Time now) {
   view_.define(one);
   pair_.configure_venue(one, now);
   pair_.submit(one, now, paper_producer);
-}
-
-void PaperAccount::adopt_rules(std::uint16_t rules, Time now) {
-  take_deadlines(now + 1);
-  pair_.submit(ShardStarted{paper_producer, paper_producer, now, 0, rules}, now, paper_producer);
 }
 
 void PaperAccount::take_deadlines(Time before) {

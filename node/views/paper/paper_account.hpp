@@ -27,9 +27,8 @@ class PaperAccount {
     AccountConfigured account;      // the live one: its currency and unit are paper's, too
     VenueConfigured venue;
     std::optional<VenueModelsConfigured> venue_models;
-    std::optional<ShardStarted> venue_started;      // by which rules it trades
+    std::optional<ShardStarted> venue_started;
     std::map<ProductId, ProductDefined> products;
-    std::uint16_t rules = newest_rules;             // of the paper account's entities
   };
 
   struct Closed {
@@ -80,7 +79,6 @@ class PaperAccount {
   void define(const VenueConfigured& venue, Time now);
   void define(const VenueModelsConfigured& models, Time now) { pair_.configure_venue(models, now); }
   void define(const ShardStarted& venue_started, Time now) { pair_.configure_venue(venue_started, now); }
-  void adopt_rules(std::uint16_t rules, Time now);
   // Deadlines up to its close, then what the venue does in it.
   void show(const BarObserved& bar);
   void signal(const SignalReceived& signal, Time now);
@@ -120,7 +118,7 @@ class PaperAccount {
   mutable backtest::AccountPair pair_;      // last: its hooks use the others
 };
 
-BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products, rules))
+BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
                       (minimum_unit, bars, products, lots, opened, closings, half_spread_ticks, paid_in, fees, fills, keys, orders,
                        facts, moves, days, restated))

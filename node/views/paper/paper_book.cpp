@@ -1,13 +1,7 @@
 #include "node/views/paper/paper_book.hpp"
 
-#include "actors/rules/rule_changes.hpp"
-
 namespace tally {
 namespace {
-
-// Paper accounts follow the rules that the live account recorded, so an upgrade changes no past result. Releases before rules 6
-// ran every paper account under rules 1, whatever the live account used.
-std::uint16_t paper_rules(const ShardStarted& live) { return shares_rules_with_paper(live.rules) ? live.rules : 1; }
 
 tables::PaperTradeMatchHistory row_of(const PaperAccount& account, SignalSourceId strategy, const PaperAccount::Closed& closed) {
   const TradeMatch& match = closed.match;
@@ -60,8 +54,7 @@ void PaperBook::pass(Time now, std::vector<tables::Change>& out) {
     std::map<SignalSourceId, PaperClose> closes;
     for (const auto& [strategy, account] : accounts_) {
       closes[strategy] = {account->account(), account->paid_in(), account->equity(), account->fees(), account->fills()};
-      if (restates_paper_days(market_.rules))
-        scoreboard_.restate(strategy, account->close_day(Time{day_end_}, closes[strategy].equity));
+      scoreboard_.restate(strategy, account->close_day(Time{day_end_}, closes[strategy].equity));
     }
     scoreboard_.close_day(Time{day_end_}, closes, out);
   }
@@ -72,7 +65,8 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
   for (const Event& event : entry.events) {
     if (const auto* started = get_if<ShardStarted>(&event.body)) {
       market_.venue_started = *started;
-      for (const auto& [strategy, account] : accounts_) account->define(*started, entry.at);
+      market_.venue_started->rules = newest_rules;  // the paper venue decides the recorded bars again
+      for (const auto& [strategy, account] : accounts_) account->define(*market_.venue_started, entry.at);
     }
     if (const auto* venue = get_if<VenueConfigured>(&event.body)) {
       market_.venue = *venue;
@@ -94,10 +88,6 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
 void PaperBook::take_account(const Entry& entry, std::vector<tables::Change>& out) {
   pass(entry.at, out);
   for (const Event& event : entry.events) {
-    if (const auto* started = get_if<ShardStarted>(&event.body); started && paper_rules(*started) != market_.rules) {
-      market_.rules = paper_rules(*started);
-      for (const auto& [strategy, account] : accounts_) account->adopt_rules(market_.rules, entry.at);
-    }
     if (const auto* configured = get_if<AccountConfigured>(&event.body)) market_.account = *configured;
     if (const auto* product = get_if<ProductDefined>(&event.body)) {
       market_.products[product->product] = *product;

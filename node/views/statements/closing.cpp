@@ -1,6 +1,5 @@
 // Closes (seals) an accounting period. Every statement file becomes a salted leaf of a Merkle tree whose root is published, so
 // that each investor can prove that their statement has not changed. A layout is a version of the statement format.
-#include "actors/rules/rule_changes.hpp"
 #include "node/views/statements/closing.hpp"
 
 #include <sys/random.h>
@@ -174,20 +173,6 @@ ReportSource source_for_seal(ReportSource source, const AccountBooks& latest_boo
   return source;
 }
 
-// Every node of a cluster must be able to rebuild the files, so the layout is chosen by the journal's rules version.
-std::uint16_t layout_for_seal(const ReportSource& source) {
-  const auto rules =
-      folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
-        for (const Event& event : entry.events)
-          if (const auto* started = get_if<ShardStarted>(&event.body)) newest = started->rules;
-      });
-  if (seals_sixth_layout(rules)) return statement_layout;
-  if (seals_fifth_layout(rules)) return 5;
-  if (seals_fourth_layout(rules)) return 4;
-  if (seals_third_layout(rules)) return 3;
-  return seals_newest_layout(rules) ? 2 : 1;
-}
-
 bool was_restored_after(const ReportSource& source, Time time) {
   bool found = false;
   const auto begins_restore = [](const Event& event) { return std::holds_alternative<RestoreBegan>(event.body); };
@@ -207,19 +192,11 @@ std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account)
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {
   const AccountBooks latest_books = account_books(*source.journal, source.account, {});
   require_next_period(latest_books, resolve_period(latest_books, period));
-  if (const ClockHistory& clock = latest_books.clock;
-      !applies_clock_corrections(clock.rules) && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
-    throw Refused(
-        "cannot close " + std::string(period) +
-        ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
   const ReportSource sealed = source_for_seal(source, latest_books, period, options.check.unreachable);
-  const std::uint16_t layout = layout_for_seal(source);
-  const std::string remark =  // earlier layouts have no remark
-      layout < 3 ? ""
-                 : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check,
-                               resolve_period(latest_books, period).to);
+  const std::string remark = seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account),
+                                         options.check, resolve_period(latest_books, period).to);
   const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
-  const PeriodLedger ledger(sealed, latest_books, {period, LedgerPurpose::closing, std::nullopt, note, layout});
+  const PeriodLedger ledger(sealed, latest_books, {period, LedgerPurpose::closing, std::nullopt, note, statement_layout});
   if (!options.allow_stale) {
     require_current_prices(latest_books, ledger);
     require_closing_marks(source, ledger);

@@ -187,7 +187,7 @@ TEST_CASE("Only the last check of a cascade is a finding, and one message lists 
   const ShardCore core(Symbol("acme"));
   const EntityRef ann = finding.entities[0], bob = finding.entities[1];
   InvariantWatch watch;
-  const auto findings = [&] { return watch.take_findings(core, newest_rules, {}); };
+  const auto findings = [&] { return watch.take_findings(core, {}); };
   watch.note({ann, "a sum adds up"});
   watch.expect_step(ann);
   CHECK(findings().empty());

@@ -105,7 +105,7 @@ class Conversation {
     entry.events.push_back({{}, 0, Message(message)});
     const Delivery delivery{0, 0, true};
     std::vector<Event> out;
-    venue_.take(entry, {&delivery, 1}, {session_.now, {}, newest_rules}, out);
+    venue_.take(entry, {&delivery, 1}, session_.now, out);
     std::vector<Message> said;
     for (Event& event : out) said.push_back(std::move(event.body));
     return said;

@@ -60,7 +60,7 @@ class Session {
     std::vector<Delivery> deliveries;
     for (std::uint32_t i = 0; i < entry.events.size(); ++i) deliveries.push_back({i, 0, true});
     std::vector<Event> out;
-    cell_.take(entry, deliveries, {at.value_or(entry.at), {}, newest_rules}, out);
+    cell_.take(entry, deliveries, at.value_or(entry.at), out);
     history_.emplace_back(std::move(entry), out);
     Said said;
     for (Event& event : out) said.push_back(std::move(event.body));

@@ -98,7 +98,7 @@ TEST_CASE("Another cluster, another version and a second claim to an id are refu
   CHECK(eventually([&] { return other.peer(1).trouble.find("belongs to cluster 'other', not 'test'") != std::string::npos; }));
   ahead.transport.add_peer(1, host.address());
   CHECK(eventually(
-      [&] { return ahead.peer(1).trouble.find("uses protocol version 3, but this node uses version 2") != std::string::npos; }));
+      [&] { return ahead.peer(1).trouble.contains("runs an older version of Tallystick (protocol 0, not 3)"); }));
   TestNode clone(plain(2));
   clone.transport.add_peer(1, host.address());
   CHECK(eventually(

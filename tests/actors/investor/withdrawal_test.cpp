@@ -148,7 +148,7 @@ TEST_CASE("The others are asked for the rest as far as it is the investor's, wit
     std::uint64_t sequence = 0;
     std::vector<Event> events;
     Out<Investor::Events> out({}, sequence, events);
-    const Moment moment{{}, Symbol("ada"), {}, {}, newest_rules};
+    const Moment moment{{}, Symbol("ada")};
     Investor::decide(state, PayoutCleared{IdempotencyKey("w1"), InvestorId("ada"), {}, {}}, moment, out);
     REQUIRE_FALSE(events.empty());
     return events.back().body;

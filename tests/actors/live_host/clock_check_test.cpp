@@ -46,13 +46,12 @@ std::atomic<ClockVerdict> shard_verdict;
 
 // An account that accrues interest at the end of each day.
 struct LiveAccount {
-  explicit LiveAccount(std::uint16_t rules) {
+  LiveAccount() {
     shard_time = noon;
     shard_verdict = ClockVerdict::confirmed;
     ShardOptions options;
     options.shard = name;
     options.program = &account_program();
-    options.rules = rules;
     options.live_clock = true;
     options.clock_status = [] { return ClockStatus{shard_verdict}; };
     options.capture = [this](const Message& input, std::vector<Message>& captured) {
@@ -163,7 +162,7 @@ TEST_CASE("Other nodes serve as the time reference only while the broker does no
 }
 
 TEST_CASE("No day ends during a clock check, and journal timestamps follow the corrected clock") {
-  LiveAccount account(GENERATE(as<std::uint16_t>(), 7, 8));
+  LiveAccount account;
   CHECK(account.set(-365, ClockVerdict::checking) == noon);
   account.set(36'500, ClockVerdict::checking);
   account.set(36'500, ClockVerdict::unanswered);
@@ -173,7 +172,7 @@ TEST_CASE("No day ends during a clock check, and journal timestamps follow the c
 }
 
 TEST_CASE("Days that ended by a wrong date end again, and their accruals are reversed") {
-  LiveAccount account(newest_rules);
+  LiveAccount account;
   const bool accrues = GENERATE(false, true);
   account.awaits_marks = !accrues;
   account.set(5, ClockVerdict::unanswered);

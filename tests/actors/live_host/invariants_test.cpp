@@ -44,8 +44,8 @@ class ExposedProgram final : public Program {
 // Ann and Bob each follow a source of their own name, and have 1,000 in free cash. The broker fills every order at 100.
 class LiveAccount {
  public:
-  explicit LiveAccount(std::uint16_t rules = newest_rules) {
-    start(rules);
+  LiveAccount() {
+    start();
     send(AccountConfigured{AccountId(account_name), {}, "USD", one_cent});
     send(ProductDefined{product, Quantity::whole(1), Price::parse("0.01"), 1, one_cent});
     RiskLimits limits;
@@ -65,14 +65,13 @@ class LiveAccount {
   }
 
   // A new node takes over the journal. Each cascade ends with a snapshot if `keeps_states`, so a corruption survives.
-  void start(std::uint16_t rules = newest_rules, bool keeps_states = false) {
+  void start(bool keeps_states = false) {
     node_.reset();
     node_ = std::make_unique<Node>("n1", journal, std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest));
     node_->time().set(now_);
     ShardOptions options;
     options.shard = account_name;
     options.program = &program_;
-    options.rules = rules;
     if (keeps_states) options.snapshot_every = 1;
     options.capture = [this](const Message& input, std::vector<Message>& captured) {
       if (std::holds_alternative<SendSignal>(input))
@@ -215,12 +214,12 @@ TEST_CASE("The holds survive a takeover that repairs the state, and the journal 
 
 TEST_CASE("An accepted finding raises no alert after a restart, but another invariant of the same entity does") {
   LiveAccount account;
-  account.start(newest_rules, true);
+  account.start(true);
   ++account.state<Treasury>("acme").markets[product].open;
   account.deposit("bob");
   account.resume();
   account.settle();
-  account.start(newest_rules, true);
+  account.start(true);
   REQUIRE(account.state<Treasury>("acme").markets[product].open == 1);
   account.withdraw("ann");
   CHECK(account.payouts() == 1);
@@ -243,22 +242,4 @@ TEST_CASE("The deferred check of a large treasury runs by itself, and always bef
   account.withdraw("ann");
   CHECK(account.payouts() == 0);
   CHECK(account.alerts().size() == 1);
-}
-
-TEST_CASE("Until all nodes know format 11, a broken invariant is an alert and a halt, and the upgrade adds the payout hold") {
-  LiveAccount account(10);
-  account.start(10, true);
-  account.state<Investor>("bob").buffer += one_cent;
-  for (int i = 0; i < 2; ++i) account.deposit("bob");
-  account.signal("ann", 1);
-  REQUIRE(account.alerts().size() == 1);
-  CHECK(account.alerts().at(0).text.ends_with("so send no money."));
-  CHECK(account.all<RiskRejected>().at(0).rule == RuleId("TRADING_HALTED"));
-  for_each_entry(*account.journal, account_name, 1, account.journal->end(account_name), [](const Entry& entry) {
-    for (const Event& event : entry.events) CHECK(format_of(event.body) <= 10);
-  });
-
-  account.start();
-  account.withdraw("ann");
-  CHECK(account.all<PayoutHeld>().at(0).rule == RuleId("INVARIANT_BROKEN"));
 }

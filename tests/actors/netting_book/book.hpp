@@ -108,7 +108,7 @@ class Book {
       entry.events.push_back({{}, 0, std::move(input)});
     }
     std::vector<Event> out;
-    cell_.take(entry, deliveries, {now, resumed, newest_rules}, out);
+    cell_.take(entry, deliveries, {now, resumed}, out);
     return out;
   }
   Lines give(std::vector<Message> inputs) { return lines_of(step(std::move(inputs))); }

@@ -4,7 +4,6 @@
 #include <map>
 
 #include "messages/catalog.hpp"
-#include "messages/formats.hpp"
 #include "messages/stored.hpp"
 #include "messages/stored_codec.hpp"
 #include "tests/support/catch.hpp"
@@ -23,7 +22,7 @@ class Runner {
   std::vector<Event> take(const World::Step& step) {
     entry_ = entry_of(step);
     std::vector<Event> out;
-    cell.take(entry_, deliveries_, {step.now, {}, newest_rules}, out);
+    cell.take(entry_, deliveries_, step.now, out);
     return out;
   }
   // As a restart does: inputs are folded, its own events are read back.

@@ -32,7 +32,7 @@ class OneEntity {
       entry.events.push_back({EntityRef{}, 0, std::move(message)});
     }
     std::vector<Event> decided;
-    cell_.take(entry, deliveries, {now, {}, newest_rules}, decided);
+    cell_.take(entry, deliveries, now, decided);
     for (const Event& event : decided) history.push_back(event);
     std::vector<Message> bodies;
     for (Event& event : decided) bodies.push_back(std::move(event.body));

@@ -302,3 +302,32 @@ TEST_CASE("After two dials have crossed, the node with the lower id tries again 
   CHECK(world.node(1).bytes_out > lower);
   CHECK(world.node(2).bytes_out == higher);
 }
+
+TEST_CASE("Nodes of different versions refuse each other, log it once, and connect soon after the upgrade") {
+  const NodeId newer = GENERATE(NodeId{1}, NodeId{2}), older = 3 - newer;
+  World world(1, {older}, {}, {});
+  world.add(newer, newer, {}, 2);
+  world.know_each_other();
+  world.run_for(600'000 * ms);
+  CHECK_FALSE(world.reaches(1, 2));
+  CHECK_FALSE(world.reaches(2, 1));
+  CHECK(world.status(newer, older).version == PeerVersion::older);
+  CHECK(world.status(older, newer).version == PeerVersion::newer);
+  CHECK(world.status(newer, older).trouble == "it runs an older version of Tallystick (protocol 1, not 2). Upgrade that node");
+  CHECK(world.status(older, newer).trouble == "it runs a newer version of Tallystick (protocol 2, not 1). Upgrade this node");
+  for (const NodeId id : {newer, older}) CHECK(world.node(id).notes.size() <= 2);  // a refused call, and its own
+
+  world.cut(1, 2);
+  world.add(older, older, {}, 2);
+  world.know_each_other();
+  world.run_for(1'000 * ms);
+  CHECK(world.linked(1, 2));
+  CHECK(world.status(newer, older).version == PeerVersion::same);
+}
+
+TEST_CASE("A node's version is read from its refusal, as every release words it") {
+  CHECK(version_in_refusal("it uses protocol version 11, but this node uses version 2") == 2u);
+  CHECK(version_in_refusal(objection({1, "test", "a", 12, {}}, {2, "test", "b", 11, {}})) == 12u);
+  CHECK_FALSE(version_in_refusal("it uses protocol version 11, but this node uses version "));
+  CHECK_FALSE(version_in_refusal("a hello of handshake version 9, but this node uses version 1"));
+}

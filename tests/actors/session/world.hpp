@@ -85,12 +85,12 @@ class World {
   }
 
   // `key`: whose key it holds.
-  Node& add(NodeId id, NodeId key, const SessionSettings& session) {
+  Node& add(NodeId id, NodeId key, const SessionSettings& session, std::uint32_t version = 1) {
     auto node = std::make_unique<Node>();
     node->id = id;
     node->credentials = std::make_unique<TestCredentials>(key, dice_.roll());
     MeshSettings settings;
-    settings.self = {id, "test", "n" + std::to_string(id), 1, address_of(id)};
+    settings.self = {id, "test", "n" + std::to_string(id), version, address_of(id)};
     settings.session = session;
     node->mesh = std::make_unique<Mesh>(settings, *node->credentials, dice_.roll());
     return *(nodes_[id] = std::move(node));

@@ -3,7 +3,6 @@
 
 #include <rapidcheck.h>
 
-#include "messages/formats.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -20,7 +19,7 @@ class Rig {
     const Entry entry{1, 1, 0, 1, now, now, {}, {{{}, 0, std::move(input)}}};
     const Delivery delivery{0, 0, true};
     std::vector<Event> out;
-    cell_.take(entry, {&delivery, 1}, When(now, {}, newest_rules), out);
+    cell_.take(entry, {&delivery, 1}, now, out);
     return out;
   }
   const Signal::State& state() const { return cell_.state(); }

@@ -180,8 +180,8 @@ TEST_CASE("Files that share their times give the same results as if each were re
 TEST_CASE("Reading in batches delivers each bar, note and error at the same call") {
   const auto calls = [](std::int64_t last, bool fails, bool batched) {
     std::string text;
-    const BatchedBars::Say print = [&](const std::string& note) { text += note; };
-    const auto open = [=](const BatchedBars::Say& report_note) -> BatchedBars::Read {
+    const BatchedBars::NoteCallback print = [&](const std::string& note) { text += note; };
+    const auto open = [=](const BatchedBars::NoteCallback& report_note) -> BatchedBars::Read {
       return [=](BarObserved& bar, std::optional<BarQuoted>& quotes) {
         const std::int64_t number = ++bar.closed_at.ns;
         quotes = number % 3 == 0 ? std::optional(BarQuoted{{}, {}, {}, bar.closed_at}) : std::nullopt;

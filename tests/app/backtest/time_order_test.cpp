@@ -1,4 +1,5 @@
 // Within a bar, fills come first, then the high and low, and the close last.
+#include "messages/formats.hpp"
 #include "tests/app/backtest/daily_run.hpp"
 
 using namespace tally;

@@ -121,12 +121,6 @@ TEST_CASE("An id that is an ordinary word stays a word, and an investor learns n
   CHECK(writer_for(Role::investor, "will").named(Phrase(InvestorId("fay")).plain) == "fay");
 }
 
-TEST_CASE("A problem from a node of an earlier release gets the catalogue's actions") {
-  const HealthProblem old{.code = "ORDER_IN_DOUBT", .subject = "o-7", .remedy = "Run `tally broker resolve o-7`."};
-  const std::vector<SuggestedAction> actions = old.remedy_phrase().actions;
-  CHECK(std::ranges::count(actions, SuggestedAction{"RESOLVE_ORDER", {"o-7"}}) == 1);
-}
-
 TEST_CASE("The summary of an overdue exit warns against selling twice") {
   const Notice notice =
       writer_for(Role::operator_).task("EXIT_OVERDUE", "An exit is overdue.", remedy_for("EXIT_OVERDUE", "SPY"));

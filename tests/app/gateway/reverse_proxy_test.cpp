@@ -21,6 +21,7 @@ HttpReply log_in(const RunningConsole& console, const std::string& host, const s
 TEST_CASE("A public origin is normalized to the form that browsers send") {
   CHECK(canonical_origin("https://Trade.Example.com:443/") == public_origin);
   CHECK(canonical_origin("http://trade.lan:8080") == "http://trade.lan:8080");
+  CHECK(canonical_origin("https://10.0.0.1.example.com") == "https://10.0.0.1.example.com");
   CHECK(canonical_origin("https://[::1]") == "https://[::1]");
   CHECK(canonical_origin("https://[::1]:8443") == "https://[::1]:8443");
   for (const char* wrong : {"trade.example.com", "ftp://a", "https://", "https://a/console", "https://a:0", "https://a:70000",

@@ -110,7 +110,7 @@ TEST_CASE("If the leader cannot deliver notifications, the first standby that ca
     return names;
   };
   const DeliveryHealth a_works{"a", "demo", "phone", ""}, b_fails{"b", "demo", "phone", "down"};
-  CHECK(standing_in({a_works}).empty());  // a leader of an earlier release reports nothing
+  CHECK(standing_in({a_works}).empty());  // the leader has not reported yet
   CHECK(standing_in({a_works, {"b", "demo", "chat", "down"}}).empty());
   CHECK(standing_in({a_works, b_fails}) == "a");
   CHECK(standing_in({a_works, {"b", "demo", "", "silent"}}) == "a");

@@ -50,7 +50,7 @@ TEST_CASE("An unchanged price is not labelled as a fall") {
       training::barrier_samples(one_feature("1m"), advice::Label::parse("barrier(3m,50)"), quiet.next(30'000), {}, 3);
   REQUIRE(samples.rows.rows() == samples.answers.size());
   CHECK(samples.answers.size() < 5'000);
-  const auto rises = std::ranges::count(samples.answers, true, &advice::Answer::yes);
+  const auto rises = std::ranges::count(samples.answers, true, &advice::LabelOutcome::yes);
   CHECK(static_cast<double>(rises) / static_cast<double>(samples.answers.size()) == Approx(0.5).margin(0.04));
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("A label can span several days") {
   CoinMarket daily{.bar_ns = ns_per_day};
   const auto samples = training::barrier_samples(one_feature("1d"), label, daily.next(100), {}, 1);
   REQUIRE(samples.answers.size() > 50);
-  for (const advice::Answer& answer : samples.answers) CHECK(answer.answered_at - answer.asked_at == 5 * ns_per_day);
+  for (const advice::LabelOutcome& answer : samples.answers) CHECK(answer.answered_at - answer.asked_at == 5 * ns_per_day);
 }
 
 TEST_CASE("The shipped features drift if the volatility doubles, but not while the market stays the same") {

@@ -78,7 +78,7 @@ TEST_CASE("The console's CA cannot certify other hosts, even if its key is stole
   const auto key = drafting::new_key();
   const auto forged = [&](const char* name) {
     const std::int64_t now_s = start.ns / ns_per_s;
-    const auto certificate = drafting::drafted(key.get(), "x", "x", {now_s - 60, now_s + 86'400});
+    const auto certificate = drafting::unsigned_certificate(key.get(), "x", "x", {now_s - 60, now_s + 86'400});
     X509_set_issuer_name(certificate.get(), X509_get_subject_name(authority.get()));
     drafting::add_extension(certificate.get(), authority.get(), NID_subject_alt_name, name);
     drafting::add_extension(certificate.get(), authority.get(), NID_subject_key_identifier, "hash");

@@ -74,7 +74,7 @@ TEST_CASE("TOTP codes match the SHA-1 vectors of RFC 6238") {
   }
   CHECK(totp_step_of(rfc_key, "287 082", Time{59 * ns_per_s}).value_or(0) == 1);
   CHECK_THROWS_AS(totp_code("SHORT", 1), BadRequest);
-  CHECK(totp_uri("KEY", "a:b") == "otpauth://totp/Tallystick:a%3ab?issuer=Tallystick&secret=KEY");
+  CHECK(totp_uri("KEY", "a:b") == "otpauth://totp/Tallystick:a%3Ab?issuer=Tallystick&secret=KEY");
 }
 
 TEST_CASE_METHOD(Identities, "A login with a second factor needs a current code, and each code works once") {

@@ -78,7 +78,7 @@ TEST_CASE("Users are added and removed by command, and a console sees the change
 TEST_CASE("A new token is the only text on standard output, and works until it is revoked") {
   const UserCommand user;
   CHECK(user("add charts --role provider --of tv-btc --no-password").code == exit_done);
-  const Ended token_result = user("token charts --what 'alerts of the site' --expires 90");
+  const Ended token_result = user("token charts --description 'alerts of the site' --expires 90");
   REQUIRE(token_result.code == exit_done);
   const std::string secret = token_result.out.substr(0, token_result.out.size() - 1);
   CHECK(token_result.err.find(secret) == std::string::npos);

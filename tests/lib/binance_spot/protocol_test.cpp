@@ -38,7 +38,7 @@ TEST_CASE("WebSocket and REST requests have the same parameters, and the REST si
                      signed_text = text;
                      return std::string("a+b/c=");
                    }};
-  const HttpRequest rest_request = http(order_named("\xE5\xB8\x81USDT", "TABC"), key, {5, 6});
+  const HttpRequest rest_request = http(status_by_client_id("\xE5\xB8\x81USDT", "TABC"), key, {5, 6});
   CHECK(signed_text == "symbol=%E5%B8%81USDT&origClientOrderId=TABC&recvWindow=6&timestamp=5");  // encoded first, then signed
   CHECK(rest_request.target == "/api/v3/order?" + signed_text + "&signature=a%2Bb%2Fc%3D");
   CHECK(rest_request.verb == "GET");
@@ -82,7 +82,7 @@ TEST_CASE("Each response status and error code maps to the right order outcome")
         Row{0, 0, "no answer in time", PlacementResult::in_doubt},
         Row{400, -9999, "a code of tomorrow", PlacementResult::in_doubt}}) {
     CAPTURE(row.status, row.code, row.text);
-    CHECK(fate_of(refusal(row.status, row.code, row.text)) == row.fate);
+    CHECK(classify_placement_error(refusal(row.status, row.code, row.text)) == row.fate);
   }
 }
 
@@ -111,10 +111,10 @@ TEST_CASE("A cancel's event names the order that it ended, and self-trade preven
       R"({"subscriptionId":0,"event":{"e":"executionReport","E":1,"s":"BTCUSDT","c":"other","C":"TABC","S":"BUY","o":"LIMIT",)"
       R"("q":"1.0","p":"5","x":"CANCELED","X":"EXPIRED_IN_MATCH","r":"NONE","i":9,"l":"0","z":"0.5","L":"0","n":"0","N":null,)"
       R"("T":2,"t":-1}})";
-  const Word word = read_frame(reported);
+  const ParsedFrame word = read_frame(reported);
   const OrderEvent& event = std::get<OrderEvent>(word);
   CHECK(event.order.name == "TABC");
-  CHECK(event.order.standing == Standing::expired);
+  CHECK(event.order.standing == SpotOrderStatus::expired);
   CHECK(event.order.executed == Quantity::parse("0.5"));
   CHECK_FALSE(event.trade);
   CHECK(std::get<Notice>(read_frame(R"({"event":{"e":"serverShutdown","E":1}})")) == Notice::ends_soon);

@@ -13,10 +13,10 @@ TEST_CASE("Another machine's order in doubt delays the account's state only unti
   order.command.order = ClientOrderId("T1");
   order.sent_elsewhere = true;
   orders.restore(order, "BTCUSDT", now);
-  orders.look_at_all(now);
+  orders.query_all_open(now);
   CHECK(orders.unsettled(now));
 
-  binance_spot::Told effects;
+  binance_spot::OrderEffects effects;
   orders.not_found("T1", now, effects);
   CHECK_FALSE(orders.unsettled(now));
   CHECK(effects.say.empty());  // it may still arrive, so it has not ended

@@ -158,10 +158,10 @@ class VirtualRig : public Rig {
     }
   }
 
-  void perform(const LinkOrder& order) {
+  void perform(const LinkCommand& order) {
     const unsigned link = order.link + link_offset_;
-    if (order.kind == LinkOrder::Kind::ping) return session_->heard(order.link, now_);
-    if (order.kind == LinkOrder::Kind::close) return end(link, order.why);
+    if (order.kind == LinkCommand::Kind::ping) return session_->heard(order.link, now_);
+    if (order.kind == LinkCommand::Kind::close) return end(link, order.why);
     if (!venue.connected(link)) return session_->lost(order.link, "refused", now_);
     links_.insert(link);
     session_->opened(order.link, now_);

@@ -7,7 +7,7 @@
 
 using namespace tally;
 using advice::Draws;
-using advice::Judged;
+using advice::ShiftTestResult;
 using advice::Test;
 using advice::Verdict;
 
@@ -54,7 +54,7 @@ TEST_CASE("Autocorrelated noise is rarely reported as an edge, and a real edge i
   int edges = 0, found = 0;
   double naive = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const Judged luck = advice::shift_test(autocorrelated_folds(seed, 0), seed);
+    const ShiftTestResult luck = advice::shift_test(autocorrelated_folds(seed, 0), seed);
     edges += advice::verdict_of(luck, 1) == Verdict::edge ? 1 : 0;
     naive += luck.auc - 0.5 > 2.33 * 0.0129 ? 1 : 0;  // a naive test that treats the 2,000 rows as independent
     if (seed <= 20)
@@ -72,7 +72,7 @@ TEST_CASE("The correction for multiple testing finds no edge in 100 attempts on 
     for (std::uint64_t attempt = 1; attempt <= 100; ++attempt) {
       std::vector<Test> tests = autocorrelated_folds(1'000 * series + attempt, 0);
       for (std::size_t i = 0; i < tests.size(); ++i) tests[i].yes = answers[i].yes;
-      const Judged significance = advice::shift_test(tests, attempt);
+      const ShiftTestResult significance = advice::shift_test(tests, attempt);
       edges += advice::verdict_of(significance, 100) == Verdict::edge ? 1 : 0;
       uncounted += advice::verdict_of(significance, 1) == Verdict::edge ? 1 : 0;
     }
@@ -82,12 +82,12 @@ TEST_CASE("The correction for multiple testing finds no edge in 100 attempts on 
 }
 
 TEST_CASE("More attempts raise the threshold for an edge, and the number of bars needed") {
-  const Judged lucky{0.53, 0.01, 0.002};
+  const ShiftTestResult lucky{0.53, 0.01, 0.002};
   CHECK(advice::verdict_of(lucky, 1) == Verdict::edge);
   CHECK(advice::verdict_of(lucky, 5) == Verdict::edge);
   CHECK(advice::verdict_of(lucky, 6) != Verdict::edge);
-  CHECK(advice::auc_visible(lucky, 1) == Approx(0.5233).margin(0.0001));
-  CHECK(advice::auc_visible(lucky, 100) > advice::auc_visible(lucky, 1));
+  CHECK(advice::smallest_detectable_auc(lucky, 1) == Approx(0.5233).margin(0.0001));
+  CHECK(advice::smallest_detectable_auc(lucky, 100) > advice::smallest_detectable_auc(lucky, 1));
 }
 
 TEST_CASE("Without an edge, the verdict shows whether there were enough bars to detect one") {

@@ -7,9 +7,9 @@
 #include "tests/support/catch.hpp"
 
 using namespace tally;
-using advice::Answer;
 using advice::BarrierWatch;
 using advice::Label;
+using advice::LabelOutcome;
 
 namespace {
 
@@ -19,18 +19,18 @@ constexpr std::int64_t minute = 60 * ns_per_s;
 struct OpenBarrierLabel {
   explicit OpenBarrierLabel(const std::string& label) : watch(Label::parse(label)) {
     for (int i = 0; i < 20; ++i) take({100, 101, 99, 100, 1});
-    REQUIRE(watch.ask());
+    REQUIRE(watch.start_sample());
   }
   void take(const indicators::Bar& bar) { watch.take(now += minute, bar, answers); }
 
   BarrierWatch watch;
   std::int64_t now = 0;
-  std::vector<Answer> answers;
+  std::vector<LabelOutcome> answers;
 };
 
-std::vector<Answer> random_answers(std::uint64_t seed) {
+std::vector<LabelOutcome> random_answers(std::uint64_t seed) {
   advice::Draws draws(seed);
-  std::vector<Answer> answers;
+  std::vector<LabelOutcome> answers;
   std::int64_t now = 0;
   for (int i = 0; i < 400; ++i) {
     now += static_cast<std::int64_t>(1 + draws.below(9)) * minute;
@@ -85,9 +85,9 @@ TEST_CASE("The close decides a barrier label at its timeout, or if one bar touch
 
 TEST_CASE("No label is started while the average range is zero") {
   BarrierWatch watch(Label::parse("barrier(10m,1)"));
-  std::vector<Answer> answers;
+  std::vector<LabelOutcome> answers;
   for (int i = 1; i <= 30; ++i) watch.take(i * minute, {100, 100, 100, 100, 1}, answers);
-  CHECK_FALSE(watch.ask());
+  CHECK_FALSE(watch.start_sample());
 }
 
 TEST_CASE("No training label overlaps a test set or the embargo before it") {
@@ -108,9 +108,9 @@ TEST_CASE("No training label overlaps a test set or the embargo before it") {
 }
 
 TEST_CASE("Overlapping labels share their weight") {
-  const std::vector<Answer> apart = {{0, 10, true}, {10, 20, true}, {20, 30, true}};
+  const std::vector<LabelOutcome> apart = {{0, 10, true}, {10, 20, true}, {20, 30, true}};
   CHECK(advice::weights_of(apart) == std::vector<float>{1, 1, 1});
-  const std::vector<Answer> together = {{0, 30, true}, {10, 30, true}, {20, 30, true}, {40, 50, true}};
+  const std::vector<LabelOutcome> together = {{0, 30, true}, {10, 30, true}, {20, 30, true}, {40, 50, true}};
   const auto weights = advice::weights_of(together);
   CHECK(weights[0] == Approx((1 + 1.0 / 2 + 1.0 / 3) / 3));
   CHECK(weights[1] == Approx((1.0 / 2 + 1.0 / 3) / 2));

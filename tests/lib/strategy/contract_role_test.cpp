@@ -125,7 +125,7 @@ struct Account {
     } else if (const auto* move = get_if<ChangeSubscription>(&next)) {
       deliver(*move);
       record(*move);
-    } else if (const auto* send = std::get_if<SayDirection>(&next)) {
+    } else if (const auto* send = std::get_if<EmitContractSignal>(&next)) {
       deliver(send->intent);
       record(send->intent);
     } else {

@@ -161,8 +161,8 @@ TEST_CASE("The shortcut for plain lines finds the lines of the general reader") 
 
 TEST_CASE("A time that resembles the previous one is read as it is on its own") {
   std::mt19937_64 random(35);
-  RowTime::Habit habit;
-  habit.dates = DateOrder::day_first;
+  RowTime::Settings settings;
+  settings.dates = DateOrder::day_first;
   std::size_t accepted = 0, refused = 0;
   for (const char* format :
        {"%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%S+05:30", "%Y-%m-%d %H:%M:%S.250", "%Y%m%d %H:%M:%S",
@@ -172,7 +172,7 @@ TEST_CASE("A time that resembles the previous one is read as it is on its own") 
       const std::string previous = printed_time(seconds, format);
       std::string cell = printed_time(seconds += static_cast<std::time_t>(random() % 20'000), format);
       if (random() % 3 == 0) cell[random() % cell.size()] = "0123456789: x"[random() % 13];
-      RowTime warm(habit), fresh(habit);
+      RowTime warm(settings), fresh(settings);
       REQUIRE(times_in(warm, previous));
       const auto fast = times_in(warm, cell), general = times_in(fresh, cell);
       CAPTURE(previous, cell);

@@ -136,6 +136,6 @@ TEST_CASE("The decimal separator is inferred from a cell unless it is ambiguous"
 }
 
 TEST_CASE("Placeholders such as null and NaN count as empty cells") {
-  for (const char* const cell : {"", "null", "NaN", "N/A", "#N/A", "-", "None"}) CHECK(says_nothing(cell));
-  for (const char* const cell : {"0", "-1", "x", "nullify"}) CHECK_FALSE(says_nothing(cell));
+  for (const char* const cell : {"", "null", "NaN", "N/A", "#N/A", "-", "None"}) CHECK(is_missing_value(cell));
+  for (const char* const cell : {"0", "-1", "x", "nullify"}) CHECK_FALSE(is_missing_value(cell));
 }

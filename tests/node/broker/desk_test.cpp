@@ -317,23 +317,23 @@ TEST_CASE("A desk resends only reports that accounts can still deduplicate, and 
   const Time start{1'704'153'600 * ns_per_s};
   VenueFactReported fact;
   fact.execution = ExecutionId("f-1");
-  record.take(Message(fact), start);
-  CHECK(record.told_beside_executions({}, start + 6 * ns_per_day).size() == 1);
-  CHECK(record.told_beside_executions({}, start + 6 * ns_per_day + 1).empty());
+  record.apply(Message(fact), start);
+  CHECK(record.supplementary_reports({}, start + 6 * ns_per_day).size() == 1);
+  CHECK(record.supplementary_reports({}, start + 6 * ns_per_day + 1).empty());
 
-  record.take(Message(order_of("o-1", "3")), start);
+  record.apply(Message(order_of("o-1", "3")), start);
   ExecutionReported known_trade = trade_of("o-1", "t-1", "1"), new_trade = trade_of("o-1", "t-2", "1");
   known_trade.at = new_trade.at = start;
-  record.take(Message(known_trade), start);
+  record.apply(Message(known_trade), start);
   const Time later = start + 30 * ns_per_day;
-  record.take(Message(execution_report_for("o-1", ExecutionType::status)), later);
-  CHECK_FALSE(record.is_news(Message(known_trade)));
-  CHECK(record.is_news(Message(new_trade)));
-  record.take(Message(execution_report_for("o-1", ExecutionType::canceled)), later);
-  record.take(Message(execution_report_for("o-2", ExecutionType::status)), later + 9 * ns_per_day);
+  record.apply(Message(execution_report_for("o-1", ExecutionType::status)), later);
+  CHECK_FALSE(record.is_new_report(Message(known_trade)));
+  CHECK(record.is_new_report(Message(new_trade)));
+  record.apply(Message(execution_report_for("o-1", ExecutionType::canceled)), later);
+  record.apply(Message(execution_report_for("o-2", ExecutionType::status)), later + 9 * ns_per_day);
   CHECK(record.find("o-1") == nullptr);
-  CHECK_FALSE(record.is_news(Message(known_trade)));
-  CHECK_FALSE(record.is_news(Message(new_trade)));
+  CHECK_FALSE(record.is_new_report(Message(known_trade)));
+  CHECK_FALSE(record.is_new_report(Message(new_trade)));
 }
 
 TEST_CASE("A protective stop does not reach an adapter without the capability") {

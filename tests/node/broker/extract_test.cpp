@@ -55,11 +55,11 @@ TEST_CASE("An extract is the same after it was sent in short pages") {
 
 TEST_CASE("A new record counts the journal's fills and its own once, in the order and in the position") {
   BrokerRecord record("here");
-  record.take(Message(report_on_exit(ExecutionType::trade)), noon);
+  record.apply(Message(report_on_exit(ExecutionType::trade)), noon);
   const JournalExtracted extract = with_open_exit(2);
-  for (int login = 0; login < 2; ++login) record.take(Message(record.news_in(extract)), noon);
+  for (int login = 0; login < 2; ++login) record.apply(Message(record.missing_from_record(extract)), noon);
   CHECK(record.find("T1")->filled == Quantity::whole(32));
-  CHECK(record.missed_by(extract).size() == 1);
+  CHECK(record.missing_from_account(extract).size() == 1);
   OrderCommanded order = record.find("T1")->command;
   CHECK(record.flags(order).reduce_only);
   order.quantity += Quantity::whole(1);
@@ -69,12 +69,12 @@ TEST_CASE("A new record counts the journal's fills and its own once, in the orde
 TEST_CASE("A stale record reopens an order that another process has replaced") {
   BrokerRecord record("here");
   JournalExtracted extract = with_open_exit(0);
-  record.take(Message(extract), noon);
-  record.take(Message(report_on_exit(ExecutionType::canceled)), noon);
+  record.apply(Message(extract), noon);
+  record.apply(Message(report_on_exit(ExecutionType::canceled)), noon);
   CHECK_FALSE(record.find("T1")->sent_elsewhere);
   extract.orders.front().placements.push_back({"L2", noon + ns_per_day, "there"});
-  record.take(Message(record.news_in(extract)), noon);
-  CHECK(record.missed_by(extract).empty());
+  record.apply(Message(record.missing_from_record(extract)), noon);
+  CHECK(record.missing_from_account(extract).empty());
   REQUIRE(record.open_orders().size() == 1);
   CHECK(record.find("L2")->sent_elsewhere);
 }
@@ -102,8 +102,8 @@ TEST_CASE("A record starts from its cache, and still knows its orders, fills and
   CHECK(journal.entries() < 10);
   CHECK(record.open_orders().at(0).filled == Quantity::whole(32));
   CHECK(record.expected_position(stock) == Quantity::whole(70));
-  CHECK_FALSE(record.is_news(report_on_exit(ExecutionType::trade)));
-  CHECK(std::get<FactReported>(record.told_beside_executions(noon, noon).at(0)).id == fact.id);
+  CHECK_FALSE(record.is_new_report(report_on_exit(ExecutionType::trade)));
+  CHECK(std::get<FactReported>(record.supplementary_reports(noon, noon).at(0)).id == fact.id);
   CHECK_FALSE(record.find("T1")->sent_elsewhere);
   CHECK(read_broker_record(journal, shard, "there").find("T1")->sent_elsewhere);
 }
@@ -111,17 +111,17 @@ TEST_CASE("A record starts from its cache, and still knows its orders, fills and
 TEST_CASE("A record lists the fills of a restored account's gap until it has reconciled them, whatever their age") {
   BrokerRecord record("here");
   const bool ends_later = GENERATE(false, true);
-  if (ends_later) record.take(Message(with_open_exit(0)), noon);
-  record.take(Message(report_on_exit(ExecutionType::trade)), noon);
-  record.take(Message(report_on_exit(ExecutionType::canceled)), noon + 3 * ns_per_day);
+  if (ends_later) record.apply(Message(with_open_exit(0)), noon);
+  record.apply(Message(report_on_exit(ExecutionType::trade)), noon);
+  record.apply(Message(report_on_exit(ExecutionType::canceled)), noon + 3 * ns_per_day);
   const Time restored_at = noon + BrokerRecord::kept_ns + (ends_later ? ns_per_day : 0);
   VenueStateReported state;
   state.complete = true;
-  record.take(Message(state), restored_at);
+  record.apply(Message(state), restored_at);
   const Time backup = noon + -ns_per_day;
-  record.take(Message(JournalExtracted{AccountId("demo"), restored_at, {}, true, backup, backup}), restored_at);
-  record.take(Message(BarObserved{}), restored_at + ns_per_s);
+  record.apply(Message(JournalExtracted{AccountId("demo"), restored_at, {}, true, backup, backup}), restored_at);
+  record.apply(Message(BarObserved{}), restored_at + ns_per_s);
   CHECK(record.executions(backup).size() == 1);
-  for (const int days : {1, 10}) record.take(Message(state), restored_at + days * ns_per_day);
+  for (const int days : {1, 10}) record.apply(Message(state), restored_at + days * ns_per_day);
   CHECK(record.executions(backup).empty());
 }

@@ -164,10 +164,9 @@ TEST_CASE("After any edits, changes, rollbacks, commands and restarts, whole fil
   }
 }
 
-TEST_CASE("A profile sends all its fee terms while an older node could take over") {
+TEST_CASE("A profile sends only the fee terms that were edited") {
   StartingPoint point;
   point.fees.emplace().terms = read_profile_text(text_with(profile_name, {1, 1}), profile_name).fees;
   const Profile edited = read_profile_text(text_with(profile_name, {1, 2}), profile_name);
-  CHECK(std::get<SetFeeTerms>(profile_commands(edited, point, 7).back()).terms.size() == 2);
-  CHECK(std::get<SetFeeTerms>(profile_commands(edited, point, 8).back()).terms.size() == 1);
+  CHECK(std::get<SetFeeTerms>(profile_commands(edited, point).back()).terms.size() == 1);
 }

@@ -51,11 +51,6 @@ TEST_CASE("A problem is reported if a cluster stays unable to trade or fail over
       {"a lost node", [](auto& c) { c.view.reachable.erase(3); }, ""},
       {"a broken link", [](auto& c) { c.links.reached_by_peers.insert(c.view.reachable.extract(3)); }, "LINK_DOWN"},
       {"600 ms", [](auto& c) { c.links.round_trips[2] = 600 * ns_per_ms; }, ""},
-      {"600 ms with an old node",
-       [](auto& c) {
-         c.links = {{{2, 600 * ns_per_ms}}, {}, false};
-       },
-       "LINK_SLOW"},
       {"one second", [](auto& c) { c.links.round_trips[2] = ns_per_s; }, "LINK_SLOW"},
       {"no lease", [](auto& c) { c.replica.lease = false; }, "NO_LEASE"},
   };

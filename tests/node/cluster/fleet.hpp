@@ -34,12 +34,6 @@ class FleetNode {
 
   const DataDirectory& data() const { return data_; }
   std::string listens() const { return read_cluster_settings(data_)->listen; }
-  // From the next start on, like a program that knows no newer format.
-  void know(std::uint16_t format) const {
-    ClusterSettings settings = *read_cluster_settings(data_);
-    settings.knows = format;
-    write_cluster_settings(data_, settings);
-  }
   void start() {
     const NodeHabits habits{[this] { return Time{wall_clock().ns + clock_ahead_ms * 1'000'000}; }, pace};
     node_ = std::make_unique<ClusterNode>(*read_cluster_settings(data_), data_, [] {}, habits);
@@ -93,13 +87,13 @@ class FleetNode {
 
 class Fleet {
  public:
-  explicit Fleet(const std::vector<std::string>& accounts, std::uint16_t knows = newest_format, const SpreadPace& pace = {})
+  explicit Fleet(const std::vector<std::string>& accounts, const SpreadPace& pace = {})
       : venue_(venue_test_profile()) {
     for (const char* name : {"a", "b", "c"})
       nodes_.push_back(std::make_unique<FleetNode>(root_.path() / name, name, nodes_.empty(),
                                                    nodes_.empty() ? "" : nodes_.front()->listens()));
     for (const std::string& account : accounts) keep_account_profile(nodes_.front()->data(), profile(account));
-    for (const auto& node : nodes_) node->know(knows), node->pace = pace;
+    for (const auto& node : nodes_) node->pace = pace;
     for (const auto& node : nodes_) node->start();
     for (const std::string& account : accounts) await_voters(account);
     await_voters("accounts");

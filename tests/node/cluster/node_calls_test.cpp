@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "node/account/service_hooks.hpp"
 #include "node/cluster/fitness.hpp"
 #include "node/cluster/peer_clocks.hpp"
 #include "node/core/failure.hpp"
@@ -78,5 +79,6 @@ TEST_CASE("A node that does not respond declines the leadership") {
   const PeerClocks clocks(
       "one", [] { return Time{}; }, nodes.one);
   nodes.two.stop();
-  CHECK(Fitness(journal, clocks, nodes.one).declines(consensus::NodeId{2}) == "NO_ANSWER: that node does not respond");
+  const ServiceHooks service;
+  CHECK(Fitness(journal, clocks, nodes.one, service).declines(consensus::NodeId{2}) == "NO_ANSWER: that node does not respond");
 }

@@ -35,7 +35,7 @@ bool all_stay(Fleet& fleet) {
 
 TEST_CASE("Six accounts that one of three nodes leads spread over all, unless a person says that they shall not") {
   spdlog::set_level(spdlog::level::warn);
-  Fleet fleet(accounts, newest_format, quickly);
+  Fleet fleet(accounts, quickly);
   CHECK(eventually([&] { return spread(fleet); }));
   for (const std::string& account : accounts) fleet[1].ask(Fleet::deposit(account, "d"));
 

@@ -79,60 +79,42 @@ TEST_CASE("What an account on paper closed stands in a table of its own, numbere
   CHECK(numbers.size() == 2);
 }
 
-TEST_CASE("Paper accounts use the rules of their time, and change them when the live account does") {
+TEST_CASE("A restart of the live account does not reach a paper account") {
   const PaperStory story(0);
   PaperBook book({});
-  std::vector<tables::Change> rows;
-  const auto start_with = [&](std::uint16_t rules) {
-    Entry entry;
-    entry.at = story.node->time().now();
-    entry.events.push_back({{}, 0, ShardStarted{"node", "test", entry.at, 0, rules}});
-    book.take_account(entry, rows);
-    return book.known().accounts.at(trend).pair.account.core.rules;
-  };
   rows_of(book, *story.journal);
-  CHECK(book.known().accounts.at(trend).pair.account.core.rules == newest_rules);
   const auto before = store_state(book.known().accounts.at(trend).pair);
-  start_with(newest_rules);
-  CHECK(store_state(book.known().accounts.at(trend).pair) == before);  // a restart does not reach a paper account
-  CHECK(start_with(5) == 1);
-  CHECK(start_with(6) == 6);
+  Entry entry;
+  entry.at = story.node->time().now();
+  entry.events.push_back({{}, 0, ShardStarted{"node", "test", entry.at, 0, newest_rules}});
+  std::vector<tables::Change> rows;
+  book.take_account(entry, rows);
+  CHECK(store_state(book.known().accounts.at(trend).pair) == before);
 }
 
-TEST_CASE("An upgrade leaves past paper results unchanged, and paper accounts keep trading after it") {
+TEST_CASE("Paper results follow today's rules, whichever release recorded the journal") {
   const PaperStory story(0);
-  const Symbol account("demo"), venue("venue/paper");
-  const Offset upgraded_at = story.journal->end(account) * 2 / 3;
-  // The story as a release with rules 5 would have started it, and optionally with a newer start in its last third.
-  const auto fills_and_rows = [&](bool upgrade) {
-    MemoryJournal journal;
-    Time upgrade_time;
-    for (const Symbol shard : {account, venue}) {
-      for_each_entry(*story.journal, shard, 1, story.journal->end(shard), [&](const Entry& recorded) {
-        auto entry = std::make_shared<Entry>(recorded);
-        for (Event& event : entry->events)
-          if (auto* started = get_if<ShardStarted>(&event.body); started && shard == account) started->rules = 5;
-        if (shard == account && entry->offset == upgraded_at) {
-          upgrade_time = entry->at;
-          if (upgrade) entry->events.push_back({{}, 0, ShardStarted{"node", "test", entry->at, 0, newest_rules}});
-        }
-        const EntryPtr appended = entry;
-        journal.append(shard, entry->offset, {&appended, 1}, Commit::now);
-      });
-    }
+  MemoryJournal recorded_earlier;
+  for (const Symbol shard : {Symbol("demo"), Symbol("venue/paper")}) {
+    for_each_entry(*story.journal, shard, 1, story.journal->end(shard), [&](const Entry& recorded) {
+      auto entry = std::make_shared<Entry>(recorded);
+      for (Event& event : entry->events)
+        if (auto* started = get_if<ShardStarted>(&event.body)) started->rules = 2;
+      const EntryPtr appended = entry;
+      recorded_earlier.append(shard, entry->offset, {&appended, 1}, Commit::now);
+    });
+  }
+  const auto matches_in = [](const MemoryJournal& journal) {
     PaperBook book({});
-    std::vector<std::vector<std::string>> past;
+    std::vector<std::vector<std::string>> matches;
     for (const tables::Change& change : rows_of(book, journal))
-      if (const auto* row = std::get_if<tables::PaperTradeMatchHistory>(&change.row))
-        if (row->matchTimestamp < upgrade_time) past.push_back(tables::cells_of(change.row, exact_iso_time));
-    CHECK(book.known().accounts.at(trend).pair.account.core.rules == (upgrade ? newest_rules : 1));
-    return std::pair(book.accounts().at(trend)->fills(), past);
+      if (std::holds_alternative<tables::PaperTradeMatchHistory>(change.row))
+        matches.push_back(tables::cells_of(change.row, exact_iso_time));
+    return matches;
   };
-  const auto [fills, past] = fills_and_rows(false);
-  const auto [fills_upgraded, past_upgraded] = fills_and_rows(true);
-  CHECK(past.size() > 5);
-  CHECK(past_upgraded == past);
-  CHECK(fills_upgraded == fills);
+  const auto matches = matches_in(*story.journal);
+  CHECK(matches.size() > 5);
+  CHECK(matches_in(recorded_earlier) == matches);
 }
 
 TEST_CASE("What live lets pass changes nothing on paper, and the same journal gives the same rows") {

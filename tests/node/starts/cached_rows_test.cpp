@@ -181,8 +181,8 @@ TEST_CASE("Readers get correct rows while a writer extends the cache") {
   REQUIRE(end);
   REQUIRE(writer.end(journal));
   REQUIRE(late.end(journal));
-  REQUIRE(writer.begin_behind());
-  CHECK_FALSE(late.begin_behind());
+  REQUIRE(writer.begin_append());
+  CHECK_FALSE(late.begin_append());
   std::size_t rows = 0;
   const auto count = [&](std::span<const std::byte> piece) { rows += read_state<std::vector<SumAt>>(piece).size(); };
   CHECK(reader.read(count));
@@ -191,7 +191,7 @@ TEST_CASE("Readers get correct rows while a writer extends the cache") {
   const std::vector<SumAt> more{{5'001, 1}};
   writer.add(store_state(more));
   writer.finish(journal, *end);
-  CHECK_FALSE(late.begin_behind());  // the file has grown since `late` opened it
+  CHECK_FALSE(late.begin_append());  // the file has grown since `late` opened it
   rows = 0;
   CHECK(late.read(count));
   CHECK(rows == expected_rows(journal).size());
@@ -203,7 +203,7 @@ TEST_CASE("An unfinished write to the cache is discarded") {
   samples::append_up_to(journal, shard, 5'000);
   {
     CachedRows begun(directory.path(), shard, "sums/1");
-    REQUIRE(begun.begin_anew());
+    REQUIRE(begun.begin_replace());
     begun.add(store_state(std::vector<SumAt>{{1, 1}}));
   }
   CHECK(fs::is_empty(directory.path() / "cache" / "rows"));

@@ -8,7 +8,6 @@
 #include "messages/json_codec.hpp"
 #include "node/operations/entity_history.hpp"
 #include "node/storage/own_journal.hpp"
-#include "node/views/intent_place.hpp"
 #include "node/views/orders.hpp"
 #include "node/views/resting_tree.hpp"
 #include "node/views/statement.hpp"
@@ -204,29 +203,6 @@ TEST_CASE("Cached orders stay current through many changes, and their file stays
     largest_size = std::max(largest_size, fs::file_size(directory.path() / "cache" / "rows" / "orders-acme"));
   }
   CHECK(largest_size < 8'000);
-}
-
-TEST_CASE("An intent's trace from its subscription's entries equals its trace from the whole journal") {
-  History history(6);
-  for (int step = 0; step < 1'500; ++step) history.step();
-  const Journal& journal = history.rig.journal();
-  const Symbol shard = history.rig.shard();
-  const std::vector<IntentTrace> all = traces(journal, shard, std::nullopt);
-  REQUIRE(all.size() > 100);
-  EntityHistory past(journal);
-  for (const IntentTrace& expected_trace : all) {
-    CAPTURE(text_of(expected_trace.intent));
-    const auto offsets = past.newest(shard, {EntityKind::subscription, expected_trace.intent.subscription.symbol()}, SIZE_MAX);
-    const auto found = trace_of(journal, shard, expected_trace.intent, offsets);
-    REQUIRE(found.size() == 1);
-    REQUIRE(json::serialize(state_json(found.front())) ==
-            json::serialize(state_json(traces(journal, shard, expected_trace.intent).front())));
-  }
-  IntentId unknown_intent = all.front().intent;
-  unknown_intent.number = 1'000'000;
-  CHECK(trace_of(journal, shard, unknown_intent,
-                 past.newest(shard, {EntityKind::subscription, unknown_intent.subscription.symbol()}, SIZE_MAX))
-            .empty());
 }
 
 TEST_CASE("The number of entries that a query reads does not grow with the journal") {

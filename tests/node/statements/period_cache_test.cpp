@@ -1,4 +1,5 @@
 #include "files/time_text.hpp"
+#include "messages/formats.hpp"
 #include "node/views/statements/closing.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/support/catch.hpp"
@@ -21,11 +22,9 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
   record("2026-01-05", {AccountConfigured{AccountId(account), {}, "USD", one_cent}});
   for (int i = 0; i < 1'200; ++i) record("2026-01-05", std::vector<Message>(10, deposit));  // more than one cache row
   const ReportSource source{&journal, account};
-  record("2026-01-06", {ShardStarted{"node", "test", {}, 0, 6}});
-  CHECK(prepare_close(source, "2026-01").seal.layout == 1);  // an older node may have to read it
-  record("2026-01-07", {ShardStarted{"node", "test", {}, 0, 7}});
+  record("2026-01-07", {ShardStarted{"node", "test", {}, 0, newest_rules}});
   const ClosePeriod close = prepare_close(source, "2026-01");
-  CHECK(close.seal.layout == 2);
+  CHECK(close.seal.layout == statement_layout);
   record("2026-02-02", {close});
   record("2026-02-02", {PeriodClosed{close.key, close.by, close.seal, {}}});
   record("2026-02-03", {deposit});
@@ -39,16 +38,14 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
   CHECK(journal.entries() < 100);
 }
 
-TEST_CASE("A period is sealed in the layout that every node can rebuild") {
-  for (const auto& row : std::map<std::uint16_t, int>{{8, 3}, {9, 4}, {10, 5}}) {
-    const Symbol account("fund");
-    MemoryJournal journal;
-    Entry entry;
-    entry.offset = 1;
-    entry.at = entry.recorded_at = time_of_iso("2026-01-05T12:00:00Z");
-    entry.events.emplace_back().body = ShardStarted{"node", "test", {}, 0, row.first};
-    entry.events.emplace_back().body = AccountConfigured{AccountId(account), {}, "USD", one_cent};
-    journal.append(account, entry);
-    CHECK(prepare_close({&journal, account}, "2026-01").seal.layout == row.second);
-  }
+TEST_CASE("A period is sealed in the newest layout, also if an earlier release recorded it") {
+  const Symbol account("fund");
+  MemoryJournal journal;
+  Entry entry;
+  entry.offset = 1;
+  entry.at = entry.recorded_at = time_of_iso("2026-01-05T12:00:00Z");
+  entry.events.emplace_back().body = ShardStarted{"node", "test", {}, 0, 8};
+  entry.events.emplace_back().body = AccountConfigured{AccountId(account), {}, "USD", one_cent};
+  journal.append(account, entry);
+  CHECK(prepare_close({&journal, account}, "2026-01").seal.layout == statement_layout);
 }

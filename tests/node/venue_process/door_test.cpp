@@ -112,8 +112,6 @@ TEST_CASE("Lines that are none are answered, written down, and end only their ow
   CHECK(ends_with([](RawClient& bad) { bad.say_text("{]"); }) != "closed");
   CHECK(ends_with([](RawClient& bad) { bad.say_text("[1]"); }) == "each line must be one JSON object");
   CHECK(ends_with([](RawClient& bad) { bad.say_text(R"({"op":"dance"})"); }) == "unknown op 'dance'");
-  CHECK(ends_with([](RawClient& bad) { bad.say_text(R"({"op":"login","protocol":9})"); }) ==
-        "this venue supports only protocol version 1");
   CHECK(ends_with([](RawClient& bad) {
           bad.say(protocol::Send{1, order_of("o-1")});
         }).starts_with("this request requires a login on a separate connection"));

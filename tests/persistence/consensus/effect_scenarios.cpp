@@ -36,13 +36,7 @@ void holds_cover_the_lease() {
   Cluster cluster(voters(3));
   cluster.stand(1);
   const auto unopposed_for = [&] { return cluster.core(1).take_output().unopposed_until - cluster.now; };
-  Links links{{{2, 600 * ms}, {3, 600 * ms}}, false};
-  cluster.core(1).set_links(links);
-  cluster.pass(200 * ms);
-  expect(unopposed_for() < 0 && !cluster.at(2).disk.hard_state.holds_vote, "a hold was requested in a mixed cluster");
-
-  links.holds_understood = true;
-  cluster.core(1).set_links(links);
+  cluster.core(1).set_links({{{2, 600 * ms}, {3, 600 * ms}}});
   cluster.at(2).syncs = cluster.at(3).syncs = false;
   cluster.pass(100 * ms);
   expect(unopposed_for() < 0, "a hold was granted before it was durable");

@@ -3,7 +3,6 @@
 
 #include <filesystem>
 
-#include "messages/formats.hpp"
 #include "persistence/leadership_lost.hpp"
 #include "persistence/replication/identity.hpp"
 #include "persistence/rocksdb_journal.hpp"
@@ -32,7 +31,6 @@ struct LoopbackNode {
     RocksDbOptions options = samples::quick_options(*transport);
     options.replication.core.log_bytes_kept = 8'000;  // what is older comes from disk
     journal = std::make_unique<RocksDbJournal>(directory, options);
-    journal->write_format(newest_format);
     transport->start();
   }
   void stop() {

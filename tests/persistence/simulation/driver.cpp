@@ -9,9 +9,6 @@ void World::start(Machine& machine) {
   consensus::Settings settings = plan_.settings;
   settings.self = machine.id;
   settings.seed = dice_.next();
-  // The old release cannot read a hard state with a hold.
-  machine.old_release = plan_.mixed_releases && !machine.disk.stored().hard_state.holds_vote && dice_.chance(400);
-  if (machine.old_release) settings.hold_max = 0;
   ++machine.life;
   ++outcome_.restarts;
   machine.durable = 0;

@@ -21,7 +21,6 @@ struct Machine {
 
   // The process.
   std::uint64_t life = 0;
-  bool old_release = false;
   Nanoseconds paused_until = 0;
   std::unique_ptr<consensus::Core> core;  // none while it is down
   consensus::Lease lease{{}};

@@ -32,8 +32,8 @@ void World::draw_latency(std::size_t a, std::size_t b) {
 // Until the faults end, a measurement may be arbitrarily wrong. In half of the worlds only a leader has any, so that
 // nothing but their holds keeps the followers from electing another.
 void World::measure_links(Machine& machine) {
-  if (plan_.latency_max == 0 || machine.old_release) return;
-  consensus::Links links{{}, true};
+  if (plan_.latency_max == 0) return;
+  consensus::Links links;
   const bool measures = healed_ || seed_ % 2 == 0 || machine.core->role() == consensus::Role::leader;
   for (const Machine& other : machines_)
     if (measures && &other != &machine)

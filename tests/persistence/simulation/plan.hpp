@@ -25,7 +25,6 @@ struct Plan {
   // Slow links: the longest one-way delay, and whether they stay slow after the other faults have ended.
   Nanoseconds latency_max = 0;
   bool stays_slow = false;
-  bool mixed_releases = false;              // each start may be that of a release without vote holds
   // Machines.
   bool crashes = false, all_crash = false, unlucky_leaders = false, freezes = false, sleeps = false, jumps = false;
   int skew_per_mille = 0;
@@ -107,8 +106,7 @@ inline Plan plan_of(std::uint64_t seed) {
   core.hold_max = 800 * ms;
   if (!storm && dice.chance(250)) {
     plan.latency_max = dice.between(60, 200) * ms;   // 120 corresponds to a real round trip of 600 ms
-    plan.mixed_releases = dice.chance(300);
-    plan.stays_slow = !plan.mixed_releases && !tiny && plan.payload_max == 60;
+    plan.stays_slow = !dice.chance(300) && !tiny && plan.payload_max == 60;
     plan.jumps = plan.crashes = plan.partitions = true;
     plan.fault_every = dice.between(100, 600) * ms;
   }

@@ -129,11 +129,10 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("persistence/", {"messages/"});
     sees_only("actors/rules/tables/", {"messages/", "market/", "actors/rules/payments/unattended_withdrawals.hpp"});
     sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/rules/price_watch.hpp",
-                                     "actors/rules/capital.hpp", "actors/rules/rule_changes.hpp"});
+                                     "actors/rules/capital.hpp", "actors/rules/old_journals.hpp"});
     sees_only("actors/host/deterministic/",
               {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
-    sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/",
-                                    "actors/rules/rule_changes.hpp"});
+    sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",

@@ -169,7 +169,7 @@ void ClusterWorld::take_input(Machine& machine, const Happening& event) {
   switch (event.what) {
     case What::tick:
       process.journal->low_on_room = machine.full_until > now_;
-      process.journal->tick({process.mesh->round_trips(), true});
+      process.journal->tick({process.mesh->round_trips()});
       if (process.hosted) process.hosted->look_at_clock();
       if (process.hosted) send_line(machine);
       if (dice_.chance(150)) follow(machine);

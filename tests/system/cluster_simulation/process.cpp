@@ -39,7 +39,6 @@ void ClusterWorld::start(Machine& machine) {
   options.core.seed = dice_.next() | 1;
   options.lease = plan_.lease;
   options.founds = machine.founds;
-  options.packs = index_of(machine) % 3 != 0;   // one node may be of before there were such rows
   VirtualJournal::Hands hands;
   Process* const self = process.get();
   hands.send = [this, self](NodeId to, Lane lane, Frame frame) {

@@ -127,7 +127,7 @@ void VirtualJournal::assemble_round() {
   VirtualDisk::Batch batch;
   for (const HashChain::Row& row : std::exchange(links_, {})) batch.put(Family::side, log_format::view(row.key), row.value);
   lower_marks(round_, disk_.watermark);
-  add_rows(round_, disk_, batch, options_.packs);
+  add_rows(round_, disk_, batch);
   batch_ = std::move(batch);
 }
 

@@ -26,7 +26,6 @@ class VirtualJournal final : public Journal {
     consensus::Generation founds = 0;  // 0: it will be told
     std::size_t tail_bytes = 4'000;
     std::size_t waiting_bytes_max = 1 << 20;
-    bool packs = false;              // entries that are written together share rows
   };
   struct Hands {
     std::function<void(NodeId, Lane, Frame)> send;

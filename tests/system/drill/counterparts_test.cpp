@@ -98,7 +98,7 @@ void write_program(const fs::path& file, const std::string& real, const std::str
 std::string run_negative_case(const NegativeCase& one) {
   const auto fault = std::ranges::find(faults(), one.drill, &Fault::name);
   if (fault == faults().end()) return "there is no such drill";
-  if (!fault->missing({}).empty()) return "";  // this machine cannot run the drill
+  if (!fault->missing().empty()) return "";  // this machine cannot run the drill
   const TemporaryDirectory directory;
   const fs::path struck = directory.path() / "struck";
   write_program(directory.path() / "tallyd", TALLY_BINARY_DIR "/tallyd", one.node, struck, one.nodes);
@@ -177,7 +177,7 @@ TEST_CASE("A drill reports a violation of its invariant") {
 }
 
 TEST_CASE("Every drill has a negative test") {
-  std::set<std::string> known{"sync-fails", "disk-full", "mixed-versions"};  // in drill_test.cpp
+  std::set<std::string> known{"sync-fails", "disk-full"};  // in drill_test.cpp
   for (const NegativeCase& one : negative_cases) known.insert(one.drill);
   for (const Fault& fault : faults()) {
     CAPTURE(fault.name);

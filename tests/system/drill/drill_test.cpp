@@ -122,15 +122,6 @@ TEST_CASE("Where a leader does not see that its disk is full, disk-full says so;
   CHECK_FALSE(all_held(report));
 }
 
-TEST_CASE("Two versions that are one are no mixture") {
-  const TemporaryDirectory directory;
-  const std::string data = " --data " + (directory.path() / "d").string();
-  const Ended same = run_command(
-      program + "run mixed-versions --nodes 3 --json --old-tallyd " TALLY_BINARY_DIR "/tallyd" + data + profile, directory.path());
-  CHECK(same.code == exit_done);
-  CHECK(report_of(same.out).skipped.find("is the same version as this program") != std::string::npos);
-}
-
 TEST_CASE("A drill touches nothing but what a drill made, and no account with a venue of its own") {
   TemporaryDirectory directory;
   const auto kept = directory.path() / "kept";

@@ -1,4 +1,4 @@
-// The examples in the help, and the older names of commands and options.
+// The examples in the help, and the alternative names of commands and options.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -99,44 +99,22 @@ TEST_CASE("Every command shows an example, and examples use only options that ex
 
 TEST_CASE("An alias shows the help of its command") {
   const Shell shell;
-  const std::pair<std::string, std::string> rows[] = {{"demo", "run"},
-                                                      {"halt", "stop"},
-                                                      {"risk resume", "risk rearm"},
-                                                      {"journal stats", "journal stat"},
-                                                      {"cluster remove", "cluster leave"},
-                                                      {"cluster rebalance", "cluster spread"},
-                                                      {"topic seek", "topic move"},
-                                                      {"topic delete", "topic drop"}};
-  for (const auto& row : rows) {
-    CAPTURE(row.second);
-    const std::string help = shell.tally(row.second + " --help").out;
-    CHECK(help.find("Usage: tally " + row.first + ' ') != std::string::npos);
-    CHECK(help == shell.tally(row.first + " --help").out);
-  }
+  const std::string help = shell.tally("stop --help").out;
+  CHECK(help.contains("Usage: tally halt "));
+  CHECK(help == shell.tally("halt --help").out);
 }
 
-TEST_CASE("tally run gives the same result as tally demo") {
-  const Shell shell;
-  const auto investors = [&](const std::string& arguments) {
-    const Ended ended = shell.tally(arguments + " --json");
-    CAPTURE(arguments, ended.err);
-    REQUIRE(ended.code == exit_done);
-    return boost::json::value(ended.parsed().at("statement").at("investors"));
-  };
-  CHECK(investors("demo --bars-count 240 --data a") == investors("run --minutes 240 --data b"));
-}
-
-TEST_CASE("tally stop and tally risk rearm do the same as tally halt and tally risk resume") {
+TEST_CASE("tally stop does the same as tally halt") {
   const std::string output = output_on_new_account({"halt --timeout 0", "risk resume --reason over", "risk resume --confirm 1"});
   CAPTURE(output);
   CHECK(output.find("New entries are halted for the account") != std::string::npos);
   CHECK(output.find("Entry orders are resumed for the account") != std::string::npos);
-  CHECK(output == output_on_new_account({"stop --wait 0", "risk rearm --reason over", "risk rearm --confirm 1"}));
+  CHECK(output == output_on_new_account({"stop --wait 0", "risk resume --reason over", "risk resume --confirm 1"}));
 }
 
-TEST_CASE("The entry order options accept both the standard and the older spellings") {
+TEST_CASE("The entry order options accept both the standard and the alternative spellings") {
   struct Row {
-    std::string standard, older, listed;
+    std::string standard, alternative, listed;
   };
   const Row rows[] = {{"gtc", "until-cancelled", "limit at mark +0 ticks for 30 s"},
                       {"day", "day", "limit at mark +0 ticks, day for 30 s"},
@@ -148,6 +126,6 @@ TEST_CASE("The entry order options accept both the standard and the older spelli
         output_on_new_account({change + "--order-type limit --timeout 30 --time-in-force " + row.standard});
     CAPTURE(row.standard, output);
     CHECK(output.find(row.listed) != std::string::npos);
-    CHECK(output == output_on_new_account({change + "--enter limit --patience 30 --time-in-force " + row.older}));
+    CHECK(output == output_on_new_account({change + "--enter limit --timeout 30 --time-in-force " + row.alternative}));
   }
 }

@@ -7,7 +7,7 @@ import time
 from datetime import datetime, timezone
 from pathlib import Path
 
-from support import ProgramTest, free_port, main
+from support import VERSION, ProgramTest, free_port, main
 
 HOUR = 3600
 SYMBOLS = [f"P{number}" for number in range(30)]
@@ -79,7 +79,8 @@ class BarCatchUp(ProgramTest):
 
     def session(self, **options):
         """The lines after the welcome, up to the present end of the journal."""
-        login = {"op": "login", "protocol": 1, "account": "demo", "node": "test", "term": 1, "cancel_on_disconnect": False}
+        login = {"op": "login", "release": VERSION, "account": "demo", "node": "test", "term": 1,
+                 "cancel_on_disconnect": False}
         with socket.create_connection(("127.0.0.1", self.port)) as venue, venue.makefile() as lines:
             venue.sendall(json.dumps({**login, **options}).encode() + b'\n{"op": "ping"}\n')
             received = []
@@ -88,7 +89,7 @@ class BarCatchUp(ProgramTest):
         return received[[line["op"] for line in received].index("welcome"):]
 
     def caught_up(self):
-        progress = [line for line in self.session(bar_progress=True) if line["op"] == "bar_progress"][-1]
+        progress = [line for line in self.session() if line["op"] == "bar_progress"][-1]
         done = progress["phase"] == "live" and progress["closed_through"] == self.end * 10**9
         return done and self.ask(op="ping")["number"] >= progress["offset"] and progress
 
@@ -99,7 +100,6 @@ class BarCatchUp(ProgramTest):
         self.start_broker(121, delisted="P3")
         self.assertEqual([stuck["product"] for stuck in self.eventually(self.caught_up)["stuck"]], ["P3"])
         lines = self.session(after=1)
-        self.assertNotIn("bar_progress", [line["op"] for line in lines])  # an older node could not read it
         steps = [(line["bars"][0]["closed_at"] // 10**9, len(line["bars"])) for line in lines if line["op"] == "bars"]
         self.assertEqual(steps[-120:], [(self.first + hour * HOUR, 29) for hour in range(2, 122)])
         self.assertIn("BARS_STUCK P3", (self.folder / "background.log").read_text())

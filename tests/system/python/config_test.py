@@ -414,7 +414,7 @@ class SingleNode(ConfigTest):
 class Cluster(ConfigTest):
     data = "a"
 
-    def begin(self, more="", knows=None):
+    def begin(self, more=""):
         self.venue, *addresses = (f"127.0.0.1:{free_port()}" for _ in range(3))
         self.profile = f"{PROFILE}venue: {{address: '{self.venue}'}}\ncluster: {{spread: false}}\n{more}"
         self.write("first.yaml", self.profile)
@@ -422,12 +422,7 @@ class Cluster(ConfigTest):
         self.do(f"cluster init --name a --listen {addresses[0]} --profile first.yaml")
         self.do(f"cluster join --name b --listen {addresses[1]} --via {addresses[0]}", "b")
         self.write("a/rules.yaml", RULES)
-        self.nodes = {name: self.boot(name, knows) for name in "ab"}
-
-    def boot(self, name, knows):
-        if knows:
-            self.write(f"{name}/cluster.json", json.dumps({**json.loads(self.read(f"{name}/cluster.json")), "knows": knows}))
-        return self.start_node(name)
+        self.nodes = {name: self.start_node(name) for name in "ab"}
 
     def lead(self, name):
         self.eventually(lambda: self.ask("cluster_transfer", to=name)["ok"] and self.ask("time")["ok"]
@@ -466,35 +461,6 @@ class Cluster(ConfigTest):
             node = self.start_node("a", "--profile", "first.yaml")
             self.eventually(lambda: self.ask("time")["ok"] and len(self.history()) == 2)
             self.assertEqual(self.limits(), (500, 2))
-
-    def test_payment_instructions_wait_until_every_node_can_read_them(self) -> None:
-        self.begin(knows=8)
-        self.lead("b")
-        self.eventually(self.history)
-        self.edit("a/accounts/demo.yaml", "currency: USD", "currency: USD, paymentInstructions: Example Bank")
-        self.assertIn("NOT_YET", self.refusal("config apply"))
-        self.lead("a")  # a takeover picks up local edits
-        self.assertEqual(len(self.history()), 1)
-
-    def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_initial_profile(self):
-        self.begin(knows=6)
-        self.lead("b")
-        self.edit("a/accounts/demo.yaml", "9000", "500")
-        self.lead("a")
-        self.lead("b")
-        self.assertEqual(self.limits(), (500, 2))
-        self.assertIn("NOT_YET", self.refusal("config apply"))
-        (self.folder / "a/accounts/demo.yaml").rename(self.folder / "right.yaml")  # so that either node is outdated
-        for name in "ab":
-            self.kill(self.nodes[name])
-            self.boot(name, 7)
-        self.eventually(lambda: "no configuration version" in self.ask("config_read").get("error", ""))
-        self.lead("b")
-        self.assertEqual((self.limits(), self.history()), ((500, 2), []))
-        self.eventually(lambda: "CONFIG_NOT_SHARED" in self.problems())
-        (self.folder / "right.yaml").rename(self.folder / "a/accounts/demo.yaml")
-        self.eventually(lambda: "dailyLossMax: 500" in self.read("b/accounts/demo.yaml") and not self.problems())
-        self.assertEqual((self.limits(), len(self.history())), ((500, 2), 1))
 
 
 class Broker(ServiceTest):

@@ -17,21 +17,25 @@ class MachinesTest(ProgramTest):
     def setUp(self):
         super().setUp()
         self.nodes = {}
+        self.installed = {}  # the path of tally, on each machine that does not run this build
 
     def home(self, machine):
         (self.folder / machine).mkdir(exist_ok=True)
         return self.folder / machine
 
+    def program(self, machine, name):
+        return self.installed.get(machine, TALLY).with_name(name)
+
     def on(self, machine, command, code=0):
         """Runs tally and returns all of its output. A `code` of None accepts any exit code."""
-        ended = subprocess.run([TALLY, *shlex.split(command)], cwd=self.home(machine), stdin=subprocess.DEVNULL,
-                               capture_output=True, text=True, timeout=120)
+        ended = subprocess.run([self.program(machine, "tally"), *shlex.split(command)], cwd=self.home(machine),
+                               stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
         self.assertIn(code, (None, ended.returncode), f"{machine}$ {command}: {ended.stdout}{ended.stderr}")
         return ended.stdout + ended.stderr
 
     def boot(self, machine, *arguments):
         with open(self.folder / "background.log", "a") as log:
-            self.nodes[machine] = subprocess.Popen([TALLY.with_name("tallyd"), *arguments], cwd=self.home(machine),
+            self.nodes[machine] = subprocess.Popen([self.program(machine, "tallyd"), *arguments], cwd=self.home(machine),
                                                    stdout=log, stderr=log)
         self.addCleanup(self.kill, self.nodes[machine])
         self.eventually(lambda: self.ask(machine, "ping"))

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -12,6 +13,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 TALLY = Path(os.environ.setdefault("TALLY", str(ROOT / "build/release/tally")))
+VERSION = re.search(r'^version = "(.*)"', (ROOT / "python/pyproject.toml").read_text(), re.M)[1]
 SHARED = ROOT.parent / "shared"
 sys.path.insert(0, str(ROOT / "python"))
 os.environ["TALLY_IGNORE_SERVICE"] = "1"  # no test may reach the account of a service on this machine

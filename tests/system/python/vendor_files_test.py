@@ -77,9 +77,9 @@ class Formats(BacktestTest):
     def test_a_refusal_names_the_format_and_its_command_converts_the_file(self):
         expected = self.read(BARS.encode()).stdout
         self.assertIn("2024-01-03", expected)
+        self.assertEqual(self.read(BARS.encode("utf-32")).stdout, expected)
         rows = BARS[BARS.index("\n"):]
-        for name, content in [("UTF-32", BARS.encode("utf-32")), ("UTF-32BE", BARS.encode("utf-32-be")),
-                              ("SHIFT_JIS", ("日付,始値,高値,安値,終値" + rows).encode("shift_jis")),
+        for name, content in [("SHIFT_JIS", ("日付,始値,高値,安値,終値" + rows).encode("shift_jis")),
                               ("GB18030", ("日期,开盘,最高,最低,收盘" + rows).encode("gbk")),
                               ("WINDOWS-1251", ("Дата,Открытие,Максимум,Минимум,Закрытие" + rows).encode("cp1251")),
                               ("xz", lzma.compress(BARS.encode())), ("bzip2", bz2.compress(BARS.encode()))]:

@@ -3,11 +3,13 @@
 import json
 import re
 import shutil
+import socket
+import socketserver
 import subprocess
+import threading
 
-from support import ROOT, TALLY, ProgramTest, free_port, main
+from support import ROOT, TALLY, VERSION, ProgramTest, free_port, main
 
-VERSION = re.search(r'^version = "(.*)"', (ROOT / "python/pyproject.toml").read_text(), re.M)[1]
 PROJECT = """cmake_minimum_required(VERSION 3.25)
 include(tools/cmake/version.cmake)
 project(sample VERSION ${tally_version} LANGUAGES CXX)
@@ -53,24 +55,51 @@ class Programs(ProgramTest):
             self.assertEqual({program for program in symbols if name in symbols[program]}, {"tally"}, name)
 
     def test_the_cluster_status_has_the_version_of_each_reachable_node(self):
-        version, commit, newest = self.version_of("tallyd")
+        version, commit, _ = self.version_of("tallyd")
         venue, first, second = (f"127.0.0.1:{free_port()}" for _ in range(3))
         profile = (ROOT / "cfg/default.yaml").read_text().replace("  venue: paper", f"  address: {venue}\n  venue: paper")
         self.tally("cluster", "init", "--data", "a", "--name", "a", "--listen", first, "--profile", self.write("p.yaml", profile))
         self.tally("cluster", "join", "--data", "b", "--name", "b", "--listen", second, "--via", first)
-        self.write("a/cluster.json", json.dumps({**json.loads((self.folder / "a/cluster.json").read_text()), "knows": 6}))
-        older = self.start_node("a")
+        first_node = self.start_node("a")
         self.start_node("b")
 
         def versions():
             nodes = json.loads(self.tally("cluster", "status", "--json", "--data", "b"))["nodes"]
-            return {node["name"]: (node["version"], node["commit"], node["knows"]) for node in nodes}
+            return {node["name"]: (node["version"], node["commit"]) for node in nodes}
 
-        self.eventually(lambda: versions() == {"a": (version, commit, 6), "b": (version, commit, newest)})
-        self.assertRegex(self.tally("cluster", "status", "--data", "b"), rf"this node.* {version} +{commit} +{newest}\n")
-        self.kill(older)
-        self.assertEqual(versions()["a"], (None, None, None))
+        self.eventually(lambda: versions() == {"a": (version, commit), "b": (version, commit)})
+        self.assertRegex(self.tally("cluster", "status", "--data", "b"), rf"this node.* {version} +{commit}\n")
+        self.kill(first_node)
+        self.assertEqual(versions()["a"], (None, None))
         self.assertEqual(self.tally("cluster", "status", "--data", "b").count(commit), 1)
+
+    def test_a_console_of_another_release_is_told_so_by_its_node(self):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+
+        def mismatches(**stated):
+            with socket.socket(socket.AF_UNIX) as control, control.makefile() as responses:
+                control.connect(str(self.folder / "data/node.sock"))
+                control.sendall(json.dumps({"op": "health", "console": "", **stated}).encode() + b"\n")
+                return [row["text"] for row in json.loads(responses.readline())["problems"] if row["code"] == "CONSOLE_MISMATCH"]
+
+        self.assertEqual(mismatches(release=VERSION), [])
+        self.assertIn(f"runs Tallystick 99.0.0, but the node runs {VERSION}", *mismatches(release="99.0.0"))
+        self.assertIn(f"runs Tallystick 0.5.0 or earlier, but the node runs {VERSION}", *mismatches())
+
+    def test_a_console_does_not_start_beside_a_node_of_another_release(self):
+        class EarlierNode(socketserver.StreamRequestHandler):
+            def handle(self):
+                for _ in self.rfile:
+                    self.wfile.write(b'{"ok": true, "account": "demo", "accounts": []}\n')
+
+        (self.folder / "data").mkdir()
+        node = socketserver.ThreadingUnixStreamServer(str(self.folder / "data/node.sock"), EarlierNode)
+        self.addCleanup(node.server_close)
+        threading.Thread(target=node.serve_forever).start()
+        self.addCleanup(node.shutdown)
+        ended = self.run_tally("console", "--data", "data", "--listen", "127.0.0.1:0")
+        self.assertEqual(ended.returncode, 1)
+        self.assertIn(f"this console runs Tallystick {VERSION}, but the node runs 0.5.0 or earlier. Install", ended.stderr)
 
 
 class Build(ProgramTest):

@@ -14,7 +14,6 @@
 #include "actors/simulated_exchange/matching.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/subscription/sizing.hpp"
-#include "messages/formats.hpp"
 #include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest::fast_path {
@@ -269,8 +268,8 @@ std::optional<Traded> Account::trade(std::size_t product_index, const BarObserve
     if (fills != order.quantity && !mutated(Mutation::ignores_the_volume)) return std::nullopt;
     command_.side = order.side;
     const auto market = matching::side_of_market(order.side, venue, instrument.product, bar, quotes);
-    const auto quote = matching::quote(market.settings, nullptr, instrument.product, command_, order.arrives_at, market.bar,
-                                       order.quantity, matching::within_bars(newest_rules));
+    const auto quote =
+        matching::quote(market.settings, nullptr, instrument.product, command_, order.arrives_at, market.bar, order.quantity);
     if (!quote || quote->maker) return std::nullopt;
 
     Traded result;

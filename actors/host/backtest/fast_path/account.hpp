@@ -16,7 +16,6 @@
 #include <span>
 #include <vector>
 
-#include "actors/host/backtest/fast_path/released_names.hpp"
 #include "actors/host/shard/price_watches.hpp"
 #include "messages/message.hpp"
 
@@ -67,7 +66,6 @@ struct TradedProduct : Standing {
     if (units != position.units() || product.multiplier != 1) return notional(at, position, product.multiplier);
     return Money::from_units(static_cast<Int128>(at.units()) * units);  // always fits
   }
-  Money worth(Price at) const { return market_value(at); }  // name in earlier releases
 };
 
 // The total market value of positions.
@@ -79,7 +77,6 @@ struct PositionValues {
     gross += abs(new_value) - abs(old_value);
   }
 };
-using Worth = PositionValues;  // name in earlier releases
 
 // The risk authority's state for the whole account.
 struct Risk {

@@ -9,7 +9,6 @@
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/subscription/rules.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::backtest::fast_path {
 namespace {
@@ -265,7 +264,7 @@ void FastPath::write_prices(const BufferedInput& buffered) {
   if (!crossed) return;
   writer_->follow(EntityKind::subscription, buffered.place,
                   AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(subscription.text()),
-                                 rules::stop_loss_crossed_text(newest_rules, mark.price), buffered.now});
+                                 rules::stop_loss_crossed_text(mark.price), buffered.now});
 }
 
 // Rebuilds the strategy intent of a buffered signal, without its evidence.

@@ -14,7 +14,6 @@ class IntentRows {
     Form& form;
     const Row& row;
   };
-  using Said = EncodedEntry;  // name in earlier releases
   // Encodes the entry as a form and a row, both valid until the next call. Returns nullopt if the entry does not fit a form.
   std::optional<EncodedEntry> row_of(const Entry& entry);
 

@@ -3,8 +3,6 @@
 // They are compiled only if TALLY_FAST_PATH_MUTATIONS is defined, which no product library does.
 #pragma once
 
-#include "actors/host/backtest/fast_path/released_names.hpp"
-
 namespace tally::backtest::fast_path {
 
 enum class Mutation {

@@ -5,7 +5,6 @@
 
 #include <string>
 
-#include "actors/host/backtest/fast_path/released_names.hpp"
 #include "messages/ids.hpp"
 
 namespace tally::backtest::fast_path {

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/host/backtest/fast_path/released_names.hpp"
 #include "messages/stored_writer.hpp"
 
 namespace tally::backtest::fast_path {

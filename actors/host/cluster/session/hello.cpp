@@ -1,10 +1,15 @@
 #include "actors/host/cluster/session/hello.hpp"
 
+#include <charconv>
+
 namespace tally::cluster {
 namespace {
 
 constexpr std::string_view magic = "tally";
 constexpr std::size_t refusal_bytes_max = 300;
+// The refusal of another version has these words in all releases, because the refused node reads the other's version from it.
+constexpr std::string_view refused_version_label = "it uses protocol version ";
+constexpr std::string_view own_version_label = ", but this node uses version ";
 
 void write_text(Packet& packet, std::string_view text) {
   wire::append_varint(packet, text.size());
@@ -157,9 +162,19 @@ std::string objection(const Party& self, const Party& other) {
   if (other.cluster != self.cluster)
     return "it belongs to cluster '" + printable(other.cluster) + "', not '" + self.cluster + "'";
   if (other.version != self.version)
-    return "it uses protocol version " + std::to_string(other.version) + ", but this node uses version " +
-           std::to_string(self.version);
+    return std::string(refused_version_label) + std::to_string(other.version) + std::string(own_version_label) +
+           std::to_string(self.version) + ". Upgrade Tallystick on node " +
+           printable(other.version < self.version ? other.name : self.name);
   return {};
+}
+
+std::optional<std::uint32_t> version_in_refusal(std::string_view why) {
+  const std::size_t label = why.find(own_version_label);
+  if (!why.starts_with(refused_version_label) || label == why.npos) return std::nullopt;
+  why.remove_prefix(label + own_version_label.size());
+  std::uint32_t version = 0;
+  if (std::from_chars(why.data(), why.data() + why.size(), version).ec != std::errc()) return std::nullopt;
+  return version;
 }
 
 }  // namespace tally::cluster

@@ -83,5 +83,7 @@ std::uint64_t epoch_of_nonces(std::string_view caller, std::string_view answerer
 
 // Why `self` does not talk to `other`, before any signature; empty: nothing against it.
 std::string objection(const Party& self, const Party& other);
+// The refusing node's version, if `why` is its objection to another version.
+std::optional<std::uint32_t> version_in_refusal(std::string_view why);
 
 }  // namespace tally::cluster

@@ -97,6 +97,18 @@ void Mesh::failed(Nanoseconds now, Target& target, const std::string& why) {
   const std::string who = target.id != 0 ? node_text(target.id) : "?";
   if (target.trouble != why) note(true, "node " + who + " at " + text_of(target.address) + ": " + why);
   target.trouble = why;
+  target.version = PeerVersion::same;
+}
+
+// The text is the same whichever side refused, so that it is logged once although both sides dial.
+void Mesh::failed_by_version(Nanoseconds now, Target& target, std::uint32_t version) {
+  const bool is_older = version < settings_.self.version;
+  failed(now, target,
+         std::string("it runs ") + (is_older ? "an older" : "a newer") + " version of Tallystick (protocol " +
+             std::to_string(version) + ", not " + std::to_string(settings_.self.version) + "). Upgrade " +
+             (is_older ? "that node" : "this node"));
+  target.version = is_older ? PeerVersion::older : PeerVersion::newer;
+  target.due = now + settings_.pause_other_version;
 }
 
 // Its link just ended, or it gave a sign of life.
@@ -178,6 +190,7 @@ void Mesh::closed(Nanoseconds now, ChannelId id) {
   for (auto& [number, target] : targets_) {
     if (target.channel != id) continue;
     target.channel = 0;
+    if (std::exchange(target.version, PeerVersion::same) != PeerVersion::same) soon(now, target);   // it may be upgrading
     if (!called) continue;
     failed(now, target, "its connection was closed");
     // If two dials cross, each node closes the other's connection. On a slow link, equal pauses would make them cross again.
@@ -216,7 +229,9 @@ void Mesh::look_at(Nanoseconds now, ChannelId id) {
                                            : happening.why;
         const auto target = targets_.find(channel.target);
         if (target != targets_.end() && peer.id == settings_.self.id) target->second.channel = 0;   // resolve its name again
-        if (target != targets_.end()) failed(now, target->second, why);
+        const auto stated = version_in_refusal(happening.why);
+        if (target != targets_.end() && stated) failed_by_version(now, target->second, ours ? peer.version : *stated);
+        else if (target != targets_.end()) failed(now, target->second, why);
         else if (ours && channel.refused != why) note(true, "a peer claiming to be node " + node_text(peer.id) + " was " + why);
         if (ours) channel.refused = why;
         break;
@@ -245,6 +260,7 @@ void Mesh::proven(Nanoseconds now, ChannelId id, Channel& channel, const Party& 
     target->channel = id;
     target->failures = 0;
     target->trouble.clear();
+    target->version = PeerVersion::same;
   }
 }
 
@@ -334,7 +350,8 @@ std::vector<PeerStatus> Mesh::status(Nanoseconds now) const {
     row.id = target.id;
     row.known = target.id != 0;
     row.address = target.address;
-    if (row.trouble.empty()) row.trouble = target.trouble;
+    row.version = target.version;
+    if (row.trouble.empty() || target.version != PeerVersion::same) row.trouble = target.trouble;
   }
   std::vector<PeerStatus> all = std::move(nameless);
   for (auto& [id, row] : rows) all.push_back(std::move(row));

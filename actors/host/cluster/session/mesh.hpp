@@ -5,6 +5,7 @@
 //  - One link a peer. A second claim to an id that is up on another channel is refused.
 //  - Who dials: both know each other's address; the lower id at once, the higher only when there was no link for `yield`.
 //  - Every attempt that fails doubles the pause before the next, up to pause_max, give or take a quarter.
+//  - A peer of another version is reported once, and dialed again only after pause_other_version or its restart.
 //  - Frames to a peer that is not up are dropped and counted.
 #pragma once
 
@@ -24,9 +25,13 @@ struct MeshSettings {
   Nanoseconds hello_patience = 3'000 * ms;
   Nanoseconds pause_min = 50 * ms;
   Nanoseconds pause_max = 1'000 * ms;
+  Nanoseconds pause_other_version = 5'000 * ms;
   Nanoseconds yield = 500 * ms;
   std::size_t channels_max = 256;     // beyond it strangers are not heard
 };
+
+// A peer's version, compared with this node's. It counts as the same until a handshake shows otherwise.
+enum class PeerVersion : std::uint8_t { same, older, newer };
 
 struct PeerStatus {
   NodeId id = 0;                      // 0: dialed by its address only, and not proven yet
@@ -44,6 +49,7 @@ struct PeerStatus {
   std::array<std::uint64_t, lanes> dropped{};   // frames a lane, over all sessions
   SessionCounters counters;           // of the last session
   std::string trouble;                // why the last session or attempt ended
+  PeerVersion version = PeerVersion::same;
 };
 
 class Mesh {
@@ -90,6 +96,7 @@ class Mesh {
     bool dialing = false;
     unsigned failures = 0;
     Nanoseconds due = 0;
+    PeerVersion version = PeerVersion::same;
     std::string trouble;
   };
   struct Channel {
@@ -112,6 +119,7 @@ class Mesh {
   bool linked(const Target& target) const;
   void attempt(Nanoseconds now, TargetId id, Target& target);
   void failed(Nanoseconds now, Target& target, const std::string& why);
+  void failed_by_version(Nanoseconds now, Target& target, std::uint32_t version);
   void soon(Nanoseconds now, Target& target);
   void look_at(Nanoseconds now, ChannelId id);
   void proven(Nanoseconds now, ChannelId id, Channel& channel, const Party& peer);

@@ -120,7 +120,6 @@ TEST_CASE("A reserve covers 75 days of costs, and is released in a single payout
     account.days(1);
     account.reconcile();
   }
-  CHECK(account.alerts("RESERVE_RELEASED") == 0);
   CHECK(account.rig.all<WithdrawalSettled>().size() == 2);
   CHECK(account.equity("cy") == Money{});
   account.check_books();
