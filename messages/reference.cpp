@@ -29,6 +29,7 @@ constexpr std::string_view opening =
     "The comments in `messages/` explain each message. [Stored bytes](../internals/formats/stored-bytes.md) describes the encoding.\n\n"
     "In JSON, a message is one object with `message` (its name), `schema_version` and its fields. Decimals, ids and\n"
     "enumerators are strings. Times are integers (UTC nanoseconds). You may omit a field that is optional or has a default.\n"
+    "Unless its section differs, a message has version 1 and the idempotency key `key`.\n"
     "★ marks the core events on the path from signal to ledger.\n";
 
 // Fields that many messages share. The page states their types once.
@@ -137,9 +138,11 @@ std::string key_text(std::string_view key) {
 
 std::string section(std::string_view name, const About& about, const std::string& fields) {
   const bool marked = std::find(signal_trader_events.begin(), signal_trader_events.end(), name) != signal_trader_events.end();
-  return "\n### " + std::string(name) + "\n\nNumber " + std::to_string(about.number) + ", version " +
-         std::to_string(about.version) + ", topic `" + std::string(about.topic) + "`, idempotency key " + key_text(about.key) +
-         (marked ? ". ★\n\n" : ".\n\n") + fields;
+  std::string text = "\n### " + std::string(name) + "\n\nNumber " + std::to_string(about.number);
+  if (about.version != 1) text += ", version " + std::to_string(about.version);
+  text += ", topic `" + std::string(about.topic) + "`";
+  if (std::string_view(about.key) != "key") text += ", idempotency key " + key_text(about.key);
+  return text + (marked ? ". ★\n\n" : ".\n\n") + fields;
 }
 
 std::string message_fields(const CatalogRow& row, Parts& parts) {

@@ -61,16 +61,16 @@ std::string script_definition(const Type& type) {
 
 // ---- Markdown ----
 
-const char* roles_of_read(const Read& read) {
+const char* other_roles_of_read(const Read& read) {
   switch (read.visibility) {
     case Visibility::by_investors:
-      return "operator, auditor, investor (own data)";
+      return "investor";
     case Visibility::by_providers:
-      return "operator, auditor, provider (own data)";
+      return "provider";
     case Visibility::by_investors_and_providers:
-      return "operator, auditor, investor or provider (own data)";
+      return "investor, provider";
     default:
-      return "operator, auditor";
+      return "";
   }
 }
 
@@ -118,13 +118,14 @@ std::string markdown_of_api() {
       "Every list accepts `limit` and `cursor`. See [API clients](api-clients.md) for paging and for generating a client.\n\n"
       "`tools/regenerate` generates this page from the server's route tables. Do not edit it.\n\n"
       "## Account data\n\n"
-      "Send a `GET` request to these paths under `/v1/accounts/{account}/`.\n\n"
-      "| path | returns | roles |\n| --- | --- | --- |\n";
+      "Send a `GET` request to these paths under `/v1/accounts/{account}/`.\n"
+      "Operators and auditors may read all of them. The roles in the last column may read only their own data.\n\n"
+      "| path | returns | other roles |\n| --- | --- | --- |\n";
   for (const Read& read : reads()) {
     std::string query;
     for (const Parameter& parameter : read.parameters) query += (query.empty() ? "?" : "&") + parameter.name + '=';
-    text += "| `" + (read.path.empty() ? "(empty path)" : read.path) + query + "` | " + read.what + " | " + roles_of_read(read) +
-            " |\n";
+    text += "| `" + (read.path.empty() ? "(empty path)" : read.path) + query + "` | " + read.what + " | " +
+            other_roles_of_read(read) + " |\n";
   }
   text += "\n## Commands and other endpoints\n\n| endpoint | description | roles |\n| --- | --- | --- |\n";
   for (const Action& action : actions())
