@@ -2,7 +2,7 @@
 """Checks that backtests of plans equal bt on every day, without costs.
 
 Plans of SPY, IBM and QQQ from 2012 to 2020 have fractional shares and no dividends. Plans of SPY from 2011 to 2020 reinvest its
-dividends, and bt gets total-return prices. docs/performance.md#plans derives their bound. It all takes two minutes.
+dividends, and bt gets total-return prices. tools/bench/README.md derives their bound. It all takes two minutes.
 Install bt with: micromamba create -p PEERS/bt -c conda-forge bt=1.1.3
 """
 import argparse

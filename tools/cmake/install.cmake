@@ -22,7 +22,7 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/python ${CMAKE_BINARY_DIR}/python SYMBOLI
 install(DIRECTORY adapters DESTINATION ${shared} USE_SOURCE_PERMISSIONS COMPONENT programs PATTERN node_modules EXCLUDE
         PATTERN dist EXCLUDE PATTERN test EXCLUDE PATTERN build.sh EXCLUDE PATTERN lint.sh EXCLUDE)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/adapters ${CMAKE_BINARY_DIR}/adapter-sources SYMBOLIC)
-install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
+install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 
 # The owner has not chosen a licence yet. If a LICENSE file is added, it is installed under Debian's name for it.

@@ -70,7 +70,7 @@ TEST_CASE("Every link in the documentation leads to an installed page or picture
         CAPTURE(page.path, target, anchor);
         const fs::path file =
             target.empty() ? fs::path(page.path) : (fs::path(page.path).parent_path() / target).lexically_normal();
-        CHECK((file == "README.md" || *file.begin() == "docs"));
+        CHECK((file == "README.md" || file == "CHANGELOG.md" || *file.begin() == "docs"));
         check_exists(file, anchor);
       }
   CHECK(links > 200);
