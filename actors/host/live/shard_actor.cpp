@@ -179,8 +179,11 @@ void ShardActor::pump() {
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
     set_watches();
     read_clock();
-    if (take_clock_change() || take_findings() || begin_deferred_check()) continue;
-    if (take_due_deadline() || take_reached_prices() || take_crash()) continue;
+    // After an upgrade, the start comes first. Until it is recorded, events would be applied with their old meaning.
+    if (core_.state().rules == newest_rules) {
+      if (take_clock_change() || take_findings() || begin_deferred_check()) continue;
+      if (take_due_deadline() || take_reached_prices() || take_crash()) continue;
+    }
     auto input = inlet_.next();
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited
