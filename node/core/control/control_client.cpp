@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json.hpp>
 
+#include "actors/host/live/build_version.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/release_check.hpp"
 
@@ -128,6 +129,9 @@ std::string ControlClient::exchange(const json::object& request) {
 }
 
 json::object ControlClient::ask(const json::object& request) {
+  // Another release may apply a configuration differently. Other requests pass, because they may be a halt or an exit.
+  if (release_ != build_version && text_in(request, "op").starts_with("config_"))
+    throw Refused(release_mismatch("this program", build_version, release_));
   json::object about = request;
   if (account_) about["account"] = *account_;
   try {
