@@ -70,6 +70,8 @@ std::optional<StrategyCheckpoint> StrategyWorker::cached_checkpoint() const {
   constexpr Offset behind_max = 16'384;
   auto cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), is_only_worker_ ? "" : name_);
   if (cached && ports_.live && cached->actions.read + behind_max < ports_.journal->end(ports_.account)) return std::nullopt;
+  if (cached && !std::ranges::all_of(cached->members, [](const auto& member) { return member.live.has_value(); }))
+    return std::nullopt;
   return cached;
 }
 

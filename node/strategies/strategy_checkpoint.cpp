@@ -17,8 +17,7 @@ namespace {
 namespace json = boost::json;
 
 std::string row_key(Symbol account, Symbol tape, const std::string& worker) {
-  return "app/strategies/2/" + std::string(account.text()) + '/' + std::string(tape.text()) +
-         (worker.empty() ? "" : '/' + worker);
+  return "app/strategies/" + std::string(account.text()) + '/' + std::string(tape.text()) + (worker.empty() ? "" : '/' + worker);
 }
 
 std::string hex_of(const std::string& bytes) { return to_hex(std::as_bytes(std::span(bytes))); }

@@ -138,7 +138,7 @@ struct LiveAccount {
   }
   void crash() {  // the next start is on another node
     runner.reset();
-    journal->cache().write({}, std::vector<std::string>{"app/strategies/2/demo/venue/paper"});
+    journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
   }
   void settle_until(const std::function<bool()>& done) const {
     for (int i = 0; i < 30'000; ++i) {

@@ -163,7 +163,7 @@ struct CalmStage : Stage {
   }
   void restart(bool with_checkpoint) {
     node.reset();
-    if (!with_checkpoint) log.journal->cache().write({}, std::vector<std::string>{"app/strategies/2/demo/venue/paper"});
+    if (!with_checkpoint) log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
     node = runner();
     node->settle();
   }
@@ -213,7 +213,7 @@ TEST_CASE("However often log, tape and runner fail, every intent is recorded onc
       if (random() % 3 == 0) runner->settle();
       if (random() % 20 != 0) continue;
       runner.reset();  // another leader, which may or may not have a place that was kept
-      if (random() % 2 == 0) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/2/demo/venue/paper"});
+      if (random() % 2 == 0) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
       runner = stage.runner();
     }
     stage.finish(*runner, bars.back().closed_at);
@@ -288,7 +288,7 @@ TEST_CASE("Strategies repeat no intent on a replaced tape") {
   stage.tape = std::make_shared<FailingTape>([] { return false; });  // of the same name
   for (std::size_t i = 0; i < 10; ++i) stage.tape->show(bars[i]);
   const bool kept = GENERATE(true, false);
-  if (!kept) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/2/demo/venue/paper"});
+  if (!kept) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
   auto runner = stage.runner();
   runner->settle();
   CHECK(runner->trouble().empty());
