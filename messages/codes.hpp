@@ -1,6 +1,6 @@
 // The codes of problems, tasks, refusals and alerts, and what each one means. codes.def has the rows.
 //
-// Journals and JSON carry a code as text, because adapters and newer nodes have codes of their own. Unknown codes get
+// Journals and JSON carry a code as text, because adapters and later releases have codes of their own. Unknown codes get
 // conservative defaults.
 #pragma once
 

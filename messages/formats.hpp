@@ -10,8 +10,8 @@ namespace tally {
 // program of an earlier format refuses the data.
 inline constexpr std::uint16_t newest_format = 11;
 
-// Raise it once in each release that changes a decision, the format, or the requests between nodes. Hosts record it in
-// ShardStarted, and nodes connect only to nodes with the same number.
+// Raise it once in each release that changes a decision or the format. Hosts record it in ShardStarted. Nodes connect only to
+// nodes with the same number, so raise it too if their requests change.
 inline constexpr std::uint16_t newest_rules = 11;
 static_assert(newest_rules >= newest_format);
 

@@ -12,8 +12,7 @@ inline const RuleId unknown_order(Code::UNKNOWN_ORDER);
 // before the product's position drift is resolved.
 inline constexpr const char* unknown_pnl_cause = "a trade without a price offset a trade of the broker, so their P&L is unknown";
 
-// Marks a fill or a fee of `tally broker selftest`, as a VenueFactReported's `cause` or an account charge's `symbol`. It is a
-// value of those fields, so that a node of an earlier release can read the report.
+// Marks a fill or a fee of `tally broker selftest`, as a VenueFactReported's `cause` or an account charge's `symbol`.
 inline constexpr const char* selftest_cause = "broker self-test";
 
 // Whether the report is incomplete: it may describe a trade, but lacks the product or the quantity. Only a query to the broker

@@ -1,8 +1,8 @@
 // The meaning of events that older rules recorded. Each function is true from its rules version on (messages/formats.hpp).
 //
-// This file is frozen. Only code that applies recorded events may call these functions, and no other file compares a rules
-// version with a number. To correct a decision, change the decision. If its result needs other state, record it in a new field
-// or a new event.
+// This file is frozen. Only code that applies recorded events may call these functions. Decisions share some of that code, such
+// as the fee assessment. No other file compares a rules version with a number. To correct a decision, change the decision. If its
+// result needs other state, record it in a new field or a new event.
 //
 // A drift is a reconciliation break, and a fact is a corporate action or another payment that is not a trade (docs/concepts.md).
 #pragma once

@@ -112,10 +112,9 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
   const auto& assignment = authorization_.assignment;
   if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
     state.start_blocker = "this account was restored or recovered, and its original may still be trading";
-    state.needs_confirmation = true;
   } else if (setup_.is_pinned_session && assignment && !assignment->session_store.empty()) {
     state.pinning_description = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
-    state.is_pinned_elsewhere = state.needs_confirmation = assignment->session_store != session_store_;
+    state.is_pinned_elsewhere = assignment->session_store != session_store_;
     if (state.is_pinned_elsewhere) state.start_blocker = state.pinning_description;
   }
   return state;
@@ -298,7 +297,7 @@ bool BrokerSupervisor::confirm(OperatorId by, const std::string& reason, bool is
   if (journal_) authorization_.follow(*journal_, account_);
   if (!journal_ || !node_ || !authorization_.has_second_copy) require_broker();
   const Condition state = condition(*journal_);
-  const bool resumes = state.needs_confirmation || authorization_.has_second_copy;
+  const bool resumes = !state.start_blocker.empty() || authorization_.has_second_copy;
   const BrokerConnectionAssigned assignment = assignment_to_this_node(by, reason);
   const auto keys = is_gone && state.shares_keys ? keys_of_this_copy(by) : std::nullopt;
   if (keys) {

@@ -26,11 +26,10 @@ class BrokerSupervisor {
   struct Condition {
     bool leads = false;
     SupervisedProcess::Status process{};
-    std::string unready{};              // why this node is not ready to trade
-    std::string pinning_description{};  // describes which node a pinned session runs on
-    bool is_pinned_elsewhere = false;   // the session is pinned to another node
-    std::string start_blocker{};        // why the journal's state forbids starting the process here
-    bool needs_confirmation = false;
+    std::string unready{};               // why this node is not ready to trade
+    std::string pinning_description{};   // describes which node a pinned session runs on
+    bool is_pinned_elsewhere = false;    // the session is pinned to another node
+    std::string start_blocker{};         // why the journal's state forbids starting the process here
     bool is_broker_unreachable = false;  // the node is unready because it cannot reach the broker
     bool may_affect_all_nodes = false;   // other nodes may have the same fault
     std::string outdated_adapter{};

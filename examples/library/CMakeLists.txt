@@ -8,7 +8,7 @@ if(TALLYSTICK_FROM)
   FetchContent_Declare(tallystick GIT_REPOSITORY ${TALLYSTICK_FROM} GIT_TAG main)
   FetchContent_MakeAvailable(tallystick)
 else()
-  find_package(tallystick 0.5 REQUIRED COMPONENTS calendar actors persistence)
+  find_package(tallystick 0.6 REQUIRED COMPONENTS calendar actors persistence)
 endif()
 
 add_executable(my_account ../one_account.cpp)

@@ -206,8 +206,7 @@ json::object drill(AccountNode& node, const json::object& request) {
 // that no rule of the account goes by.
 json::object note(AccountNode& node, const json::object& request) {
   const std::string rule = text_at(request, "rule"), severity = text_at(request, "severity");
-  if (!rule.starts_with("CONSOLE_") && rule != Code::DEPOSIT_ANNOUNCED) throw BadRequest("the field 'rule' of an alert from the "
-      "console must start with CONSOLE_ or be DEPOSIT_ANNOUNCED");
+  if (!rule.starts_with("CONSOLE_")) throw BadRequest("the field 'rule' of an alert from the console must start with CONSOLE_");
   const Severity level = severity == "info" ? Severity::info : severity == "critical" ? Severity::critical : Severity::warning;
   const Outcome outcome = node.record(rule, level, text_at(request, "subject"), text_at(request, "text"));
   throw_if_not_recorded(outcome);

@@ -16,7 +16,6 @@ namespace tally {
 
 // A non-cryptographic hash (XXH3). A deliberate collision only gets the sender's own command denied.
 std::uint64_t fingerprint_of(std::string_view text);
-inline std::uint64_t print_of(std::string_view text) { return fingerprint_of(text); }  // alias kept for API compatibility
 
 class KeyFingerprints {
  public:
@@ -39,6 +38,5 @@ class KeyFingerprints {
 
   BOOST_DESCRIBE_CLASS(KeyFingerprints, (), (), (), (count_, runs_))
 };
-using OldKeys = KeyFingerprints;  // alias kept for API compatibility
 
 }  // namespace tally

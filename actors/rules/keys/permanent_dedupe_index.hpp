@@ -12,10 +12,8 @@ namespace tally {
 inline std::uint64_t fingerprint_of(const ScopedKey& key) {
   return fingerprint_of(std::string(key.scope.text()) + ' ' + std::string(key.key.text()));  // names contain no spaces
 }
-inline std::uint64_t print_of(const ScopedKey& key) { return fingerprint_of(key); }  // alias kept for API compatibility
 
 enum class KeyMatch : std::uint8_t { no, same, other };  // other: same key, different content
-using KeyKnown = KeyMatch;                               // alias kept for API compatibility
 
 template <class Content, std::size_t Bound>  // Content::text() must cover every field
 class PermanentDedupeIndex {
@@ -54,7 +52,5 @@ class PermanentDedupeIndex {
 
   BOOST_DESCRIBE_CLASS(PermanentDedupeIndex, (), (), (), (lately_, before_))
 };
-template <class Content, std::size_t Bound>
-using AnsweredForEver = PermanentDedupeIndex<Content, Bound>;  // alias kept for API compatibility
 
 }  // namespace tally

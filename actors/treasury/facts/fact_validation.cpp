@@ -83,6 +83,7 @@ Refused check_currency(const TreasuryState& state, AccountFact& fact) {
       fact.currency = market->terms.currency;
       return std::nullopt;
     }
+    // A step that older rules have left open cannot book another currency.
     if (!has_other_currency(state, fact) || !may_have_other_currency(fact))
       return FactRefusal{Code::CURRENCY_MISMATCH, "the " + fact_title(fact) + " is in " + fact.currency +
                                                       ", but the product is in " + product_currency + ". Give the amounts in " +

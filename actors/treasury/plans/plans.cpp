@@ -44,8 +44,7 @@ InvestmentPlan with_holding_source(InvestmentPlan plan) {
 
 // Empty if the part is valid.
 std::string part_error(const TreasuryState& state, const PlanPart& part) {
-  if ((part.source.empty() && !holds_products(state.rules)) || part.source == delivery_source() || part.products.empty())
-    return "specify a signal source and at least one product";
+  if (part.source == delivery_source() || part.products.empty()) return "specify a signal source and at least one product";
   const bool is_users = !part.source.empty() && state.plans.sources.contains({part.source, part.products.front()});
   if (std::string error = part.is_held() && holds_products(state.rules) && !is_users ? held_part_error(state, part) : "";
       !error.empty())
@@ -248,7 +247,7 @@ std::optional<FactRefusal> check_plan(const TreasuryState& state, const Investme
   std::set<std::pair<SignalSourceId, ProductId>> followed;  // an empty product marks the source's group
   for (std::size_t i = 0; i < plan.parts.size(); ++i) {
     const PlanPart& part = plan.parts[i];
-    const SignalSourceId source = part.is_held() && holds_products(state.rules) ? holding_source() : part.source;
+    const SignalSourceId source = part.is_held() ? holding_source() : part.source;
     const std::string error_prefix = "part " + std::to_string(i + 1) + " (" + std::string(source.text()) + "): ";
     if (const std::string error = part_error(state, part); !error.empty()) return invalid_plan(error_prefix + error);
     if (part.slots > 0 && !followed.emplace(part.source, ProductId{}).second)

@@ -1,5 +1,4 @@
-// Audit records of refused requests. Their event is change_rejected, because a node of an earlier release cannot read a user log
-// that has an unknown event.
+// Audit records of refused requests. The user log stores them under the event change_rejected.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>

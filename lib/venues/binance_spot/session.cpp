@@ -66,7 +66,7 @@ void Session::proceed(const PlacementDecided& decided, Time now) {
 }
 
 // Returns why a sell must be refused because the position may have been closed manually (see ManualTradeGuard). While the event
-// stream is uninterrupted, the fills count as up to date. Orders from a node of an earlier release are never refused here.
+// stream is uninterrupted, the fills count as up to date. An order without placements is never refused here.
 std::optional<std::string> Session::exit_refusal(const OrderCommanded& order, Time now) {
   const auto recorded = desk_.find(std::string(order.order.text()));
   if (order.side != Side::sell || !recorded || recorded->placements.empty()) return std::nullopt;

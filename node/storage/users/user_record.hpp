@@ -107,7 +107,7 @@ BOOST_DESCRIBE_ENUM(AccessChangeKind, invite, reset_password, reset_password_and
 inline constexpr const char* all_tokens = "all";
 
 // The kinds of notes. A note changes no user. It uses the user log only because that log replicates to every node without a
-// quorum. Its kind is stored in `role` and its content in `target`, under an event that earlier releases replicate and ignore.
+// quorum. Its kind is stored in `role` and its content in `target`, under an event that changes nothing.
 inline constexpr const char* proxy_note = "proxy";
 inline constexpr const char* delivery_note = "delivery";
 inline constexpr const char* delivery_settled_note = "delivery-settled";

@@ -65,7 +65,6 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
   for (const Event& event : entry.events) {
     if (const auto* started = get_if<ShardStarted>(&event.body)) {
       market_.venue_started = *started;
-      market_.venue_started->rules = newest_rules;  // the paper venue decides the recorded bars again
       for (const auto& [strategy, account] : accounts_) account->define(*market_.venue_started, entry.at);
     }
     if (const auto* venue = get_if<VenueConfigured>(&event.body)) {

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::string_view magic = "tally";
 constexpr std::size_t refusal_bytes_max = 300;
-// The refusal of another version has these words in all releases, because the refused node reads the other's version from it.
+// These words must not change, because the refused node reads the other's version from them.
 constexpr std::string_view refused_version_label = "it uses protocol version ";
 constexpr std::string_view own_version_label = ", but this node uses version ";
 
