@@ -147,6 +147,7 @@ TEST_CASE("After a restart, the desk knows its orders, client ids, trades and po
     const auto desk = InProcessDesk::open(journal);
     desk->submit_request(order_of("o-1", "3"));
     desk->node.name(ClientOrderId("o-1"), "o-1/replaced once");
+    CHECK(desk->all<AlertTriggered>().back().rule == desk_note::order_named);
     desk->node.say({TradeReported{{}, trade_of("o-1", "t-1", "1"), Quantity::parse("0.001"), {}, {}}});
   }
   const auto desk = InProcessDesk::open(journal);

@@ -462,6 +462,15 @@ class Cluster(ConfigTest):
             self.eventually(lambda: self.ask("time")["ok"] and len(self.history()) == 2)
             self.assertEqual(self.limits(), (500, 2))
 
+    def test_a_configuration_that_lacks_a_file_is_a_problem_until_a_node_has_that_file(self):
+        self.begin(WITH_RULES.replace("rules.yaml", "later.yaml"))
+        self.lead("a")
+        self.eventually(lambda: "CONFIG_NOT_SHARED" in self.problems())
+        self.assertEqual(self.history(), [])
+        self.write("a/later.yaml", RULES)
+        self.do("config apply")
+        self.eventually(lambda: len(self.history()) == 1 and "CONFIG_NOT_SHARED" not in self.problems())
+
 
 class Broker(ServiceTest):
     def test_the_broker_supplies_the_lot_and_tick_size_of_a_newly_listed_product(self):

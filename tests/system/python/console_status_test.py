@@ -70,7 +70,9 @@ class BrokerProcess(socketserver.StreamRequestHandler):
                 elif request["op"] == "ping":
                     self.send(op="pong", number=0)
                 elif request["op"] == "standing":
-                    status = {"connected": self.server.connected, "why": "logged out by broker.test", "notes": []}
+                    status = {"connected": self.server.connected, "why": "logged out by broker.test", "notes": [], "live": True,
+                              "catch_up": {"step": "", "done": 0, "total": 0}, "stuck": [], "low_margin": "",
+                              "nightly_pause_ms": 0, "fact_delay_ms": 0}
                     self.send(op="audited", audit=status)
                 elif request["op"] == "send":
                     self.send(op="taken", number=request["number"], accepted=True, refusal="")

@@ -73,7 +73,7 @@ class WrongClockTest(ServiceTest):
         self.signal("long")
         self.eventually(lambda: "CLOCK_UNCHECKED" in self.do("subscription mismatches --json"))
         month = time.strftime("%Y-%m", time.gmtime())
-        self.assertIn("checking its clock", self.attempt(f"period close {month} --allow-stale").stderr)
+        self.assertIn("NOT_YET: the node is checking its clock", self.attempt(f"period close {month} --allow-stale").stderr)
         self.assertEqual(self.working(), [])
         mute.unlink()
         self.assertEqual(self.fill()["side"], "buy")

@@ -290,6 +290,10 @@ TEST_CASE("N1: a fee in a third asset is bought from its owner at the mark") {
   CHECK(a.equity("manager") == money("1000"));
   fee.broker_amount = money("-2");
   CHECK(a.book(fee) == "FACT_MISMATCH");
+  fee.product = bnb;
+  fee.broker_amount = money("-0.01");
+  REQUIRE(a.book(fee).empty());
+  CHECK(a.reverse(2) == "FACT_IRREVERSIBLE");  // it was taken from the product's own position
   a.check_books();
 }
 
