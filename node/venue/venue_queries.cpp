@@ -1,8 +1,6 @@
 // Requests history, quotes, market hours and the time from a venue process. Each request has its own connection.
 #include "node/venue/venue_queries.hpp"
 
-#include <chrono>
-
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -54,13 +52,7 @@ HoursReply VenueQueries::hours() {
 
 ClockReply VenueQueries::clock() {
   const std::string line = venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::ClockQuery{}));
-  const std::chrono::seconds timeout(venue_protocol::silence_seconds - 1);  // a session may be waiting for it
-  const auto began = std::chrono::steady_clock::now();
-  ClockReply reply = request<ClockReply>(line, static_cast<int>(timeout.count()));
-  if (reply.status != QueryStatus::try_again || 2 * (std::chrono::steady_clock::now() - began) < timeout) return reply;
-  // After a timeout, retry with a ping behind the request. Responses come in order, so if the ping's comes first, the venue does
-  // not support clock queries.
-  return request<ClockReply>(line + '\n' + venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::Ping{})), 1);
+  return request<ClockReply>(line, venue_protocol::silence_seconds - 1);  // a session may be waiting for it
 }
 
 void VenueQueries::stop() {

@@ -197,6 +197,7 @@ TEST_CASE("A held part's loan from rules 10 is a task until it is repaid or chos
   for (const EntryPtr& entry : laptop.rig.journal().read(laptop.rig.shard(), 1, end))
     if (auto* started = get_if<ShardStarted>(&std::const_pointer_cast<Entry>(entry)->events.back().body)) started->rules = 10;
   laptop.rig.restore(end);
+  laptop.rig.host().watch_prices();
   laptop.run(RequestReconciliation{laptop.key(), "upgrade"});
   const auto copy_converts = [&] {
     ShardReading reading(laptop.rig.journal(), laptop.rig.shard());

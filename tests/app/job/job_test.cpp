@@ -53,7 +53,7 @@ std::uint64_t happened(const json::value& note, const char* what) {
 TEST_CASE("The job lives through an entity's failure and its own death, and every unit, byte and decision is where it belongs") {
   Folder folder;
   const std::string out = folder.file("note.json");
-  REQUIRE(run(tally + " run --json --bars-count 480 --data " + folder.data() + " > " + out + " 2> " + folder.file("err.txt")) ==
+  REQUIRE(run(tally + " demo --json --bars-count 480 --data " + folder.data() + " > " + out + " 2> " + folder.file("err.txt")) ==
           0);
   const json::value note = json::parse(text_of(out));
   CHECK(note.at("sound").as_bool());
@@ -117,8 +117,8 @@ TEST_CASE("Demos that compete for the processor end with the balances that the q
 TEST_CASE("A job that is started again where it ended does nothing twice") {
   Folder folder;
   const std::string first = folder.file("first.json"), second = folder.file("second.json");
-  REQUIRE(run(tally + " run --json --bars-count 240 --data " + folder.data() + " > " + first + " 2> /dev/null") == 0);
-  REQUIRE(run(tally + " run --json --keep --bars-count 240 --data " + folder.data() + " > " + second + " 2> /dev/null") == 0);
+  REQUIRE(run(tally + " demo --json --bars-count 240 --data " + folder.data() + " > " + first + " 2> /dev/null") == 0);
+  REQUIRE(run(tally + " demo --json --keep --bars-count 240 --data " + folder.data() + " > " + second + " 2> /dev/null") == 0);
   const json::value before = json::parse(text_of(first)), after = json::parse(text_of(second));
   CHECK(happened(before, "signals") == happened(after, "signals"));
   CHECK(happened(before, "fills") == happened(after, "fills"));
@@ -129,7 +129,7 @@ TEST_CASE("The job never clears a directory that it did not make") {
   Folder folder;
   fs::create_directories(folder.data());
   std::ofstream(folder.data() + "/precious.txt") << "mine";
-  CHECK(run(tally + " run --bars-count 240 --data " + folder.data() + " > /dev/null 2>&1") == 2);
+  CHECK(run(tally + " demo --bars-count 240 --data " + folder.data() + " > /dev/null 2>&1") == 2);
   CHECK(fs::exists(folder.data() + "/precious.txt"));
 }
 
@@ -143,7 +143,7 @@ TEST_CASE("The job runs over recorded bars of BTC-USD, EUR-USD and SPY") {
   const std::string bars = " --bars BTC-USD=" + (recorded / "crypto/BTCUSD_coinbase_trade.csv.gz").string() +
                            " --bars EUR-USD=" + (recorded / "forex/EURUSD_oanda_quote.csv.gz").string() +
                            " --bars SPY=" + (recorded / "equity_us/SPY_trade_2013-10-04_2013-10-11.csv.gz").string();
-  REQUIRE(run(tally + " run --json --bars-count 1200 --data " + folder.data() + bars + " > " + out + " 2> " +
+  REQUIRE(run(tally + " demo --json --bars-count 1200 --data " + folder.data() + bars + " > " + out + " 2> " +
               folder.file("err.txt")) == 0);
   const json::value note = json::parse(text_of(out));
   CHECK(note.at("sound").as_bool());

@@ -12,7 +12,7 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
   CountedReads journal(std::make_shared<MemoryJournal>());
   const auto record = [&](const std::string& date, const std::vector<Message>& messages) {
     Entry entry;
-    entry.offset = journal.end(account) + 1;
+    entry.offset = entry.correlation = journal.end(account) + 1;
     entry.at = entry.recorded_at = time_of_iso(date + "T12:00:00Z");
     for (const Message& message : messages) entry.events.emplace_back().body = message;
     journal.append(account, entry);

@@ -95,7 +95,7 @@ std::vector<std::string> sample_lines_to_venues() {
 }
 std::vector<std::string> sample_lines_from_venues() {
   std::vector<std::string> samples{R"({"op":"welcome","session":1,"venue":"venue/paper","end":4,"simulated":true})",
-                                   R"({"op":"taken","number":1,"accepted":false,"refusal":"INLET_FULL"})",
+                                   R"({"op":"taken","number":1,"accepted":false,"refusal":"full","refusal_code":"INLET_FULL"})",
                                    R"({"op":"taped","venue":"venue/paper","entries":[],"through":3,"end":3})",
                                    R"({"op":"kicked","by":"b"})",
                                    R"({"op":"pong","number":9})",
