@@ -6,6 +6,7 @@
 #include <iomanip>
 #include <iostream>
 
+#include "actors/host/live/build_version.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "app/commands/account_notice.hpp"
 #include "files/time_text.hpp"
@@ -198,6 +199,9 @@ void print_node_health(CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
   ControlClient node = running_node(data, remedy_without_node(data));
   NodeHealth health = health_in(node.ask({{"op", "health"}, {"current", true}}));
+  if (node.release() != build_version)  // a forgotten restart after an upgrade
+    health.problems.push_back(problem_of(Code::CONSOLE_MISMATCH, "This command is from Tallystick " + std::string(build_version) +
+                                                                     ", but the node runs " + node.release() + '.'));
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });
   if (health.accounts.empty())

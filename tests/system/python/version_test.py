@@ -86,6 +86,28 @@ class Programs(ProgramTest):
         self.assertIn(f"runs Tallystick 99.0.0, but the node runs {VERSION}", *mismatches(release="99.0.0"))
         self.assertIn(f"runs Tallystick 0.5.0 or earlier, but the node runs {VERSION}", *mismatches())
 
+    def test_the_status_reports_a_node_of_another_release(self):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        running = self.folder / "running.sock"
+        (self.folder / "data/node.sock").rename(running)
+
+        class OtherRelease(socketserver.StreamRequestHandler):
+            def handle(self):
+                with socket.socket(socket.AF_UNIX) as control, control.makefile("rb") as responses:
+                    control.connect(str(running))
+                    for line in self.rfile:
+                        control.sendall(line)
+                        self.wfile.write(responses.readline().replace(f'"release":"{VERSION}"'.encode(), b'"release":"0.4.9"'))
+
+        proxy = socketserver.ThreadingUnixStreamServer(str(self.folder / "data/node.sock"), OtherRelease)
+        self.addCleanup(proxy.server_close)
+        threading.Thread(target=proxy.serve_forever).start()
+        self.addCleanup(proxy.shutdown)
+        status = self.run_tally("status", "--data", "data")
+        self.assertEqual(status.returncode, 6)
+        self.assertIn("but the node runs 0.4.9.", " ".join(status.stdout.split()))
+        self.assertIn("but the node runs 0.4.9.", self.run_tally("config", "show", "--data", "data").stderr)
+
     def test_a_console_does_not_start_beside_a_node_of_another_release(self):
         class EarlierNode(socketserver.StreamRequestHandler):
             def handle(self):
