@@ -166,7 +166,8 @@ std::string instead_of(const std::string& word, const CommandText& at, const Com
     if (elsewhere.empty() && command.commands.empty() && std::ranges::count(accepted_words(command), word) != 0)
       elsewhere = command.name;
   });
-  if (!elsewhere.empty()) return elsewhere;
+  const auto is_one_slip_away = [&](const std::string& name) { return letters_between(name, word) == 1; };
+  if (!elsewhere.empty() && (at.name == root.name || std::ranges::none_of(candidates, is_one_slip_away))) return elsewhere;
   // Two swapped letters are the likeliest slip, although they are as far from the name as two wrong ones.
   const auto is_swapped = [&](const std::string& name) {
     return std::ranges::is_permutation(name, word) && letters_between(name, word) == 2;

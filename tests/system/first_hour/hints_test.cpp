@@ -12,6 +12,7 @@ TEST_CASE("An unknown word gets a one-line suggestion") {
       {"hlat", "Did you mean 'tally halt'?"},
       {"ahlt", "Did you mean 'tally halt'?"},
       {"signal sned --source s", "Did you mean 'tally signal send'?"},
+      {"transfer send 1", "Did you mean 'tally transfer sent'?"},
       {"deposit bea 100", "Did you mean 'tally investor deposit'?"},
       {"backtest --stratgy x.yaml", "Did you mean '--strategy'?"},
       {"backtest --stratgy=x.yaml", "Did you mean '--strategy'?"},
