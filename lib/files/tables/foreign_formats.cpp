@@ -51,6 +51,10 @@ std::size_t known_non_latin_names(std::string_view text, const TableKind& kind) 
   return count;
 }
 
+std::string conversion_advice(const std::string& encoding) {
+  return "the file is encoded in " + encoding + ". Convert it with `iconv -f " + encoding + " -t UTF-8 FILE > new.csv`";
+}
+
 }  // namespace
 
 std::optional<std::string> foreign_format_problem(std::string_view beginning) {
@@ -66,8 +70,7 @@ std::optional<std::string> code_page_problem(const std::string& file, const Tabl
   if (encoding_of(beginning) != default_code_page) return std::nullopt;
   // ICU cannot detect a code page from a header alone, but the right one turns it into known column names.
   for (const std::string encoding : {"GB18030", "SHIFT_JIS", "BIG5", "EUC-KR", "EUC-JP", "WINDOWS-1251", "KOI8-R"})
-    if (known_non_latin_names(TextDecoder(encoding).decode(beginning), kind) > 0)
-      return "the file is encoded in " + encoding + ". Convert it with `iconv -f " + encoding + " -t UTF-8 FILE > new.csv`";
+    if (known_non_latin_names(TextDecoder(encoding).decode(beginning), kind) > 0) return conversion_advice(encoding);
   return std::nullopt;
 } catch (const UnclearTable&) {
   return std::nullopt;  // a workbook with several sheets, which is always in UTF-8

@@ -40,9 +40,10 @@ TEST_CASE("A table with one accented name decodes alike from UTF-8 and Windows-1
   for (const auto& [name, in_code_page] : names)
     for (const std::string before : {"", "name;amount\n", "This is the statement of the account for the month and the year\n"}) {
       CAPTURE(name, before);
-      CHECK(decoded_file(before + name + ";1\n") == before + name + ";1\n");
-      CHECK(decoded_file("\xEF\xBB\xBF" + before + name + ";1\n") == before + name + ";1\n");
-      CHECK(decoded_file(before + in_code_page + ";1\n") == before + name + ";1\n");
+      const std::string text = (before + name).append(";1\n");
+      CHECK(decoded_file(text) == text);
+      CHECK(decoded_file("\xEF\xBB\xBF" + text) == text);
+      CHECK(decoded_file((before + in_code_page).append(";1\n")) == text);
     }
 }
 
