@@ -18,9 +18,6 @@ struct EquityLimits {
 BOOST_DESCRIBE_STRUCT(EquityLimits, (),
                       (order_notional_fraction_max, gross_notional_fraction_max, daily_loss_fraction_max, daily_loss_halt_ends))
 
-// The rule of a daily-loss halt that ends with its day, and of that halt's alert and denials.
-inline constexpr std::string_view daily_loss_pause_code = "DAILY_LOSS_PAUSE";  // released name
-
 // ---- commands ----
 struct ChangeLimits {
   static constexpr About about{90, 4, Layer::command, "risk.limits", "key", 3, Speaker::person, 8, {{{1, 3}, {2, 4}, {6, 5}}}};
