@@ -20,7 +20,7 @@ Quantity exposure_of(const State& state) {
 
 Money left_to_release(const State& state) { return state.withdrawal->asked - state.withdrawal->released; }
 
-// What is free of what is left, in whole minimum units. Only the position counts: a withdrawal goes on only when no intent is
+// The free cash that remains, in whole minimum units. Only the position counts: a withdrawal continues only if no intent is
 // open, but the end of the last one may not be folded yet.
 Money releasable(const State& state) {
   const Money free = free_cash(state, abs(state.position), state.price, leverage_after_withdrawal(state));

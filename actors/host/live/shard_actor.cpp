@@ -208,7 +208,7 @@ bool ShardActor::take_due_deadline() {
   return false;
 }
 
-// Whoever waits for a price is told at the first one that it waited for, however many came since.
+// An entity that watches a price receives the first price that crossed its bounds, even if later ones have arrived.
 bool ShardActor::take_reached_prices() {
   for (PricesSeen seen;;) {   // whoever settles waits for them until they were looked at
     std::vector<Message> reached;

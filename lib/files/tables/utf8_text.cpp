@@ -29,7 +29,7 @@ struct ByteOrderMark {
   std::int32_t size = 0;
 };
 
-// Detection takes far longer than parsing, and trailing ASCII does not affect it. Of most price files, nothing is left.
+// Detection takes far longer than parsing, and trailing ASCII does not affect it. Most price files are all ASCII, and skip it.
 std::string_view without_trailing_ascii(std::string_view text) {
   constexpr std::size_t block_bytes = 512;
   std::size_t size = 0;

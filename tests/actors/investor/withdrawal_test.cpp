@@ -94,7 +94,7 @@ TEST_CASE("More than everything closes everything and pays what that fetched") {
   CHECK(one<CommandDenied>(world.withdraw("ada", cent, "w2", hundred)).rule == RuleId("INSUFFICIENT_CASH"));
 }
 
-TEST_CASE("What one subscription cannot free of its part the others free") {
+TEST_CASE("Other subscriptions release the cash that one subscription cannot") {
   Invested world;
   world.withdraw("ada", Money::whole(1'950), "w1", hundred);  // 975 of each
   std::vector<Message> decided;
