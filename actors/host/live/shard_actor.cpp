@@ -180,11 +180,12 @@ void ShardActor::pump() {
     set_watches();
     read_clock();
     // After an upgrade, the start comes first. Until it is recorded, events would be applied with their old meaning.
-    if (core_.state().rules == newest_rules) {
+    const bool is_current = core_.state().rules == newest_rules;
+    if (is_current) {
       if (take_clock_change() || take_findings() || begin_deferred_check()) continue;
       if (take_due_deadline() || take_reached_prices() || take_crash()) continue;
     }
-    auto input = inlet_.next();
+    auto input = inlet_.next(/*with_reports=*/is_current);
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited
   }

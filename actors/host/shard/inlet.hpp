@@ -28,8 +28,8 @@ class Inlet {
   // The input that next() would return, or null.
   const Input* peek() const { return !reports_.empty() ? &reports_.front() : !waiting_.empty() ? &waiting_.front() : nullptr; }
 
-  std::optional<Input> next() {
-    auto& queue = reports_.empty() ? waiting_ : reports_;
+  std::optional<Input> next(bool with_reports = true) {
+    auto& queue = with_reports && !reports_.empty() ? reports_ : waiting_;
     if (queue.empty()) return std::nullopt;
     std::optional<Input> input(std::move(queue.front()));
     queue.pop_front();

@@ -1,6 +1,7 @@
 // Tests of a live shard's first start on a journal that older rules have written.
 #include "actors/host/deterministic/deterministic_host.hpp"
 #include "actors/host/live/node.hpp"
+#include "actors/host/shard/inlet.hpp"
 #include "actors/programs.hpp"
 #include "messages/formats.hpp"
 #include "persistence/memory_journal.hpp"
@@ -39,4 +40,16 @@ TEST_CASE("An upgrade records its start before the deadlines that fell due while
   REQUIRE(started != nullptr);
   CHECK(started->rules == newest_rules);
   CHECK(std::ranges::any_of(inputs, [](const Message& input) { return std::holds_alternative<DeadlineReached>(input); }));
+}
+
+TEST_CASE("A broker's report can wait behind the start, although it usually goes first") {
+  struct Input {
+    Message message;
+  };
+  const bool with_reports = GENERATE(false, true);
+  Inlet<Input> inlet(2);
+  REQUIRE(inlet.offer({ShardStarted{}}));
+  REQUIRE(inlet.offer({ExecutionReported{}}));
+  const std::optional<Input> first = inlet.next(with_reports);
+  CHECK((first && std::holds_alternative<ShardStarted>(first->message)) == !with_reports);
 }
