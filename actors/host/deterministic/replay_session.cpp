@@ -73,6 +73,8 @@ bool ReplaySession::step() {
     now_ = input->at;
     if (rules_ == newest_rules) decide_again(*input);
     else fold_cascade(input);
+    // A node has reported these to an operator, who may have accepted them.
+    std::erase_if(broken_, [&](const ReplayFinding& one) { return host_->core().state().broken.contains(one.entity); });
   } catch (const Differs& differs) {
     difference_ = differs.difference;
     return false;
@@ -111,12 +113,11 @@ void ReplaySession::fold_cascade(EntryPtr input) {
       if (entry->offset >= heard_from_) hear_(*entry);
 }
 
-// Checks the state that older rules have left. A finding that the journal records is known already.
+// Checks the state that older rules have left.
 void ReplaySession::check_invariants() {
   if (!std::exchange(has_unchecked_folds_, false)) return;
-  const ShardCore& core = host_->core();
   host_->for_each_cell([&](const AnyCell& cell) {
-    if (core.stopped(cell.ref()) || core.state().broken.contains(cell.ref())) return;
+    if (host_->core().stopped(cell.ref())) return;
     if (std::string invariant = cell.check_invariants(); !invariant.empty())
       broken_.push_back({checked_, cell.ref(), std::move(invariant)});
   });

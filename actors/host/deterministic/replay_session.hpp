@@ -5,7 +5,7 @@
 // that day and is taken from the record: the entity fails there again, whatever it would do now.
 //
 // Inputs that other rules decided (ShardStarted::rules) are applied as recorded, and counted. Where they end, each entity's
-// invariants are checked.
+// invariants are checked. A finding is dropped if the journal records it too.
 //
 // Law: the entries that are heard, and the states that the entities have, depend on the place alone; not on the steps, seeks and
 // pauses that led there.

@@ -1,5 +1,8 @@
-// A replay cannot decide the inputs of older rules again, so it checks the state that they leave.
+// A replay cannot decide the inputs of older rules again, so it checks their hashes and the state that they leave.
+#include <rocksdb/db.h>
+
 #include "actors/host/deterministic/verify.hpp"
+#include "persistence/log_database.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/system/old_journals/old_journals.hpp"
 
@@ -36,5 +39,33 @@ TEST_CASE("A replay applies the inputs of older rules, and reports an invariant 
     const std::vector<ReplayFinding> broken = replay_of(old).broken;
     REQUIRE_FALSE(broken.empty());
     CHECK(broken.front().invariant == "each fill is allocated at once, or becomes a drift");
+
+    Entry finding = start;  // as a node records it after its start
+    finding.offset = finding.correlation = old.entries.size() + 1;
+    finding.events.front().body = InvariantBroken{broken.front().invariant, {broken.front().entity}, start.at};
+    old.entries.push_back(std::make_shared<Entry>(finding));
+    CHECK(replay_of(old).broken.size() == broken.size() - 1);
   }
+}
+
+TEST_CASE("The command replay fails if the hash chain of older inputs is broken") {
+  const auto archive = std::filesystem::path(TALLY_SOURCE_DIR) / "../shared/released/3434294/books.tar.xz";
+  if (!std::filesystem::exists(archive)) return skip_test("needs ../shared/released");
+  const TemporaryDirectory directory;
+  const std::filesystem::path journal = test::unpacked_journal(archive, directory.path(), "books");
+  const auto replay = [&] {
+    const std::string command = "'" TALLY_BINARY_DIR "/tally' replay --verify --data '" + journal.parent_path().string() + '\'';
+    return WEXITSTATUS(std::system(command.c_str()));
+  };
+  CHECK(replay() == 0);
+  {
+    const LogDatabase log(journal, LogDatabase::Mode::write, 1 << 20);
+    const std::unique_ptr<rocksdb::Iterator> link(log.db().NewIterator({}, log.handle(Family::side)));
+    link->Seek(log_format::view(log_format::chain_key(0, 0)));  // the first link, which opening the journal does not read
+    REQUIRE(link->Valid());
+    std::string changed = link->value().ToString();
+    changed.back() = static_cast<char>(changed.back() ^ 1);
+    REQUIRE(log.db().Put({}, log.handle(Family::side), link->key(), changed).ok());
+  }
+  CHECK(replay() == 6);
 }
