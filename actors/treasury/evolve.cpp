@@ -466,7 +466,8 @@ void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
   const InvestorIndex investor = state.account_index.at(updated.investor);
   state.shortfalls.small.erase(updated.investor);
   if (updated.amount > Money{}) {
-    if (is_small_debt(state, investor, updated.amount)) state.shortfalls.small.insert(updated.investor);
+    if (pays_leavers(state.rules) && is_small_debt(state, investor, updated.amount))
+      state.shortfalls.small.insert(updated.investor);
     if (state.insolvent.empty() && !is_reserved_shortfall(state, updated.investor, updated.at)) state.flows.clear();
     state.insolvent.insert(investor);
     state.shortfalls.since[updated.investor] = updated.at;

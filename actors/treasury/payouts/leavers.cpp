@@ -81,8 +81,7 @@ Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Mone
 }
 
 bool is_small_debt(const TreasuryState& state, InvestorIndex investor, Money shortfall) {
-  return pays_leavers(state.rules) && shortfall < small_balance_limit(state.minimum_unit) &&
-         state.accounts[investor].positions.empty();
+  return shortfall < small_balance_limit(state.minimum_unit) && state.accounts[investor].positions.empty();
 }
 
 // Pays closed investors who have received income, or whose held-back money was released. The held-back amount changes a little

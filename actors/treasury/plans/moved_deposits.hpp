@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "actors/rules/payments/small_balance.hpp"
-#include "actors/rules/old_journals.hpp"
 #include "actors/treasury/bookings/amendments.hpp"
 #include "actors/treasury/valuation.hpp"
 
@@ -14,7 +13,7 @@ namespace tally {
 // The investor whose positions still hold the deposit's money, if any. No sale returns negative equity, and a hundredth of the
 // deposit is allowed for dust.
 inline std::optional<InvestorId> holder_of_moved_deposit(const TreasuryState& state, const WaitingInvestment& waiting) {
-  if (!allocates_lots(state.rules) || waiting.step != InvestmentStep::deposit) return std::nullopt;
+  if (waiting.step != InvestmentStep::deposit) return std::nullopt;
   IdempotencyKey reversal = rebooking_key(waiting.key);
   for (auto kept = state.bookings.kept.rbegin(); kept != state.bookings.kept.rend(); ++kept) {
     const Booking& booking = kept->second;

@@ -76,7 +76,8 @@ void await_next_rebalance(TreasuryState& state, const std::vector<InvestorId>& i
   PlanRegister& plans = state.plans;
   std::erase_if(plans.waiting, [&](const WaitingInvestment& waiting) {
     return waiting.step == InvestmentStep::deposit && std::ranges::binary_search(investors, waiting.investor) &&
-           !plans.unposted.contains({waiting.investor, waiting.key}) && !holder_of_moved_deposit(state, waiting);
+           !plans.unposted.contains({waiting.investor, waiting.key}) &&
+           !(allocates_lots(state.rules) && holder_of_moved_deposit(state, waiting));
   });
   for (const InvestorId investor : investors)
     if (const auto follower = plans.followers.find(investor); follower != plans.followers.end()) follower->second.differs = true;
