@@ -19,6 +19,10 @@ namespace fs = std::filesystem;
 constexpr std::string_view marker_text = "tallystick journal, format 2\n";
 constexpr std::string_view packed_marker_text = "tallystick journal, format 4\n";   // no flipped bit makes one of the other
 
+bool is_packed(const fs::path& directory) {
+  return fs::exists(directory / "JOURNAL") && read_file(directory / "JOURNAL") == packed_marker_text;
+}
+
 }  // namespace
 
 bool holds_data(const fs::path& directory) {
@@ -82,10 +86,6 @@ void check_marker(const fs::path& directory) {
 
 void mark_as_journal(const fs::path& directory) {
   if (!fs::exists(directory / "JOURNAL")) write_file_atomically(directory / "JOURNAL", marker_text);
-}
-
-bool is_packed(const fs::path& directory) {
-  return fs::exists(directory / "JOURNAL") && read_file(directory / "JOURNAL") == packed_marker_text;
 }
 
 void mark_as_packed(const fs::path& directory) {

@@ -18,8 +18,7 @@ void check_marker(const std::filesystem::path& journal_directory);
 // Whether something was ever written to its log.
 bool holds_data(const std::filesystem::path& journal_directory);
 
-// Whether rows of its log may hold many entries. It says so before there is one, and for good: older programs do not read them.
-bool is_packed(const std::filesystem::path& journal_directory);
+// Marks the journal before its first row with several entries, so that a program which cannot read such rows refuses it.
 void mark_as_packed(const std::filesystem::path& journal_directory);
 
 }  // namespace tally

@@ -30,7 +30,7 @@ std::shared_ptr<NodeCalls::Question> NodeCalls::send_question(NodeId to, const j
   questions_[number] = question;
   lock.unlock();
   try {
-    send(to, {{"ask", number}, {"body", request}, {"zstd", true}});
+    send(to, {{"ask", number}, {"body", request}});
   } catch (...) {
     lock.lock();
     questions_.erase(number);
@@ -88,11 +88,9 @@ void NodeCalls::received(NodeId from, const replication::Frame& frame) {
   json::object call;
   std::uint64_t number = 0;
   const char* kind = nullptr;
-  bool decompresses = false;
   try {
     const replication::Frame plain = replication::decompressed(frame);
     call = json::parse({reinterpret_cast<const char*>(plain.data()), plain.size()}).as_object();
-    decompresses = call.contains("zstd");
     kind = call.contains("ask") ? "ask" : "answer";
     number = call.at(kind).to_number<std::uint64_t>();
     call = std::move(call.at("body").as_object());
@@ -102,7 +100,7 @@ void NodeCalls::received(NodeId from, const replication::Frame& frame) {
   std::lock_guard lock(mutex_);
   if (std::string_view(kind) == "ask") {
     if (stopping_ || waiting_.size() >= waiting_max) return;
-    waiting_.push_back({from, number, std::move(call), decompresses});
+    waiting_.push_back({from, number, std::move(call)});
     wake_.notify_one();
     return;
   }
@@ -160,7 +158,7 @@ void NodeCalls::work() {
       answer = failure_json(error);
     }
     try {
-      send(next.from, {{"answer", next.number}, {"body", std::move(answer)}}, next.decompresses);
+      send(next.from, {{"answer", next.number}, {"body", std::move(answer)}}, /*may_compress=*/true);
     } catch (const std::exception& error) {
       send(next.from, {{"answer", next.number}, {"body", failure_json(error)}});
     }

@@ -68,7 +68,6 @@ class NodeCalls {
     NodeId from;
     std::uint64_t number;
     boost::json::object request;
-    bool decompresses = false;
   };
 
   std::shared_ptr<Question> send_question(NodeId to, const boost::json::object& request);

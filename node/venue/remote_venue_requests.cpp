@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <future>
 
-#include "messages/order_obstacle.hpp"
 #include "node/venue/remote_venue_connection.hpp"
 
 namespace tally {

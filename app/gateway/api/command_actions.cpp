@@ -13,7 +13,6 @@
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
 #include "app/gateway/reads/notice_writers.hpp"
-#include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/account/admission/command_parties.hpp"
 #include "node/client/account_trial.hpp"

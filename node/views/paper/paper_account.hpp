@@ -12,7 +12,6 @@
 
 #include "actors/host/backtest/account_pair.hpp"
 #include "actors/rules/tables/lot_ledger.hpp"
-#include "messages/formats.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/paper_settings.hpp"
 #include "node/views/paper/paper_days.hpp"
