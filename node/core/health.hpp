@@ -254,7 +254,7 @@ struct NodeHealth {
 };
 BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes, workers, deliveries, tasks, backups))
 
-// Reading ignores unknown keys and keeps the defaults of missing ones, so that nodes of different versions understand each other.
+// Reading ignores unknown keys and keeps the defaults of missing ones, so that the status can report another release.
 boost::json::object health_json(const NodeHealth& health);
 NodeHealth health_in(const boost::json::object& response);
 

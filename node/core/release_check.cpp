@@ -31,12 +31,12 @@ std::string release_mismatch(std::string_view process, std::string_view release,
          ". Install the same version for both, and restart the one that you replaced";
 }
 
-void report_console_mismatch(NodeHealth& health, std::string_view console_release, std::string_view node_release) {
-  if (console_release == node_release ||
-      std::ranges::contains(health.problems, text_of(Code::CONSOLE_MISMATCH), &HealthProblem::code))
+void report_version_mismatch(NodeHealth& health, std::string_view process, std::string_view release,
+                             std::string_view node_release) {
+  if (release == node_release || std::ranges::contains(health.problems, text_of(Code::VERSION_MISMATCH), &HealthProblem::code))
     return;
-  health.problems.push_back(problem_of(
-      Code::CONSOLE_MISMATCH, both_releases_text("This console", console_release, node_release) + ". Its figures may be wrong."));
+  health.problems.push_back(
+      problem_of(Code::VERSION_MISMATCH, both_releases_text(process, release, node_release) + ". Its figures may be wrong."));
 }
 
 }  // namespace tally

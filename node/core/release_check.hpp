@@ -17,8 +17,9 @@ std::string release_in(const boost::json::object& line);
 // An error that names both releases and the remedy, or an empty string if they are the same.
 std::string release_mismatch(std::string_view process, std::string_view release, std::string_view node_release);
 
-// Adds the problem CONSOLE_MISMATCH if the releases differ, unless the other side has already added it. A running console is not
+// Adds the problem VERSION_MISMATCH if the releases differ, unless the other side has already added it. A running console is not
 // cut off, because it may have to pass on a halt or an exit signal.
-void report_console_mismatch(NodeHealth& health, std::string_view console_release, std::string_view node_release);
+void report_version_mismatch(NodeHealth& health, std::string_view process, std::string_view release,
+                             std::string_view node_release);
 
 }  // namespace tally

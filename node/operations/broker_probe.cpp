@@ -42,18 +42,20 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
 }  // namespace
 
 // If the request fails, the previous status is kept. A process that is down is detected through `has_session` instead.
-const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token& stop) {
+const BrokerCondition& BrokerProbe::poll(bool has_session, const std::string& refusal, const std::stop_token& stop) {
   if (!has_session) {
-    // The process starts no session until it has reached the broker, so its own cause comes first.
-    const auto status = request_status(probe_connect_seconds, stop);
+    // The process starts no session until it has reached the broker, so its own cause comes first. One that refuses the node
+    // may be of another release, whose status is unreadable.
+    const auto status = refusal.empty() ? request_status(probe_connect_seconds, stop) : std::nullopt;
     const bool has_cause = status && status->contains("connected") && !status->at("connected").as_bool();
     socket_.reset();
     is_broker_ = true;
     if (has_cause) return condition_ = broker_condition_in(*status, condition_);
-    return condition_ = {.connection = "disconnected",
-                         .detail = "the node has no session with the broker or venue process at " + address_,
-                         .low_margin = condition_.low_margin,
-                         .key_expires = condition_.key_expires};
+    return condition_ = {
+               .connection = "disconnected",
+               .detail = refusal.empty() ? "the node has no session with the broker or venue process at " + address_ : refusal,
+               .low_margin = condition_.low_margin,
+               .key_expires = condition_.key_expires};
   }
   const auto status = is_broker_ ? request_status(venue_protocol::silence_seconds, stop) : std::nullopt;
   if (!status) {

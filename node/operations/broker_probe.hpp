@@ -30,7 +30,8 @@ class BrokerProbe {
   explicit BrokerProbe(std::string address) : address_(std::move(address)) {}
 
   // Two connections must be up: the node's session with the broker process, and that process's with the broker.
-  const BrokerCondition& poll(bool has_session, const std::stop_token& stop);
+  // `refusal` is the process's reason for refusing the last login, if it did.
+  const BrokerCondition& poll(bool has_session, const std::string& refusal, const std::stop_token& stop);
 
  private:
   std::optional<boost::json::object> request_status(int timeout_seconds, const std::stop_token& stop);

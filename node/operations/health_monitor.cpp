@@ -113,11 +113,7 @@ HealthObservations HealthMonitor::initial_observations() const {
 
 HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   HealthObservations observed = initial_observations();
-  // A process that refuses the node may be of another release, whose status is unreadable.
-  if (std::string refusal = node_.venue_refusal(); !refusal.empty() && !node_.venue_connected())
-    observed.broker = {.connection = "disconnected", .detail = std::move(refusal)};
-  else if (node_.venue_is_remote())
-    observed.broker = probe_.poll(node_.venue_connected(), stop);
+  if (node_.venue_is_remote()) observed.broker = probe_.poll(node_.venue_connected(), node_.venue_refusal(), stop);
   forward_broker_alerts(observed.broker.alerts);
   observed.bars = node_.tape().progress();
   if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;

@@ -17,6 +17,7 @@
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
+#include "node/core/release_check.hpp"
 #include "node/core/remedies.hpp"
 #include "node/views/protection.hpp"
 
@@ -199,9 +200,7 @@ void print_node_health(CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
   ControlClient node = running_node(data, remedy_without_node(data));
   NodeHealth health = health_in(node.ask({{"op", "health"}, {"current", true}}));
-  if (node.release() != build_version)  // a forgotten restart after an upgrade
-    health.problems.push_back(problem_of(Code::CONSOLE_MISMATCH, "This command is from Tallystick " + std::string(build_version) +
-                                                                     ", but the node runs " + node.release() + '.'));
+  report_version_mismatch(health, "This command", build_version, node.release());  // a forgotten restart after an upgrade
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });
   if (health.accounts.empty())

@@ -47,7 +47,7 @@ export const problem_rows: Record<string, ProblemRow> = {
   CONFIRMATION_NEEDED: { label: "Confirmation needed", screen: "cluster", obstacle: "Some entries and exits of this account may be delayed.", critical_obstacle: "Some entries and exits of this account may be delayed." },
   KEYS_NOT_REPLACED: { label: "Keys not replaced", screen: "alerts", obstacle: "", critical_obstacle: "" },
   ADAPTER_OUTDATED: { label: "Adapter outdated", screen: "alerts", obstacle: "", critical_obstacle: "" },
-  CONSOLE_MISMATCH: { label: "Console of another version", screen: "alerts", obstacle: "", critical_obstacle: "" },
+  VERSION_MISMATCH: { label: "Different versions", screen: "alerts", obstacle: "", critical_obstacle: "" },
   DISK_LOW: { label: "Disk nearly full", screen: "alerts", obstacle: "", critical_obstacle: "Some entries of this account may be delayed." },
   BACKUP_FAILING: { label: "Backup failing", screen: "alerts", obstacle: "", critical_obstacle: "" },
   CLOCK_WRONG: { label: "Clock wrong", screen: "alerts", obstacle: "", critical_obstacle: "" },

@@ -51,7 +51,7 @@ void NodeMonitor::poll() {
     if (client_) {
       health = std::make_shared<NodeHealth>(
           health_in(client_->ask({{"op", "health"}, {"console", console()}, {release_key, build_version}})));
-      report_console_mismatch(*health, build_version, client_->release());
+      report_version_mismatch(*health, "This console", build_version, client_->release());
     }
   } catch (const std::exception& error) {
     spdlog::debug("console: no health report from the node: {}", error.what());

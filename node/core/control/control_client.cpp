@@ -130,7 +130,8 @@ std::string ControlClient::exchange(const json::object& request) {
 
 json::object ControlClient::ask(const json::object& request) {
   // Another release may apply a configuration differently. Other requests pass, because they may be a halt or an exit.
-  if (release_ != build_version && text_in(request, "op").starts_with("config_"))
+  // The node may have been upgraded since this client connected.
+  if (release_ != build_version && text_in(request, "op").starts_with("config_") && open() && release_ != build_version)
     throw Refused(release_mismatch("this program", build_version, release_));
   json::object about = request;
   if (account_) about["account"] = *account_;

@@ -29,7 +29,7 @@ bool same_user(int fd) {
 json::object health_for_console(json::object response, const std::string& console_release) {
   if (console_release == build_version) return response;
   NodeHealth health = health_in(response);
-  report_console_mismatch(health, console_release, build_version);
+  report_version_mismatch(health, "This console", console_release, build_version);
   return health_json(health);
 }
 

@@ -80,7 +80,7 @@ class Programs(ProgramTest):
             with socket.socket(socket.AF_UNIX) as control, control.makefile() as responses:
                 control.connect(str(self.folder / "data/node.sock"))
                 control.sendall(json.dumps({"op": "health", "console": "", **stated}).encode() + b"\n")
-                return [row["text"] for row in json.loads(responses.readline())["problems"] if row["code"] == "CONSOLE_MISMATCH"]
+                return [row["text"] for row in json.loads(responses.readline())["problems"] if row["code"] == "VERSION_MISMATCH"]
 
         self.assertEqual(mismatches(release=VERSION), [])
         self.assertIn(f"runs Tallystick 99.0.0, but the node runs {VERSION}", *mismatches(release="99.0.0"))
