@@ -4,6 +4,7 @@
 
 #include "node/core/remedies.hpp"
 #include "tests/support/catch.hpp"
+#include "tests/actors/account/pooled_account.hpp"
 #include "tests/actors/groups/entry_account.hpp"
 
 using namespace tally;
@@ -154,4 +155,38 @@ TEST_CASE("The entry of a reversal that a resume has cancelled is missed before 
   account.wait_seconds(3'600);
   CHECK(account.position("A") == (enters ? "98" : "0"));  // the cap leaves room for both fees
   CHECK(missed().empty());
+}
+
+TEST_CASE("If short positions keep a spot venue from filling an exit, the remedy names the largest one and the quantity to buy") {
+  tally::account::PooledAccount account;
+  const auto enter = [&](const char* name, std::int64_t shares) {
+    account.join(name, std::abs(shares) * 100);
+    account.signal(name, shares > 0 ? 1 : -1);
+    REQUIRE(account.of(name).position == Quantity::whole(shares));
+  };
+  const auto remedy_for_ann = [&](bool allows_short) {
+    account.submit(VenuePermissionsReported{AccountId(account.rig.shard()), allows_short});
+    account.broker_fills = false;
+    account.signal("ann", 0);
+    ShardReading reading(account.rig.journal(), account.rig.shard());
+    const std::vector<PositionGap> gaps = position_gaps(reading, account.rig.shard(), position_mismatches(reading), {});
+    REQUIRE(gaps.size() == 1);
+    REQUIRE(gaps.front().exit == Quantity::whole(-100));
+    return gaps.front().remedy.terminal;
+  };
+  enter("ann", 100);
+  enter("bob", -20);
+  enter("cy", -30);
+  enter("dee", -10);
+
+  SECTION("The account holds 40 of Ann's 100 shares") {
+    const std::string remedy = remedy_for_ann(false);
+    CHECK_THAT(remedy, ContainsSubstring("flatten --subscription cy"));
+    CHECK_THAT(remedy, ContainsSubstring("buy at least 60 at the broker"));
+  }
+  SECTION("Another long position makes up the difference") {
+    enter("eve", 60);
+    CHECK(remedy_for_ann(false).empty());
+  }
+  SECTION("The venue allows short sales") { CHECK(remedy_for_ann(true).empty()); }
 }

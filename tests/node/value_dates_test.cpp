@@ -306,6 +306,28 @@ TEST_CASE("Interest and fees of a wrong date are reversed") {
   check_same_outcome(wrong, control);
 }
 
+TEST_CASE("If the date was wrong by more than the history keeps, interest stays, and no day earns it again") {
+  DatedAccount a;
+  const Time right = a.rig.now;
+  const Money before = a.equity("ann");
+  a.days(500);  // to 9 June 2025
+  const Money ahead = a.equity("ann");
+  REQUIRE(ahead - before >= Money::whole(45'000));  // 90 a day on her cash of 900,000
+  const std::int64_t error = std::exchange(a.rig.now, right) - right;
+  a.submit(ShardStarted{"node", "test", right, 0, newest_rules, false, error});
+  CHECK(a.alerts("ACCRUALS_REVERSED") == 0);
+  REQUIRE(a.alerts("ACCRUED_AHEAD") == 1);
+  const std::vector<AlertTriggered> alerts = a.rig.all<AlertTriggered>();
+  const AlertTriggered& alert = *std::ranges::find(alerts, RuleId("ACCRUED_AHEAD"), &AlertTriggered::rule);
+  CHECK(alert.severity == Severity::critical);
+  CHECK_THAT(alert.text, ContainsSubstring("pause until 2025-06-10"));
+  a.days(500);
+  CHECK(a.equity("ann") == ahead);
+  a.days(1);
+  CHECK(a.equity("ann") - ahead >= Money::whole(90));
+  CHECK(a.equity("ann") - ahead < Money::whole(100));  // one day, with the interest on the interest
+}
+
 TEST_CASE("A corrected opening high-water mark gives the fees of an account without the mistake, whenever the terms were set") {
   const char* typed = GENERATE("0", "1200000");
   const int terms_step = GENERATE(0, 1, 2);

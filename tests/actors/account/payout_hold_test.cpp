@@ -1,4 +1,5 @@
 // Tests of payouts that must wait for the broker or for a stopped entity, and of the treasury's allocation of held-back funds.
+#include "actors/treasury/periods/seal_check.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 
@@ -11,14 +12,30 @@ namespace {
 struct TreasuryBooks {
   TreasuryState state;
 
-  TreasuryBooks() { apply_event(ShardStarted{"node", "test", {}, 0, newest_rules}); }
+  explicit TreasuryBooks(std::uint16_t rules = newest_rules) { apply_event(ShardStarted{"node", "test", {}, 0, rules}); }
   void apply_event(const auto& event) { Treasury::evolve(state, event); }
   void book(const char* name, std::int64_t amount) {
     apply_event(InvestorLedgerUpdated{{}, InvestorId(name), {}, LedgerReason::deposit, Money::whole(amount), {}});
   }
+  void pay(const char* name, std::int64_t amount) {
+    apply_event(InvestorLedgerUpdated{{}, InvestorId(name), {}, LedgerReason::withdrawal, Money::whole(-amount), {}});
+  }
+  // The broker agrees with the books.
+  void reconcile(std::uint64_t request) {
+    const CashRange range{.match = BalanceMatch::one};
+    apply_event(ReconciliationCompleted{.request = request, .clean = true, .cash = CashCheck{}, .range = range});
+  }
   InvestorSolvency of(const char* name) const { return solvency_of(state)[state.account_index.at(InvestorId(name))]; }
   RuleId hold() const { return payout_hold(state, 0).value_or(PayoutHold{}).rule; }
 };
+
+// A cash check as rules version 8 recorded it.
+CashCheck awaiting_deposit(const char* name, std::int64_t amount) {
+  CashCheck check;
+  check.awaited = check.deposits = Money::whole(amount);
+  check.depositors = {{InvestorId(name), Money::whole(amount), {}}};
+  return check;
+}
 
 void stop_on_next_input(PooledAccount& account, const EntityRef& target) {
   account.rig.host().on_fault([target](const EntityRef& entity, Offset, std::uint32_t) { return entity == target ? "x" : ""; });
@@ -35,7 +52,7 @@ void resume(PooledAccount& account, const EntityRef& target) {
 TEST_CASE("If the books are in doubt, payouts wait for a conclusive reconciliation that was requested afterwards") {
   TreasuryBooks books;
   books.book("ann", 1'000);
-  books.apply_event(ReconciliationCompleted{1, true, 0, CashCheck{}});
+  books.reconcile(1);
   books.apply_event(VenueStateRequested{2, "schedule", {}});
   REQUIRE(books.hold().empty());
 
@@ -60,13 +77,14 @@ TEST_CASE("If the books are in doubt, payouts wait for a conclusive reconciliati
   }
   CHECK(books.hold() == payout_rule::reconciliation_pending);
 
-  books.apply_event(ReconciliationCompleted{2, true, 0});
+  books.reconcile(2);
   CHECK(books.hold() == payout_rule::reconciliation_pending);
   books.apply_event(VenueStateRequested{3, "withdrawal", {}});
-  books.apply_event(ReconciliationCompleted{3, false, 1});  // a difference that did not become a drift
+  // A position differed while fills kept arriving, so it did not become a drift.
+  books.apply_event(ReconciliationCompleted{.request = 3, .differences = 1, .cash_skipped = true});
   CHECK(books.hold() == payout_rule::reconciliation_pending);
   books.apply_event(VenueStateRequested{4, "withdrawal", {}});
-  books.apply_event(ReconciliationCompleted{4, true, 0});
+  books.reconcile(4);
   CHECK(books.hold().empty());
 }
 
@@ -98,6 +116,44 @@ TEST_CASE("A deposit in transit is held back from its depositor, and from the ot
   books.apply_event(ReconciliationCompleted{.request = 1, .clean = true, .cash = CashCheck{}, .range = range});
   CHECK(books.of("ann").available == Money{});
   CHECK(books.of("bob").held_back() == Money::whole(200));
+}
+
+TEST_CASE("A deposit that rules version 8 left in transit is held back in the same way") {
+  TreasuryBooks books(8);
+  books.book("ann", 300);
+  books.book("bob", 1'000);
+  books.apply_event(ReconciliationCompleted{1, true, 0, awaiting_deposit("ann", 500)});
+  CHECK(books.of("ann").available == Money{});
+  CHECK(books.of("bob").held_back() == Money::whole(200));
+  CHECK_THAT(seal_remark(books.state, {}, {}), ContainsSubstring("Deposits of 500.00"));
+}
+
+// Rules version 8 recorded the broker's surplus over the books as a drift. If neither transfer has moved, it is 2,000 - 1,000. If
+// the transfers do not explain it, the deposit may have arrived and the payout may not have left, so it should have been 2,000.
+// A difference of up to 1 % of the smaller transfer counts as a charge, and hides nothing else.
+TEST_CASE("A loss that transfers of rules version 8 may hide is held back from every investor, and prevents a seal") {
+  const auto [surplus, hidden] = GENERATE(table<int, int>({{1'000, 0}, {500, 1'500}, {995, 5}}));
+  CAPTURE(surplus);
+  TreasuryBooks books(8);
+  books.book("ann", 10'000);
+  books.book("bob", 5'000);
+  books.apply_event(ReconciliationCompleted{1, true, 0, CashCheck{}});
+  books.book("ann", 1'000);
+  books.pay("bob", 2'000);
+
+  DriftDetected drift;
+  drift.drift = 1;
+  drift.kind = DriftKind::cash;
+  drift.amount = drift.origin.emplace().unexplained = Money::whole(surplus);
+  books.apply_event(drift);
+  CashCheck check = awaiting_deposit("ann", 1'000);
+  check.withdrawals = Money::whole(surplus + 1'000);
+  books.apply_event(
+      ReconciliationCompleted{.request = 2, .clean = true, .cash = check, .unproven = Money::whole(2'000 - surplus)});
+
+  CHECK(books.of("ann").held_back() == Money::whole(std::max(1'000, hidden)));  // her deposit may be a part of the loss
+  CHECK(books.of("bob").held_back() == Money::whole(hidden));
+  CHECK(check_seal(books.state, {}).value_or(FactRefusal{}).rule.text() == (hidden > 0 ? "CASH_MISSING" : ""));
 }
 
 TEST_CASE("A fee that is reported after its payer has sold is not offset by another holder's income") {

@@ -197,15 +197,6 @@ TEST_CASE("A closing order never sends more than the provider holds; what stays 
     book.give({book.withdrawal("b", "-5", 2)});
     CHECK(book.give({book.approved(book.batch(1, BatchKind::withdrawal))}) == Lines{"ordered BTC-USD#w1 sell 4"});
   }
-  SECTION("without a mid, too") {
-    hold(book, "c", "-4", 1);
-    book.give({drift("-0.5")});
-    book.wait_ms(10'000);
-    book.give({book.wish("a", "-10", "0", 2), book.wish("c", "4", "0", 2)});
-    book.give({book.approved(3)});
-    book.wait_ms(4'000);
-    CHECK(book.give({book.reached("mid:BTC-USD#3")}) == Lines{"alert MID_UNAVAILABLE BTC-USD#3", "ordered BTC-USD#3 sell 9"});
-  }
   SECTION("once the drift has an owner the flat closes what is left") {
     book.give({drift("-10")});
     DriftResolved resolved;
@@ -217,6 +208,25 @@ TEST_CASE("A closing order never sends more than the provider holds; what stays 
     book.give({book.wish("a", "-6", "0", 2)});
     CHECK(book.give({book.approved(2)}) == Lines{"ordered BTC-USD#2 sell 6"});
   }
+}
+
+// The broker holds 5.5: a's 10, less c's short position of 4, less the drift. A sale of 9 leaves it short by 3.5, which c owns. A
+// sale of 10 would leave it short by 4.5, which is more than anybody owns.
+TEST_CASE("Without a mid, an exit may exceed the broker's net position, but only by what other subscriptions are short") {
+  Book book = Book::ready();
+  hold(book, "a", "10", 1);
+  hold(book, "c", "-4", 1);
+  book.give({drift("-0.5")});
+  book.wait_ms(10'000);
+  book.give({book.wish("a", "-10", "0", 2), book.wish("c", "4", "0", 2)});
+  book.give({book.approved(3)});
+  book.wait_ms(4'000);
+  CHECK(book.give({book.reached("mid:BTC-USD#3")}) == Lines{"alert MID_UNAVAILABLE BTC-USD#3", "ordered BTC-USD#3 sell 9"});
+  CHECK(book.give({book.fill(3, Side::sell, "9")}) ==
+        Lines{"split BTC-USD#3 -9 a=-9", "returned BTC-USD#3 DRIFT_OPEN a#2=-1", "formed BTC-USD#4 c#2:4/0"});
+  CHECK(book.give({book.approved(4)}) == Lines{"ordered BTC-USD#4 buy 4"});
+  book.give({book.fill(4, Side::buy, "4")});
+  CHECK(book.state().position + book.state().drift == qty("0.5"));  // the broker is not short after both exits
 }
 
 // Known fault: held_back() counts the three held lots twice, so the book sells 7. Remove the tag when that is corrected.

@@ -355,7 +355,10 @@ void World::on(const NetOrderRequested& requested) {
 void World::on(const FillSplit& split) {
   law(ascending(split.rows) && sum_of(split.rows) == split.quantity, "a split adds up");
   Money fee;
+  std::set<IntentId>& filled = filled_[split.batch];
   for (const SplitRow& row : split.rows) {
+    law(row.quantity != Quantity{} || filled.contains(row.intent), "a row with only a commission follows a fill of that member");
+    filled.insert(row.intent);
     fee += row.fee;
     take_row(row, split.price);
   }

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -119,6 +120,7 @@ class World {
   std::map<BatchId, NettingBatchFormed> batches_;   // as formed, for their members
   std::map<BatchId, Sequence> sequences_;
   std::map<BatchId, Quantity> judged_;              // the size of the net order that risk approved
+  std::map<BatchId, std::set<IntentId>> filled_;    // the members that have had a part of a venue's fill
   std::vector<Order> orders_;
   std::vector<Order> ended_;       // cancelled with leaves: may still fill
   std::vector<DeadlineReached> deadlines_;

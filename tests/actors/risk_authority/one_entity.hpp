@@ -46,6 +46,15 @@ class OneEntity {
     return give(std::move(one));
   }
 
+  // Applies a journaled input or event without deciding, as a replay does. This is the only way to get a state of older rules.
+  void apply(Message recorded) {
+    Entry entry;
+    entry.events.emplace_back(EntityRef{}, cell_.sequence(), std::move(recorded));
+    const Delivery delivery;
+    cell_.fold(entry, {&delivery, 1});
+    cell_.replay(entry.events.front());
+  }
+
   const typename E::State& state() const { return cell_.state(); }
 
   Time now{1'700'000'000 * ns_per_s};

@@ -20,6 +20,7 @@ bool has_event(const std::vector<Message>& messages) {
 struct RefusedExit {
   World world;
   std::vector<Message> after_refusal;
+  bool splits_end_dust = true;  // false in the splits that older rules recorded
 
   RefusedExit() {
     world.deposit("ada", Money::whole(1'000), "d1");
@@ -54,7 +55,7 @@ struct RefusedExit {
     event.old_shares = old_shares;
     const Quantity after = Quantity::from_units(ada().position.units() * new_shares / old_shares);
     event.rows = {{InvestorId("ada"), SubscriptionId("ada-1"), ada().position, after}};
-    event.ends_dust = true;
+    event.ends_dust = splits_end_dust;
     event.reversal = reversal;
     event.at = world.now;
     return world.submit({event});
@@ -129,6 +130,25 @@ TEST_CASE_METHOD(RefusedExit, "A fraction that a split makes a whole lot is sold
   CHECK_FALSE(has_event<EntryDeferred>(emitted));  // the product's timer could end the wait early
   CHECK(one<DeadlineSet>(emitted).at >= world.now + 60 * ns_per_s);
   CHECK(one<IntentCreated>(reach(one<DeadlineSet>(emitted))).close == -ada().position);
+}
+
+TEST_CASE_METHOD(RefusedExit, "Dust stays dust after a split that older rules recorded, so an upgrade does not sell it") {
+  splits_end_dust = false;
+  split(1, 10'000);
+  CHECK_FALSE(has_event<DeadlineSet>(split(10'000, 1)));
+  CHECK(ada().position == Quantity::whole(2));  // as entered: 10 % of 1,000 at risk, with a stop 50 below the price
+  CHECK(held(ada()) == Quantity{});
+  CHECK_FALSE(has_event<IntentCreated>(world.submit({ShardStarted{"node", "test", world.now}})));
+  CHECK(one<IntentCreated>(enter("k3")).close == Quantity{});
+}
+
+TEST_CASE_METHOD(RefusedExit,
+                 "An undo that leaves an unsold position below a lot makes it dust, unless older rules recorded it") {
+  splits_end_dust = GENERATE(true, false);
+  fail_another_exit();
+  split(1, 10'000, true);
+  REQUIRE(ada().position > Quantity{});
+  CHECK(held(ada()) == (splits_end_dust ? Quantity{} : ada().position));
 }
 
 TEST_CASE_METHOD(RefusedExit, "An undone split leaves dust again, and the lot of the corrected split is sold") {

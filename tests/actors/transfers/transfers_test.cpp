@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "actors/rules/payments/paper_funding.hpp"
+#include "actors/transfers/in_transit.hpp"
 #include "tests/actors/account/pooled_account.hpp"
 #include "tests/actors/risk_authority/one_entity.hpp"
 
@@ -347,6 +348,14 @@ TEST_CASE("Money in transit is not drift, however long it takes, and another dif
   CHECK(drift_at(96'988) == Money{});
   CHECK(account.solvency("ann").suspense > Money{});
   CHECK(drift_at(91'988) == Money::whole(-12));
+}
+
+TEST_CASE("Open withdrawals explain the broker's balance only as whole amounts") {
+  TransfersInTransit transit{{}, {{1, Money::whole(500)}, {2, Money::whole(70)}}};
+  for (const auto& [unbooked, explained] : {std::pair{0, 0}, {70, 70}, {570, 570}, {490, 500}, {600, 570}, {-20, 0}})
+    CHECK(transit.explained(Money::whole(unbooked)) == Money::whole(explained));
+  for (std::uint64_t number = 3; number < 100; ++number) transit.withdrawals[number] = Money::whole(1);
+  CHECK(transit.explained(Money::whole(300)) == Money::whole(300));  // too many to combine, so any amount up to their sum counts
 }
 
 TEST_CASE("The transfers that wait are bounded, and the workflows stay on while one is open") {

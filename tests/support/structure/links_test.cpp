@@ -91,7 +91,6 @@ TEST_CASE("Every page and source file that a page, comment or message names by i
     for (std::string line; std::getline(in, line);) {
       if (line.starts_with("#include") || line.find('/') == std::string::npos) continue;
       for (std::sregex_iterator match(line.begin(), line.end(), path), end; match != end; ++match, ++paths) {
-        if (match->str(1).starts_with("docs/runbooks/") && file.path.find("legacy") != std::string::npos) continue;
         CAPTURE(file.path, match->str());
         const bool is_include_path = fs::exists(root / "lib" / match->str(1));
         if (!is_include_path) check_exists(match->str(1), match->str(2));

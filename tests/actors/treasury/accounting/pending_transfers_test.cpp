@@ -448,7 +448,9 @@ TEST_CASE("Another transfer does not hide a mistyped deposit") {
     account.withdraw("cy", "30000");
   account.deposit("bob", 20'000);  // 2,000 has arrived
   account.drift_after_balance_change(is_announced ? 32'000 : 2'000);
-  CHECK(account.held("bob") == (is_announced ? 24'090 : 24'736));  // the deposit, and his share of the possible loss
+  // Bob's deposit, and the share of the possible loss that falls on his other 50,000. The total equity is 220,000, or 190,000
+  // after Cy's withdrawal: 20,000 + 18,000 x 50/220, or 20,000 + 18,000 x 50/190.
+  CHECK(account.held("bob") == (is_announced ? 24'090 : 24'736));
 }
 
 TEST_CASE("Equal transfers among several others do not prove that a deposit has arrived") {
