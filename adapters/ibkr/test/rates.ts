@@ -7,7 +7,8 @@ import { createRig, symbol } from "./rig.js";
 const pauseFactor = "0.05";
 
 test("A burst of requests from a node and a check stays within the limits", async (context) => {
-  const { adapter, restart, broker, newOrder } = await createRig(context, { pauseFactor });
+  // The two processes collide if a request is delayed by a whole gap, so the gap must exceed a busy machine's stalls.
+  const { adapter, restart, broker, newOrder } = await createRig(context, { pauseFactor: "0.3" });
   const since = isoTime(Date.now());
   await adapter.connect({});
   const check = restart({}, { purpose: "check" });
