@@ -92,9 +92,10 @@ TEST_CASE("A consumer goes on at another node where it stood, when the node that
 TEST_CASE("Which account is meant need be said only where its log is read") {
   spdlog::set_level(spdlog::level::warn);
   Fleet fleet({"one", "two"});
-  REQUIRE(eventually([&] { return !fleet[1].group("system").empty(); }));
   const ControlServer control(fleet[1].data().socket(), fleet[1].operations());
-  const auto access = open_topics({fleet[1].data().path, std::nullopt});
+  const Where where{fleet[1].data().path, std::nullopt};
+  REQUIRE(eventually([&] { return std::ranges::contains(open_topics(where)->journal().shards(), Symbol("system")); }));
+  const auto access = open_topics(where);
   TopicWanted wanted;
   wanted.topics = "system.link";
   CHECK_THROWS_AS(topic_start(*access, wanted, "start"), Failure);
