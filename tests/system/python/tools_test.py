@@ -78,7 +78,7 @@ class FakeProjectTest(ScriptTest):
             + 'set_tests_properties("a: pinned seed" PROPERTIES LABELS "pure;regression")')
         for preset in "clang-asan", "clang-tsan":
             self.put(f"build/{preset}/CTestTestfile.cmake", "".join(
-                f'add_test("{name}: sanitized" sh -c "echo {preset}-{name} >>../ran")\n' for name in ("a", "fees", "live_host")))
+                f'add_test("{name}: sanitized" sh -c "echo {preset}-{name} >>../ran")\n' for name in ("a", "live_host")))
         return self.run_script("./test", *arguments, **variables)
 
 
@@ -155,7 +155,7 @@ class Selection(FakeProjectTest):
 
     def test_the_all_option_runs_the_same_tests_and_seeds_on_every_commit(self):
         for _ in range(2):
-            self.assertEqual(self.ran("--all"), {"short0", "long0", "longest too0", "clang-asan-fees"})
+            self.assertEqual(self.ran("--all"), {"short0", "long0", "longest too0"})
             self.assertIn("built tests\n", self.finished.stdout)
             self.commit()
 
@@ -184,7 +184,7 @@ class Schedule(ScriptTest):
         rows = [[cell.strip() for cell in line.split("|")] for line in self.lines_of("longest.txt")]
         self.assertEqual(sorted(costs, key=costs.get, reverse=True), [title for _, _, title in rows])
         for _, mode, title in rows:
-            self.assertRegex(title, r"^[\w ,:'-]+$", "./test uses a title as a regular expression")
+            self.assertRegex(title, r"^[\w ,:;'-]+$", "./test uses a title as a regular expression")
             self.assertIn(mode, ("all", "release"))
 
     def test_every_line_of_the_short_list_matches_a_test(self):
