@@ -61,11 +61,15 @@ TEST_CASE("The command replay fails if the hash chain of older inputs is broken"
   {
     const LogDatabase log(journal, LogDatabase::Mode::write, 1 << 20);
     const std::unique_ptr<rocksdb::Iterator> link(log.db().NewIterator({}, log.handle(Family::side)));
-    link->Seek(log_format::view(log_format::chain_key(0, 0)));  // the first link, which opening the journal does not read
+    link->Seek(log_format::view(log_format::chain_key(0, 0)));
     REQUIRE(link->Valid());
-    std::string changed = link->value().ToString();
-    changed.back() = static_cast<char>(changed.back() ^ 1);
-    REQUIRE(log.db().Put({}, log.handle(Family::side), link->key(), changed).ok());
+    // The row's own checksum stays valid, so the journal still opens.
+    const Symbol shard("venue/paper");
+    const auto key = log_format::parse_key('c', link->key().ToStringView());
+    auto forged = log_format::parse_link(shard, key ? key->offset : 0, link->value().ToStringView()).value_or(log_format::Link{});
+    REQUIRE(forged.last > 0);
+    forged.digest = {};
+    REQUIRE(log.db().Put({}, log.handle(Family::side), link->key(), log_format::link_value(shard, forged)).ok());
   }
   CHECK(replay() == 6);
 }
