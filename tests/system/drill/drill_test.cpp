@@ -108,14 +108,14 @@ TEST_CASE("Twenty faults in a row on one cluster: nothing is lost, nothing is se
   CHECK(count("DRILL_VERDICT") == 1);
 }
 
-TEST_CASE("Where failed syncs are ignored, sync-fails says so; without strace it is skipped") {
+TEST_CASE("Where failed syncs are ignored, sync-fails says so") {
   const DrillReport report = held_with(preloaded + "ignored_syncs.so" + real, "sync-fails --nodes 1");
   if (report.skipped.empty()) CHECK(why_broken(report, "I12").find("kept running") != std::string::npos);
   else CHECK(report.skipped.find("strace") != std::string::npos);
   CHECK_FALSE(all_held(report));
 }
 
-TEST_CASE("Where a leader does not see that its disk is full, disk-full says so; without root it is skipped") {
+TEST_CASE("Where a leader does not see that its disk is full, disk-full says so") {
   const DrillReport report = held_with(preloaded + "endless_disk.so" + real, "disk-full --nodes 3");
   if (report.skipped.empty()) CHECK_FALSE(why_broken(report, "I12").empty());
   else CHECK(report.skipped.find("root") != std::string::npos);

@@ -184,7 +184,7 @@ class Schedule(ScriptTest):
         rows = [[cell.strip() for cell in line.split("|")] for line in self.lines_of("longest.txt")]
         self.assertEqual(sorted(costs, key=costs.get, reverse=True), [title for _, _, title in rows])
         for _, mode, title in rows:
-            self.assertRegex(title, r"^[\w ,:;'-]+$", "./test uses a title as a regular expression")
+            self.assertRegex(title, r"^[\w ,:'-]+$", "./test uses a title as a regular expression")
             self.assertIn(mode, ("all", "release"))
 
     def test_every_line_of_the_short_list_matches_a_test(self):
