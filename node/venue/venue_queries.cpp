@@ -1,6 +1,8 @@
 // Requests history, quotes, market hours and the time from a venue process. Each request has its own connection.
 #include "node/venue/venue_queries.hpp"
 
+#include <chrono>
+
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -31,8 +33,9 @@ Reply VenueQueries::request(const std::string& line, int seconds) {
     if (!text) return {QueryStatus::try_again, venue + " did not respond"};
     venue_protocol::FromVenue response = venue_protocol::read_from_venue(*text);
     if (auto* reply = std::get_if<Reply>(&response)) return std::move(*reply);
-    const auto* failed = std::get_if<venue_protocol::Failed>(&response);
-    return {QueryStatus::try_again, venue + ": " + (failed ? failed->error : "it sent an unexpected response")};
+    if (const auto* failed = std::get_if<venue_protocol::Failed>(&response))
+      return {QueryStatus::try_again, venue + ": " + failed->error};
+    return {QueryStatus::unsupported, venue + " does not support this request"};
   } catch (const std::runtime_error& error) {
     return {QueryStatus::try_again, venue + ": " + error.what()};
   }
@@ -52,7 +55,13 @@ HoursReply VenueQueries::hours() {
 
 ClockReply VenueQueries::clock() {
   const std::string line = venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::ClockQuery{}));
-  return request<ClockReply>(line, venue_protocol::silence_seconds - 1);  // a session may be waiting for it
+  const std::chrono::seconds timeout(venue_protocol::silence_seconds - 1);  // a session may be waiting for it
+  const auto began = std::chrono::steady_clock::now();
+  ClockReply reply = request<ClockReply>(line, static_cast<int>(timeout.count()));
+  if (reply.status != QueryStatus::try_again || 2 * (std::chrono::steady_clock::now() - began) < timeout) return reply;
+  // After a timeout, retry with a ping behind the request. Responses come in order, so if the ping's comes first, the venue does
+  // not support clock queries.
+  return request<ClockReply>(line + '\n' + venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::Ping{})), 1);
 }
 
 void VenueQueries::stop() {
