@@ -13,7 +13,7 @@
 namespace tally::backtest::fast_path {
 
 // The rules version (messages/formats.hpp) whose decisions the fast path reproduces.
-inline constexpr std::uint16_t covered_rules_version = 11;
+inline constexpr std::uint16_t covered_rules_version = 12;
 
 // Field names separated by single spaces, usable as a template argument.
 template <std::size_t Size>
