@@ -127,7 +127,7 @@ struct BrokerProcess::Parts {
         [this, file = venue_history_file(data)] {
           return to_json_text(audit_venue(*journal, node.shard(), read_venue_history(file)));
         },
-        VenueServer::Limits{});
+        VenueServer::Limits{.own_user_only = options.own_user_only});
     write_file_atomically(address_file, server->address());
   }
   ~Parts() {

@@ -24,6 +24,7 @@ class BrokerProcess {
     std::function<void(const OrderCommanded&, const std::string& request_text)> would_send;  // receives each order of a dry run
     std::function<void(std::span<const BarObserved>)> bars_shown{};               // receives the bars that arrive from a feed
     std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // fallback source of historical bars
+    bool own_user_only = false;  // refuses the machine's other users, except root
   };
 
   // Reads the record, listens, and starts the adapter. Throws Failure if the directory or the address is in use, if the

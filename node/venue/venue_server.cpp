@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <deque>
 
+#include "node/core/control/socket_peer.hpp"
 #include "node/venue/bar_tape.hpp"
 #include "node/venue/clock_poller.hpp"
 
@@ -104,11 +105,16 @@ VenueHistoryLine of_session(VenueHistoryLine line, std::uint64_t number, const p
   return line;
 }
 
-LineServer::Options venue_options() {
+LineServer::Options venue_options(bool own_user_only) {
   LineServer::Options options;
   options.connections_max = VenueServer::connections_max;
   options.idle_seconds = protocol::silence_seconds;
   options.full = protocol::text_of(protocol::FromVenue(protocol::Failed{"too many concurrent connections"}));
+  if (own_user_only)
+    options.refusal = [](int fd) {
+      const protocol::Failed refusal{"this broker process is run by another user. Run the command as that user"};
+      return is_trusted_loopback_peer(fd) ? std::string() : protocol::text_of(protocol::FromVenue(refusal));
+    };
   return options;
 }
 
@@ -124,7 +130,7 @@ VenueServer::VenueServer(ServedVenue& node, VenueHistory& history, LineSocket li
   VenueHistoryLine line;
   line.text = node_.shard().text();
   history_.add(std::move(line));
-  server_ = std::make_unique<LineServer>(std::move(listener), venue_options(), [this](LineSocket& socket) { serve(socket); });
+  server_ = std::make_unique<LineServer>(std::move(listener), venue_options(limits.own_user_only), [this](LineSocket& socket) { serve(socket); });
   node_.ring({[this] { wake_all(); }, [this] { welcome_all_again(); }});
 }
 

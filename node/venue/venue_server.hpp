@@ -29,6 +29,7 @@ class VenueServer {
   struct Limits {
     int write_seconds = venue_protocol::write_seconds;  // a reader that takes nothing for so long ...
     Offset lag_max = 65'536;                            // ... or is so many entries behind is cut off
+    bool own_user_only = false;                         // refuses other users than this process's and root
   };
 
   // `audit` answers a question with JSON. All outlive the server. Throws SocketError.

@@ -43,6 +43,7 @@ void serve_broker(const CommandLine& line, const BrokerServiceOptions& arguments
   std::signal(SIGPIPE, SIG_IGN);
   spdlog::set_level(spdlog::level::info);
   BrokerProcess::Options options;
+  options.own_user_only = true;
   std::unique_ptr<BrokerAdapter> adapter;
   if (profile.service.simulated_broker) {
     auto simulated = std::make_unique<SimulatedBroker>(profile);

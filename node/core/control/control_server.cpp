@@ -1,12 +1,10 @@
 #include "node/core/control/control_server.hpp"
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <boost/json.hpp>
 
 #include "actors/host/live/build_version.hpp"
 #include "messages/json_text.hpp"
+#include "node/core/control/socket_peer.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 #include "node/core/release_check.hpp"
@@ -17,13 +15,6 @@ namespace {
 namespace json = boost::json;
 
 std::string failure_line(const std::exception& error) { return json::serialize(failure_json(error)); }
-
-bool same_user(int fd) {
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
-  return peer.uid == ::geteuid() || peer.uid == 0;
-}
 
 // The node reports a mismatch too, because a console of an earlier release may not check for one.
 json::object health_for_console(json::object response, const std::string& console_release) {
@@ -38,7 +29,7 @@ LineServer::Options control_options(int idle_seconds) {
   options.connections_max = ControlServer::connections_max;
   options.idle_seconds = idle_seconds;
   options.refusal = [](int fd) {
-    return same_user(fd) ? std::string()
+    return is_trusted_unix_peer(fd) ? std::string()
                          : failure_line(Failure("this node is run by another user. Run the command as that user"));
   };
   options.full = failure_line(TryAgain("BUSY: too many concurrent connections. Try again"));
