@@ -168,7 +168,7 @@ class FileBars {
   } catch (const ActionMismatch& mismatch) {
     const std::string problem = rows_.where() + ": " + mismatch.what();
     if (!overridden_)
-      throw CommandFailed(exit_usage, problem + ". Convert the rows to one unit. If it is a split, list it in a file for --facts. "
+      throw CommandFailed(exit_usage, problem + ". Correct the prices, or list the split in a file for --facts. "
                                                 "If the move is real, pass --adjusted none, splits or all");
     if (const auto say = std::exchange(say_once_, nullptr)) say(problem + ". --adjusted overrides this check");
   }

@@ -1,10 +1,10 @@
-// Warns of a price jump between two bars that no corporate action (fact) explains, because it may be an unlisted split.
 #include "app/backtest/prices/split_detector.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <limits>
 
+#include "app/backtest/prices/held_bars.hpp"
 #include "files/facts/price_adjustment.hpp"
 #include "files/time_text.hpp"
 
@@ -12,6 +12,14 @@ namespace tally::backtest {
 namespace {
 
 bool is_small_payment(FactKind kind) { return kind == FactKind::dividend || kind == FactKind::funding; }
+
+// Real prices also move by a whole ratio over weeks, and rise fourfold in a squeeze or a takeover.
+std::optional<SplitRatio> evident_split(double fall, std::int64_t within_ns) {
+  constexpr std::int64_t long_weekend_ns = 5 * ns_per_day;
+  constexpr double tolerance = 0.04, rise_min = 4.5;
+  if (within_ns > long_weekend_ns || (fall < 1 && 1 / fall < rise_min)) return std::nullopt;
+  return share_ratio_near(fall, tolerance, 1);
+}
 
 }  // namespace
 
@@ -30,10 +38,11 @@ SplitDetector::SplitDetector(const Config& config, const BarSource& source, std:
   const bool adjusted = source.adjusted.value_or(PriceAdjustment::none) != PriceAdjustment::none;
   if (product.contract || product.negative_prices) factor_ = std::numeric_limits<double>::infinity();
   if (!print_warning_ || adjusted) warnings_left_ = 0;
+  knows_actions_ = source.adjusted || (source.held && source.held->has_action_columns());
   from_ = config.from.value_or(Time{INT64_MIN});
 }
 
-// Throws ActionMismatch at a hundredfold jump, which is a change of units or an unlisted split.
+// Throws ActionMismatch at an evident split, and at a hundredfold jump, which may also be a change of units.
 void SplitDetector::warn(Price previous_close, Time previous_at, const BarObserved& bar) {
   if (previous_close <= Price{} || bar.open <= Price{} || bar.opened_at <= from_) return;
   if (std::ranges::any_of(explained_, [&](Time at) { return previous_at <= at && at < bar.closed_at; })) return;
@@ -42,6 +51,8 @@ void SplitDetector::warn(Price previous_close, Time previous_at, const BarObserv
                            " on " + iso_date(bar.opened_at);
   if (std::abs(std::max(jump, 1 / jump) - 100) < 25)
     throw ActionMismatch(move + ", which looks like a switch between pence and pounds");
+  if (const auto split = evident_split(jump, bar.closed_at - previous_at); split && !knows_actions_)
+    throw ActionMismatch(move + ", which looks like a " + split->text() + " split");
   if (warnings_left_ == 0) return;
   auto ratio = share_ratio_near(jump, 0.07, 1);
   if (!ratio) ratio = share_ratio_near(jump, 0.07, 2);

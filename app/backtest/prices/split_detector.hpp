@@ -1,5 +1,5 @@
-// Warns of a price jump between two bars that no corporate action explains. An unlisted split would be traded as a crash or a
-// rally.
+// Checks price jumps between two bars that no corporate action explains, because an unlisted split would be traded as a crash or
+// a rally. An evident split is refused, and any other jump gets a warning.
 #pragma once
 
 #include "app/backtest/config/config.hpp"
@@ -30,7 +30,8 @@ class SplitDetector {
   std::function<void(const std::string&)> print_warning_;
   double factor_ = 0;
   int warnings_left_ = 5;
-  Time from_;  // the run's start; earlier jumps are not traded, and so are ignored
+  bool knows_actions_ = false;  // the user or the file's columns state which actions the prices include
+  Time from_;                   // the run's start; earlier jumps are not traded, and so are ignored
   std::vector<Time> explained_;
 };
 

@@ -182,11 +182,22 @@ class PriceColumns(BacktestTest):
         self.assertEqual((result["held"], result["equity"]), ({"X": 200}, 10000))
         self.assertEqual(self.backtest("--facts", "facts.csv", "--adjusted", "none")["held"], {"X": 400})
 
-    def test_an_unannounced_split_causes_a_warning(self):
-        self.prices("x.csv", [100] * 4 + [25.5] * 3)
+    def test_an_unlisted_split_is_not_traded_until_the_user_says_that_the_move_is_real(self):
         self.strategy()
         self.configure()
-        self.assertRegex(self.backtest()["warnings"][0], f"{DAYS[4]}, which looks like a 4-for-1 split")
+        for after, split in [(25.5, "4-for-1"), (49, "2-for-1"), (1010, "1-for-10")]:
+            with self.subTest(split):
+                self.prices("x.csv", [100] * 4 + [after] * 3)
+                self.assertRegex(self.refusal("--config", "run.yaml"), f"{DAYS[4]}, .* {split} split.*--facts.*--adjusted")
+                self.assertEqual(self.backtest("--adjusted", "none")["equity"], 100 * after)
+
+    def test_a_crash_and_a_squeeze_are_traded(self):
+        self.strategy()
+        self.configure()
+        for after, columns in [(53, ()), (200, ()), (50, ("Stock Splits", [0] * 7))]:
+            with self.subTest(after):
+                self.prices("x.csv", [100] * 4 + [after] * 3, *columns)
+                self.assertEqual(self.backtest()["equity"], 100 * after)
 
 
 @unittest.skipUnless((SHARED / "data/golden_corporate_actions").exists(), "needs ../shared/data")

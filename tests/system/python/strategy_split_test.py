@@ -20,7 +20,7 @@ class Stops(ProgramTest):
             self.write("bars.csv", "".join(line for line in lines if line.startswith(("date", "2014"))))
         self.write("facts.csv", "date,product,kind,new,old\n2014-06-09,AAPL,split,7,1\n")
         informed = self.round_trips("informed", "--strategy", "breakout", "--facts", "facts.csv")[0]
-        unaware = self.round_trips("unaware", "--strategy", "breakout")[0]
+        unaware = self.round_trips("unaware", "--strategy", "breakout", "--adjusted", "none")[0]
         self.assertEqual([trip["closed_ts_utc"][:10] for trip in (informed, unaware)], ["2014-12-16", "2014-06-10"])
 
     def test_a_price_gap_causes_a_larger_loss_than_the_stop_distance(self):
