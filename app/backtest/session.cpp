@@ -344,7 +344,7 @@ int run_one(const Asked& asked, Config config) {
   ReadAhead feed(config, asked.chunk);  // while the inputs are hashed
   const std::vector<Input> inputs = inputs_of(config);
   const std::string run_id = run_id_of(config, inputs);
-  OutputDirectory directory(directory_of(asked, config, run_id), may_replace_output(asked, config));
+  OutputDirectory directory(directory_of(asked, config, run_id), may_replace_output(asked, config), config.account.has_value());
   RunFiles files(config, run_id, inputs, directory);
   Run::Listeners listeners = files.listeners();
   const Interrupt interrupt;
@@ -434,7 +434,7 @@ int run_trials(const Asked& asked, Config config) {
   const char* kind = config.walk_forward ? "-walk-forward-" : "-sweep-";
   OutputDirectory directory(
       asked.out || config.output ? directory_of(asked, config, run_id) : fs::path("backtests") / (config.name + kind + run_id),
-      may_replace_output(asked, config));
+      may_replace_output(asked, config), config.account.has_value());
   const Interrupt interrupt;
   const Market market = generated ? std::move(*generated) : market_of(config, asked.chunk);
   std::size_t count = pending.size();

@@ -19,6 +19,8 @@ StagedFile::StagedFile(const fs::path& file) : file_(file) {
   errno = 0;
   out_.open(beside_.empty() ? file_ : beside_, std::ios::binary | std::ios::trunc);
   if (!out_) throw std::system_error(errno, std::generic_category(), "cannot write " + file.string());
+  std::error_code unsupported;  // FAT and many network shares have no modes
+  if (there && !beside_.empty()) fs::permissions(beside_, fs::status(file_).permissions(), unsupported);
 }
 
 StagedFile::~StagedFile() {

@@ -1,6 +1,7 @@
 // A file that is there under its name only once it is whole: written beside it as FILE.part, renamed by commit(), else removed.
 //
 // What a link names is replaced, not the link. What is no regular file, as a pipe or /dev/stdout, is written as it is.
+// A replaced file keeps its permissions.
 #pragma once
 
 #include <filesystem>

@@ -31,8 +31,8 @@ fs::path checked(const fs::path& directory, bool overwrite) {
 
 }  // namespace
 
-OutputDirectory::OutputDirectory(const fs::path& directory, bool overwrite)
-    : staged_(checked(directory, overwrite), {.replaces = true, .shared = true}) {}
+OutputDirectory::OutputDirectory(const fs::path& directory, bool overwrite, bool is_private)
+    : staged_(checked(directory, overwrite), {.replaces = true, .shared = !is_private}) {}
 
 void OutputDirectory::write(const std::string& name, std::string_view content) const {
   OpenFile file(at(name), O_WRONLY | O_CREAT | O_TRUNC, 0666);

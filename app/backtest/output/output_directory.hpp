@@ -18,8 +18,8 @@ inline constexpr const char* manifest_name = "run.json";
 class OutputDirectory {
  public:
   // Throws CommandFailed where `directory` is there and not empty, unless `overwrite` is asked for and it is a run's own (it
-  // has a manifest). Nothing of it is touched before commit().
-  OutputDirectory(const std::filesystem::path& directory, bool overwrite);
+  // has a manifest). Nothing of it is touched before commit(). Only its owner can read a private directory.
+  OutputDirectory(const std::filesystem::path& directory, bool overwrite, bool is_private);
 
   std::filesystem::path at(const std::string& name) const { return staged_.path() / name; }  // while it is being written
   void write(const std::string& name, std::string_view content) const;              // throws std::system_error

@@ -1,6 +1,9 @@
 // `tally proxy`: records the console's public address, and prints the Caddyfile for the reverse proxy that serves it.
 #include "app/commands/cluster/proxy_command.hpp"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
@@ -87,6 +90,9 @@ void warn_of_missing_consoles(const DataDirectory& data, const ClusterSettings& 
 
 void print_proxy(const CommandLine& line, const ProxySettings& settings, const CaddyOptions& options) {
   const std::string text = caddyfile(settings, options);
+  // The text holds the proxy's secret, so a file that the shell has opened for it is closed to other users.
+  if (struct stat output{}; ::fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode))
+    ::fchmod(STDOUT_FILENO, output.st_mode & ~mode_t{S_IRWXO});
   boost::json::array nodes;
   for (const ProxiedNode& node : settings.nodes)
     nodes.emplace_back(boost::json::object{{"name", node.name}, {"address", node.address}});

@@ -13,6 +13,7 @@
 #include "node/config/data_directory.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/child_process.hpp"
+#include "persistence/private_directory.hpp"
 
 namespace tally {
 namespace {
@@ -36,7 +37,7 @@ std::filesystem::path rehearsal_directory(const RehearseOptions& options) {
   }
   if (std::filesystem::exists(*options.out) && !std::filesystem::is_empty(*options.out))
     throw CommandFailed(exit_refused, "--out: " + options.out->string() + " is not empty. Choose a new directory.");
-  std::filesystem::create_directories(*options.out);
+  make_private_directory(*options.out);  // it may hold a copy of an account's investors
   return *options.out;
 }
 

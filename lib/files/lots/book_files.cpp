@@ -82,6 +82,13 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
 }
 
 // The four output files. Nothing appears in the directory before commit().
+// Tax lots are private. A directory that exists keeps the permissions that its owner gave it.
+void create_output_directory(const std::filesystem::path& directory) {
+  std::error_code unsupported;  // FAT and many network shares have no modes
+  if (create_durable_directories(directory))
+    std::filesystem::permissions(directory, std::filesystem::perms::owner_all, unsupported);
+}
+
 class BookFileSet {
  public:
   BookFileSet(const std::filesystem::path& directory, const Cells& owner_columns,
@@ -136,7 +143,7 @@ void write_statement_books(BrokerStatement& statement, const std::filesystem::pa
                            const StatementOutput& output, BookFilesReport& report) {
   for (const ImportedTrade& imported : statement.trades)
     if (!imported.fee_asset.empty()) report.other_fees[imported.fee_asset] += imported.asset_fee;
-  create_durable_directories(output.directory);
+  create_output_directory(output.directory);
   BookFileSet files(output.directory, output.owner_columns, output.owner_cells);
   TradeBooks books;
   book_statement(statement, file.string(), books, [&](const Trade& trade) { files.add(trade, books.book(trade), report); });
@@ -174,7 +181,7 @@ BookFilesReport write_book_files(const std::filesystem::path& fills, const std::
     write_statement_books(statement, fills, words, {directory, file.owner_columns(), owner, ignore_mismatches}, report);
     return report;
   }
-  create_durable_directories(directory);
+  create_output_directory(directory);
   BookFileSet files(directory, file.owner_columns(), [&](const BookKey& key) { return file.owner_cells(key); });
   TradeBooks books;
   RowProblems problems;
